@@ -51,9 +51,23 @@ public final class Bridge {
         return CompletableFuture.runAsync(() -> replace(settings), thread);
     }
 
-    /** The state of all routes, by name. */
+    /** The state of the routes that have been started, by name. */
     public List<RouteStatus> routes() {
         return running.values().stream().map(route -> route.work().status()).toList();
+    }
+
+    /**
+     * The state of the routes that the settings contain, by name. A route that has not been started with these settings is connecting, so the
+     * result is also complete before and while they are applied.
+     */
+    public List<RouteStatus> routes(BridgeSettings settings) {
+        Map<String, Running> started = running;
+        List<RouteStatus> states = new ArrayList<>();
+        new TreeMap<>(settings.routes()).forEach((name, route) -> {
+            Running found = started.get(name);
+            states.add(found != null && found.fits(settings) ? found.work().status() : RouteStatus.notStarted(route));
+        });
+        return states;
     }
 
     /** Ends all routes within a time limit. */

@@ -113,12 +113,16 @@ final class BridgeAdminVerticle extends VerticleBase {
         if (draining) {
             reasons.add("draining");
         }
-        bridge.routes().stream()
+        routes().stream()
                 .filter(route -> route.phase() != Phase.RUNNING)
                 .forEach(route -> reasons.add("route " + route.settings().name() + " " + Meters.text(route.phase())
                         + ": " + route.problem()));
         JsonObject answer = new JsonObject().put("ready", reasons.isEmpty()).put("reasons", new JsonArray(reasons));
         send(request, reasons.isEmpty() ? 200 : 503, JSON, answer.encode());
+    }
+
+    private List<RouteStatus> routes() {
+        return bridge.routes(config.get().settings());
     }
 
     private void metrics(HttpServerRequest request) {
@@ -136,7 +140,7 @@ final class BridgeAdminVerticle extends VerticleBase {
 
     private JsonObject variables() {
         JsonObject routes = new JsonObject();
-        bridge.routes().forEach(route -> routes.put(route.settings().name(), view(route)));
+        routes().forEach(route -> routes.put(route.settings().name(), view(route)));
         return new JsonObject()
                 .put("version", Version.current())
                 .put("bridge", config.get().settings().bridge().name())

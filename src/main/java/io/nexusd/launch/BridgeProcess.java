@@ -45,8 +45,9 @@ final class BridgeProcess implements ProcessSignals.Running {
                 .setFileSystemOptions(FileAccess.withoutCache()));
         BridgeProcess process = new BridgeProcess(vertx, config);
         return vertx.deployVerticle(process.admin)
-                .compose(deployed -> vertx.deployVerticle(process.configuration))
                 .compose(deployed -> Future.fromCompletionStage(process.bridge.apply(config.settings())))
+                // Last, so that the first settings cannot replace those of a reload.
+                .compose(applied -> vertx.deployVerticle(process.configuration))
                 .map(process)
                 .recover(e -> vertx.close().transform(closed -> Future.failedFuture(e)));
     }

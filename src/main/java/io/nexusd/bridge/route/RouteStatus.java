@@ -20,6 +20,11 @@ public record RouteStatus(RouteSettings settings, Phase phase, String problem, L
         CLOSED
     }
 
+    /** The state of a route that is configured and has not been started. */
+    public static RouteStatus notStarted(RouteSettings settings) {
+        return new RouteStatus(settings, Phase.CONNECTING, "has not been started", new Ledger().balance());
+    }
+
     /** Reads the state of a route. One that waits for the daemon is not running. */
     static RouteStatus of(
             RouteSettings settings, RouteHealth.State state, ConnectionState daemon, Ledger.Balance ledger) {
