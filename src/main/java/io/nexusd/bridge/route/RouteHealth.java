@@ -48,6 +48,10 @@ final class RouteHealth {
     }
 
     private boolean change(Phase phase, String problem) {
+        if (state.phase() == Phase.CLOSED) {
+            // Closing makes the pending work of a route fail, which is not a problem.
+            return false;
+        }
         boolean changed = state.phase() != phase;
         state = new State(phase, problem);
         return changed;
