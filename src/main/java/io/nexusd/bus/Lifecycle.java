@@ -29,11 +29,15 @@ public final class Lifecycle {
     public static final Address<ListenerBound> LISTENER_BOUND = new Address<>("lifecycle.listener-bound");
 
     /**
-     * Every configured endpoint was dialed once or the dial timeout has passed; without configured endpoints, one beacon interval has
-     * passed. Sent exactly once, unless the process stops first.
+     * Every configured endpoint was dialed once or the dial timeout has passed. Without configured endpoints, multicast discovery has listened
+     * for one beacon interval, or is off. Sent exactly once, unless the process stops first.
      */
     @Flow(from = DIALER, to = FRONTEND_ADMIN)
     public static final Address<Void> FIRST_ROUND_DONE = new Address<>("lifecycle.first-round-done");
+
+    /** All components are deployed. Sent exactly once, unless the start fails. */
+    @Flow(from = LAUNCH, to = FRONTEND_ADMIN)
+    public static final Address<Void> STARTED = new Address<>("lifecycle.started");
 
     /** The node has become ready, or is no longer ready. Sent at each change. */
     @Flow(

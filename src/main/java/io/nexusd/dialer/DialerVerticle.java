@@ -153,10 +153,14 @@ public final class DialerVerticle extends VerticleBase {
 
     private void limitInitialRound() {
         Settings.Peers peers = settings.peers();
-        boolean isConfigured = !peers.staticPeers().isEmpty() || !peers.dns().isEmpty();
-        int roundMs =
-                isConfigured ? peers.dialTimeoutMs() : settings.discovery().beaconIntervalMs();
-        vertx.setTimer(roundMs, timer -> initialRound.finish());
+        if (!peers.staticPeers().isEmpty() || !peers.dns().isEmpty()) {
+            vertx.setTimer(peers.dialTimeoutMs(), timer -> initialRound.finish());
+        } else if (settings.multicastOn()) {
+            int listenMs = Math.min(settings.discovery().beaconIntervalMs(), peers.dialTimeoutMs());
+            vertx.setTimer(listenMs, timer -> initialRound.finish());
+        } else {
+            initialRound.finish();
+        }
     }
 
     /** Applies changed settings. Existing links stay unless the configuration names their peers no longer. */

@@ -146,9 +146,9 @@ public final class Main {
                         ServiceManager.of(
                                 System.getenv(), ProcessHandle.current().pid()))
                 .onSuccess(node -> {
+                    running.complete(node);
                     node.onSettings(Logging::apply);
                     node.onLevel(Logging::setLevel);
-                    running.complete(node);
                     HeapTrimmer.start();
                     log.info("started id={} took_ms={}", node.id(), uptimeMs());
                 })

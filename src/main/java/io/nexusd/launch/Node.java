@@ -280,6 +280,6 @@ public final class Node implements ProcessSignals.Running {
             done = done.compose(v -> vertx.deployVerticle(placed));
         }
         // The mesh listener is bound last, so the addresses of the others are known.
-        return done.compose(v -> meshBound.future());
+        return done.compose(v -> meshBound.future()).onSuccess(v -> bus.publish(Lifecycle.STARTED));
     }
 }

@@ -67,6 +67,18 @@ class ProbesIT {
     }
 
     @Test
+    void shouldNotWaitForBeaconsWhileMulticastIsOff() {
+        try (TestDaemon daemon = TestDaemon.onLoopback("alone")
+                .environment("NEXUSD_DISCOVERY_BEACON_INTERVAL_MS", "600000")
+                .environment("NEXUSD_DISCOVERY_PEER_TIMEOUT_MS", "3000000")
+                .environment("NEXUSD_PEERS_DIAL_TIMEOUT_MS", "300000")
+                .start()
+                .awaitReady()) {
+            assertThat(daemon.status("/configz")).as("the component that starts last").isEqualTo(200);
+        }
+    }
+
+    @Test
     void shouldDetectABlockedEventLoop() {
         int debug = FreePort.tcp();
         try (TestDaemon daemon = TestDaemon.onLoopback("stuck")

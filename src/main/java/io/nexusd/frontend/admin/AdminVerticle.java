@@ -90,6 +90,10 @@ public final class AdminVerticle extends VerticleBase {
             readiness.firstRoundDone();
             publishReadiness();
         });
+        bus.on(Lifecycle.STARTED, () -> {
+            readiness.started();
+            publishReadiness();
+        });
         bus.on(Lifecycle.DRAINING, draining -> {
             readiness.draining();
             console.endStreams(StatusTexts.DRAINING);

@@ -10,12 +10,17 @@ import java.util.Set;
 /** Whether this node should get traffic, and every reason if not. A node without peers can be ready. */
 final class Readiness {
     private final Set<ListenerRole> missing = EnumSet.of(ListenerRole.MESH, ListenerRole.APP);
+    private boolean started;
     private boolean firstRoundDone;
     private boolean draining;
     private List<String> stuckLoops = List.of();
 
     void bound(ListenerRole listener) {
         missing.remove(listener);
+    }
+
+    void started() {
+        started = true;
     }
 
     void firstRoundDone() {
@@ -38,6 +43,9 @@ final class Readiness {
     List<String> reasons() {
         List<String> reasons = new ArrayList<>();
         missing.forEach(listener -> reasons.add(listener.name().toLowerCase(Locale.ROOT) + " listener is not bound"));
+        if (missing.isEmpty() && !started) {
+            reasons.add("starting");
+        }
         if (!firstRoundDone) {
             reasons.add("first discovery round is not complete");
         }
