@@ -13,7 +13,7 @@ import java.util.Arrays;
  * parser for unknown or malformed fields. One instance decodes one message after another. Not thread-safe.
  */
 public final class EnvelopeDecoder {
-    private final Utf8StringCache texts = new Utf8StringCache();
+    private final Utf8StringCache texts;
     private final ProtoFieldReader fields = new ProtoFieldReader();
     private final HeaderDecoder headers = new HeaderDecoder();
     private byte[] bytes;
@@ -33,6 +33,16 @@ public final class EnvelopeDecoder {
     private long ttlMs;
     /** The result of the generated parser, null unless it was needed. */
     private MessageEnvelope generated;
+
+    /**
+     * Creates a decoder. It should serve one batch: it refers to the last array, and the garbage collector makes it expensive to set the fields
+     * of an object that has lived long.
+     *
+     * @param texts the cache of the link
+     */
+    public EnvelopeDecoder(Utf8StringCache texts) {
+        this.texts = texts;
+    }
 
     /**
      * Decodes the message in a range of an array.
@@ -113,13 +123,6 @@ public final class EnvelopeDecoder {
                 Envelope.expiry(ttlMs, publishedNs),
                 publishedNs,
                 encoded);
-    }
-
-    /** Releases the array and the decoded fields. */
-    public void release() {
-        bytes = null;
-        generated = null;
-        fields.release();
     }
 
     private void clear() {

@@ -6,13 +6,17 @@ public final class ProtoFieldWriter {
 
     /** The encoded size of an integer, without a tag. */
     public static int varintBytes(long value) {
-        // Seven bits a byte; or-ing one makes zero take a byte too.
-        return (Long.SIZE - Long.numberOfLeadingZeros(value | 1) + 6) / 7;
+        // Not by Long.numberOfLeadingZeros, which is fast only after the second compiler of the JVM.
+        int bytes = 1;
+        for (long left = value >>> 7; left != 0; left >>>= 7) {
+            bytes++;
+        }
+        return bytes;
     }
 
     /** The encoded size of a string, bytes or message field with a content of this length. */
     public static int delimitedBytes(int length) {
-        return 1 + varintBytes(length) + length;
+        return length + (length < 0x80 ? 2 : 1 + varintBytes(length));
     }
 
     /** Writes an integer without a tag. */

@@ -9,6 +9,7 @@ import io.nexusd.codec.EventSize;
 import io.nexusd.codec.MessageSlice;
 import io.nexusd.codec.ProtoFieldReader;
 import io.nexusd.codec.TransitTime;
+import io.nexusd.codec.Utf8StringCache;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
@@ -41,7 +42,7 @@ final class BatchReader {
     private final TransitTime transit;
     private final ProtoFieldReader fields = new ProtoFieldReader();
     private final ProtoFieldReader numbers = new ProtoFieldReader();
-    private final EnvelopeDecoder envelopes = new EnvelopeDecoder();
+    private final Utf8StringCache texts = new Utf8StringCache();
     private byte[] bytes;
     private long firstSequence;
     private long sentAtMs;
@@ -189,9 +190,10 @@ final class BatchReader {
         List<Incoming> messages = new ArrayList<>(count - first);
         long sentNs = nowNs - transit.ofFrame(sentOnPeersClockNs(sentMonoUs, sentAtMs), nowNs);
         long limit = maxEventBytes.getAsLong();
+        EnvelopeDecoder envelopes = new EnvelopeDecoder(texts);
         String valid = "";
         for (int i = first; i < count; i++) {
-            if (!read(bounds[2 * i], bounds[2 * i + 1])) {
+            if (!read(envelopes, bounds[2 * i], bounds[2 * i + 1])) {
                 onRefused.accept(Meters.Refused.OVERSIZED);
                 continue;
             }
@@ -199,7 +201,7 @@ final class BatchReader {
             // The decoder returns the same instance for the same topic.
             if (topic == valid || Topic.problemWithTopic(topic).isEmpty()) {
                 valid = topic;
-                Envelope envelope = envelopes.envelope(publishedNs(i, sentNs));
+                Envelope envelope = envelopes.envelope(publishedNs(envelopes, i, sentNs));
                 boolean large = bounds[2 * i + 1] - bounds[2 * i] + EventSize.NUMBERS_BYTES > limit;
                 if (large && EventSize.of(envelope) > limit) {
                     onRefused.accept(Meters.Refused.OVERSIZED);
@@ -215,12 +217,11 @@ final class BatchReader {
         bytes = null;
         fields.release();
         numbers.release();
-        envelopes.release();
         return messages;
     }
 
     /** Reads a message; false when it has too many headers. */
-    private boolean read(int from, int to) {
+    private boolean read(EnvelopeDecoder envelopes, int from, int to) {
         try {
             envelopes.read(bytes, from, to);
             return true;
@@ -246,7 +247,7 @@ final class BatchReader {
      * When the last decoded message was published, on the clock of this process. Its age when it was sent follows from the
      * remaining lifetime; if the batch does not state that, from two readings of the sender's wall clock.
      */
-    private long publishedNs(int index, long sentNs) {
+    private long publishedNs(EnvelopeDecoder envelopes, int index, long sentNs) {
         long ttlMs = envelopes.ttlMs();
         if (ttlMs > 0 && remainingCount == count && remainingMs[index] > 0) {
             return Envelope.published(ttlMs - remainingMs[index], sentNs);

@@ -119,6 +119,11 @@ public record Envelope(
     public int memoryBytes() {
         int contentBytes = Math.max(payload.size(), encoded.size());
         int bytes = OVERHEAD_BYTES + topic.length() + contentBytes + contentType.length() + correlationId.length();
+        return headers.isEmpty() ? bytes : bytes + headerBytes();
+    }
+
+    private int headerBytes() {
+        int bytes = 0;
         for (Map.Entry<String, String> header : headers.entrySet()) {
             bytes += HEADER_OVERHEAD_BYTES
                     + header.getKey().length()

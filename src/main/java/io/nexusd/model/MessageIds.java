@@ -1,5 +1,6 @@
 package io.nexusd.model;
 
+import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
@@ -12,10 +13,20 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class MessageIds {
     private static final int COUNTER_BITS = 12;
-    private static final long MAX_COUNTER = (1 << COUNTER_BITS) - 1;
+
+    private static final byte[] DIGITS = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
+
+    /** The positions of the parts of the text that change within a millisecond. */
+    private static final int COUNTER_AT = 15;
+
+    private static final int LAST_RANDOM_AT = 28;
 
     private final AtomicLong newest;
     private final SplittableRandom random;
+    /** The text of the last id, and its time. The next id of the same millisecond replaces only the counter and 32 random bits. */
+    private byte[] text;
+
+    private long textMs = -1;
 
     /**
      * Creates a generator.
@@ -28,10 +39,30 @@ public final class MessageIds {
     }
 
     /** The next id. It is greater than all earlier ones, even after a backward step of the clock. */
+    @SuppressWarnings("deprecation") // The constructor that only copies ASCII.
     public String next(long nowMs) {
         long at = newest.accumulateAndGet(nowMs << COUNTER_BITS, (last, now) -> Math.max(last + 1, now));
-        long high = at >>> COUNTER_BITS << 16 | 0x7000L | at & MAX_COUNTER;
+        if (at >>> COUNTER_BITS != textMs) {
+            beginMillisecond(at >>> COUNTER_BITS);
+        }
+        writeDigits(COUNTER_AT, COUNTER_BITS / 4, (int) at);
+        writeDigits(LAST_RANDOM_AT, Integer.SIZE / 4, random.nextInt());
+        return new String(text, 0, 0, text.length);
+    }
+
+    private void beginMillisecond(long ms) {
+        long high = ms << 16 | 0x7000L;
         long low = random.nextLong() & 0x3FFF_FFFF_FFFF_FFFFL | 0x8000_0000_0000_0000L;
-        return new UUID(high, low).toString();
+        text = new UUID(high, low).toString().getBytes(StandardCharsets.US_ASCII);
+        textMs = ms;
+    }
+
+    /** Writes the last hexadecimal digits of a value. */
+    private void writeDigits(int offset, int count, int value) {
+        int left = value;
+        for (int i = offset + count - 1; i >= offset; i--) {
+            text[i] = DIGITS[left & 0xF];
+            left >>>= 4;
+        }
     }
 }

@@ -20,6 +20,17 @@ public record NodeId(String value) implements Comparable<NodeId> {
         return new NodeId(UUID.randomUUID().toString());
     }
 
+    // Written out, since each forwarded message needs both, and those of a record are slow until they are compiled.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof NodeId id && value.equals(id.value);
+    }
+
+    @Override
+    public int hashCode() {
+        return value.hashCode();
+    }
+
     @Override
     public int compareTo(NodeId other) {
         return value.compareTo(other.value);

@@ -26,7 +26,7 @@ class EnvelopeDecoderTest {
 
     private final long seed = System.nanoTime();
     private final Random random = new Random(seed);
-    private final EnvelopeDecoder reader = new EnvelopeDecoder();
+    private final EnvelopeDecoder reader = new EnvelopeDecoder(new Utf8StringCache());
 
     @Test
     void shouldDecodeWhatTheGeneratedClassDecodes() {

@@ -21,6 +21,8 @@ class MessageIdsTest {
                     .next(i < 10_000 ? 1_700_000_000_000L + i / 6_000 : 1_600_000_000_000L));
         }
         assertThat(made).doesNotHaveDuplicates().isSorted();
+        assertThat(made)
+                .allMatch(id -> id.matches("[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}"));
         UUID uuid = UUID.fromString(made.get(0));
         assertThat(uuid.version()).isEqualTo(7);
         assertThat(uuid.variant()).isEqualTo(2);

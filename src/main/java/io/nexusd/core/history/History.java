@@ -59,7 +59,7 @@ public final class History {
             log.entries.addLast(entry);
             log.withTtl += envelope.expiresNs() == Envelope.NEVER ? 0 : 1;
             bytes += entry.bytes;
-            if (log.entries.size() == 1 || lastTopic == null || log != lastLog) {
+            if (log.entries.size() == 1 || lastTopic == null) {
                 filled.put(envelope.topic(), log);
             }
             while (log.entries.size() > messagesPerTopic) {
@@ -67,8 +67,10 @@ public final class History {
             }
             evictExcess();
         }
-        lastTopic = envelope.topic();
-        lastLog = log;
+        if (lastTopic == null) {
+            lastTopic = envelope.topic();
+            lastLog = log;
+        }
         return log.lastSequence;
     }
 

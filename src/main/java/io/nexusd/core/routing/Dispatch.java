@@ -74,26 +74,24 @@ final class Dispatch {
 
     private void publish(int index, Envelope envelope, long nowNs, Spans.Span span, DispatchBatch batch) {
         RouteTable.Route route = routes.route(envelope.topic());
-        List<Assignment> assignments = route.sharedFilters().isEmpty() ? List.of() : new ArrayList<>();
-        ReceiverList peers = new ReceiverList(route.peers());
-        for (String sharedFilter : route.sharedFilters()) {
-            Optional<Long> member = routes.groups().assignMember(sharedFilter);
-            if (member.isPresent()) {
-                DispatchBatch.assign(assignments, new Assignment(member.get(), sharedFilter, 0));
-            } else {
-                routes.groups().assignNode(sharedFilter).ifPresent(id -> peers.assign(id, sharedFilter));
+        List<Assignment> assignments = List.of();
+        List<Receiver> receivers = route.receivers();
+        int interestedPeers = receivers.size();
+        if (envelope.retain() || !route.sharedFilters().isEmpty()) {
+            ReceiverList peers = new ReceiverList(route.peers());
+            assignments = assignToGroups(route.sharedFilters(), peers);
+            interestedPeers = peers.size();
+            if (envelope.retain()) {
+                peers.addAll(routes.peers());
             }
+            receivers = peers.receivers();
         }
         int subscriptions = route.subscriptions().size() + assignments.size();
-        batch.countReceivers(subscriptions + peers.size());
-        if (envelope.retain()) {
-            peers.addAll(routes.peers());
-        }
+        batch.countReceivers(subscriptions + interestedPeers);
         if (subscriptions > 0) {
             batch.deliver(
                     index, new Delivery(envelope, history.record(envelope), route.subscriptions(), assignments, false));
         }
-        List<Receiver> receivers = peers.receivers();
         startupReplay.add(envelope, receivers, route.sharedFilters(), nowNs);
         batch.forward(index, envelope, receivers);
         if (span != null) {
@@ -104,13 +102,27 @@ final class Dispatch {
         listener.onRouted(envelope, false, subscriptions, receivers.size());
     }
 
+    /** Chooses a member of each group. Returns those on this node, and adds the nodes of the others to the peers. */
+    private List<Assignment> assignToGroups(List<String> sharedFilters, ReceiverList peers) {
+        List<Assignment> assignments = new ArrayList<>();
+        for (String sharedFilter : sharedFilters) {
+            Optional<Long> member = routes.groups().assignMember(sharedFilter);
+            if (member.isPresent()) {
+                DispatchBatch.assign(assignments, new Assignment(member.get(), sharedFilter, 0));
+            } else {
+                routes.groups().assignNode(sharedFilter).ifPresent(id -> peers.assign(id, sharedFilter));
+            }
+        }
+        return assignments;
+    }
+
     /**
      * Routes messages of a peer to local subscriptions only.
      *
      * @param spans null while tracing is off
      */
     DispatchBatch peerMessages(PeerMessages received, Spans.Maker spans) {
-        DispatchBatch batch = new DispatchBatch(0);
+        DispatchBatch batch = new DispatchBatch(received.messages().size());
         GroupNumbers numbers = new GroupNumbers(history, routes);
         for (int i = 0; i < received.messages().size(); i++) {
             Incoming incoming = received.messages().get(i);

@@ -11,16 +11,17 @@ import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.bus.Routing.SubscriberCount;
 import io.nexusd.model.Envelope;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** The decisions of {@link Dispatch} for a burst of messages: deliveries to local subscriptions and forwardings to peers, in order. */
 final class DispatchBatch {
-    private final List<Delivery> deliveries = new ArrayList<>();
-    private final List<Forwarding> forwardings = new ArrayList<>();
+    private final List<Delivery> deliveries;
+    private final List<Forwarding> forwardings;
     /** By delivery, the index of its message in the burst. */
-    private final List<Integer> deliveryIndexes = new ArrayList<>();
+    private final int[] deliveryIndexes;
     /** By forwarding, the index of its message in the burst. */
-    private final List<Integer> forwardingIndexes = new ArrayList<>();
+    private final int[] forwardingIndexes;
     /** By message, the number of its receivers; filled for publishes only. */
     private final List<Integer> receivers;
 
@@ -30,15 +31,19 @@ final class DispatchBatch {
     /**
      * Creates an empty batch.
      *
-     * @param publishes number of publishes in the burst, 0 for messages of a peer
+     * @param messages number of messages in the burst. They are added in order, each with at most one delivery and one forwarding
      */
-    DispatchBatch(int publishes) {
-        receivers = new ArrayList<>(publishes);
+    DispatchBatch(int messages) {
+        deliveries = new ArrayList<>(messages);
+        forwardings = new ArrayList<>(messages);
+        deliveryIndexes = new int[messages];
+        forwardingIndexes = new int[messages];
+        receivers = new ArrayList<>(messages);
     }
 
     void deliver(int index, Delivery delivery) {
         targets += delivery.targets();
-        deliveryIndexes.add(index);
+        deliveryIndexes[deliveries.size()] = index;
         deliveries.add(delivery);
     }
 
@@ -46,7 +51,7 @@ final class DispatchBatch {
     void forward(int index, Envelope envelope, List<Receiver> peers) {
         if (!peers.isEmpty()) {
             targets += peers.size();
-            forwardingIndexes.add(index);
+            forwardingIndexes[forwardings.size()] = index;
             forwardings.add(new Forwarding(envelope, peers));
         }
     }
@@ -114,7 +119,7 @@ final class DispatchBatch {
         for (int i = 0; i < messages.size(); i++) {
             long receipt = messages.get(i).receipt();
             if (receipt != 0) {
-                int at = deliveryIndexes.indexOf(i);
+                int at = Arrays.binarySearch(deliveryIndexes, 0, deliveries.size(), i);
                 int lost = 0;
                 for (OverflowCount overflow : overflows) {
                     lost += overflow.index() == i ? overflow.dropped() : 0;
@@ -126,12 +131,12 @@ final class DispatchBatch {
         return new Received(counts);
     }
 
-    private static List<OverflowCount> byMessage(List<Integer> indexes, List<OverflowCount> overflows) {
+    private static List<OverflowCount> byMessage(int[] indexes, List<OverflowCount> overflows) {
         if (overflows.isEmpty()) {
             return overflows;
         }
         return overflows.stream()
-                .map(one -> new OverflowCount(indexes.get(one.index()), one.dropped(), one.blocked(), one.waiting()))
+                .map(one -> new OverflowCount(indexes[one.index()], one.dropped(), one.blocked(), one.waiting()))
                 .toList();
     }
 

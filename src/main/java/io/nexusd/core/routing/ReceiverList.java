@@ -47,20 +47,8 @@ final class ReceiverList {
         return count;
     }
 
+    /** The list is immutable, so that the record on the bus does not copy it. */
     List<Receiver> receivers() {
-        return assigned == null && all == null ? ofInterested() : ofAll();
-    }
-
-    /** The usual case. The list is immutable, so that the record on the bus does not copy it. */
-    private List<Receiver> ofInterested() {
-        Receiver[] receivers = new Receiver[interested.size()];
-        for (int i = 0; i < receivers.length; i++) {
-            receivers[i] = new Receiver(interested.get(i), true, List.of(), 0);
-        }
-        return List.of(receivers);
-    }
-
-    private List<Receiver> ofAll() {
         Collection<NodeId> direct = interested;
         if (all != null) {
             all.addAll(interested);
@@ -76,6 +64,6 @@ final class ReceiverList {
                 receivers.add(new Receiver(entry.getKey(), false, entry.getValue(), 0));
             }
         }
-        return receivers;
+        return List.copyOf(receivers);
     }
 }

@@ -1,5 +1,6 @@
 package io.nexusd.core.routing;
 
+import io.nexusd.bus.Routing.Receiver;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
@@ -36,8 +37,14 @@ public final class RouteTable {
      * The receivers of a topic. The lists are immutable.
      *
      * @param sharedFilters the matching shared filters; one member of each gets a message
+     * @param receivers the peers as receivers of a message that is neither retained nor for a group
      */
-    public record Route(List<Long> subscriptions, List<NodeId> peers, List<String> sharedFilters) {}
+    public record Route(
+            List<Long> subscriptions, List<NodeId> peers, List<String> sharedFilters, List<Receiver> receivers) {
+        Route(List<Long> subscriptions, List<NodeId> peers, List<String> sharedFilters) {
+            this(subscriptions, peers, sharedFilters, new ReceiverList(peers).receivers());
+        }
+    }
 
     /** The route of a valid topic. */
     public Route route(String topic) {

@@ -22,14 +22,32 @@ final class StartupReplay {
     /** Within this time, a starting node learns the interest of the others: twice the time after which a silent node counts as dead. */
     static final long KEEP_NS = 10_000_000_000L;
 
-    /** A publish, with the peers and the groups that have received it. */
+    /** A publish, with the peers and the groups that have received it. Few are replayed, so it only refers to the lists of its route. */
     private static final class Kept {
         final Envelope envelope;
-        final Set<NodeId> sentTo = new HashSet<>();
-        final Set<String> assignedFilters = new HashSet<>();
+        final int bytes;
+        private final List<Receiver> receivers;
+        private List<String> assignedFilters;
 
-        Kept(Envelope envelope) {
+        Kept(Envelope envelope, List<Receiver> receivers, List<String> assignedFilters) {
             this.envelope = envelope;
+            this.receivers = receivers;
+            this.assignedFilters = assignedFilters;
+            bytes = envelope.memoryBytes();
+        }
+
+        boolean wasSentTo(NodeId peer) {
+            return receivers.stream().anyMatch(receiver -> receiver.id().equals(peer));
+        }
+
+        /** Assigns the publish to the groups in this interest that have not received it, and returns their shared filters. */
+        List<String> assignTo(Set<String> interest) {
+            Set<String> assigned = new HashSet<>(assignedFilters);
+            List<String> added = interest.stream()
+                    .filter(element -> SharedFilter.isShared(element) && assigned.add(element))
+                    .toList();
+            assignedFilters = List.copyOf(assigned);
+            return added;
         }
     }
 
@@ -80,7 +98,7 @@ final class StartupReplay {
     }
 
     /**
-     * Keeps a publish.
+     * Keeps a publish. The lists must not change afterwards.
      *
      * @param receivers the peers that receive it now
      * @param sharedFilters the shared filters for which a member was found
@@ -89,11 +107,9 @@ final class StartupReplay {
         if (hasEnded(nowNs)) {
             return;
         }
-        Kept publish = new Kept(envelope);
-        receivers.forEach(receiver -> publish.sentTo.add(receiver.id()));
-        publish.assignedFilters.addAll(sharedFilters);
+        Kept publish = new Kept(envelope, receivers, sharedFilters);
         kept.addLast(publish);
-        bytes += envelope.memoryBytes();
+        bytes += publish.bytes;
         removeExcess();
     }
 
@@ -107,15 +123,13 @@ final class StartupReplay {
         List<Forwarding> replayed = new ArrayList<>();
         Set<String> matched = new HashSet<>();
         for (Kept publish : kept) {
-            if (publish.sentTo.contains(peer) || publish.envelope.expiredAt(nowNs)) {
+            if (publish.wasSentTo(peer) || publish.envelope.expiredAt(nowNs)) {
                 continue;
             }
             matched.clear();
             wanted.match(publish.envelope.topic(), matched);
             boolean direct = matched.stream().anyMatch(element -> !SharedFilter.isShared(element));
-            List<String> sharedFilters = matched.stream()
-                    .filter(element -> SharedFilter.isShared(element) && publish.assignedFilters.add(element))
-                    .toList();
+            List<String> sharedFilters = publish.assignTo(matched);
             if (direct || !sharedFilters.isEmpty()) {
                 replayed.add(new Forwarding(publish.envelope, List.of(new Receiver(peer, direct, sharedFilters, 0))));
             }
@@ -125,7 +139,7 @@ final class StartupReplay {
 
     private void removeExcess() {
         while (kept.size() > maxMessages || bytes > maxBytes) {
-            bytes -= kept.pollFirst().envelope.memoryBytes();
+            bytes -= kept.pollFirst().bytes;
         }
     }
 

@@ -238,7 +238,10 @@ final class SessionRegistry {
         QueuedMessage message = new QueuedMessage(
                         envelope, delivery.sequence(), Kind.LIVE, delivery.fromPeer(), round.nowNs())
                 .confirmedAs(delivery.receipt());
-        for (Long handle : delivery.subscriptions()) {
+        // Without iterators, which only the second compiler of the JVM removes.
+        List<Long> handles = delivery.subscriptions();
+        for (int i = 0, count = handles.size(); i < count; i++) {
+            Long handle = handles.get(i);
             Session session = byHandle.get(handle);
             if (session == null) {
                 meters.dropped(ended.getOrDefault(handle, Meters.Dropped.DISCONNECTED), envelope.topic(), 1);
@@ -247,9 +250,15 @@ final class SessionRegistry {
                 offer(message, session, round);
             }
         }
+        if (!delivery.assignments().isEmpty()) {
+            deliverToGroups(delivery, message, round);
+        }
+    }
+
+    private void deliverToGroups(Delivery delivery, QueuedMessage message, DeliveryRound round) {
         for (Assignment pick : delivery.assignments()) {
             Redelivery redelivery = new Redelivery(
-                    envelope,
+                    delivery.envelope(),
                     pick.sharedFilter(),
                     pick.hops(),
                     delivery.sequence(),

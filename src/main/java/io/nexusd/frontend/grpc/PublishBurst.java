@@ -20,7 +20,7 @@ import java.util.Map;
 final class PublishBurst {
     /** The result of one request. Its numbers are complete once the burst is settled. */
     static final class Result {
-        private static final byte[] NO_ERROR = new byte[0];
+        private static final byte[] NONE = new byte[0];
 
         /** ASCII; empty for a refused request. */
         private final String messageId;
@@ -31,8 +31,8 @@ final class PublishBurst {
         private int dropped;
         private int blocked;
         private int waiting;
-        /** Empty unless the publisher waits for them. */
-        private List<NodeReceipt> receipts = List.of();
+        /** The encoded field with the receipts; empty unless the publisher waits for them. */
+        private byte[] receipts = NONE;
 
         private Result(String messageId, byte[] error) {
             this.messageId = messageId;
@@ -51,14 +51,13 @@ final class PublishBurst {
         }
 
         void receipts(List<NodeReceipt> newReceipts) {
-            receipts = newReceipts;
+            receipts = PublishResponse.newBuilder()
+                    .addAllReceipts(newReceipts)
+                    .build()
+                    .toByteArray();
         }
 
         private int size() {
-            int receiptBytes = 0;
-            for (NodeReceipt receipt : receipts) {
-                receiptBytes += ProtoFieldWriter.delimitedBytes(receipt.getSerializedSize());
-            }
             int idBytes = messageId.isEmpty() ? 0 : 2 + ProtoFieldWriter.delimitedBytes(messageId.length());
             int errorBytes = error.length == 0 ? 0 : ProtoFieldWriter.delimitedBytes(error.length);
             return idBytes
@@ -67,7 +66,7 @@ final class PublishBurst {
                     + numberBytes(dropped)
                     + numberBytes(blocked)
                     + numberBytes(waiting)
-                    + receiptBytes;
+                    + receipts.length;
         }
 
         /** Returns the result as an encoded PublishResponse. */
@@ -89,8 +88,9 @@ final class PublishBurst {
             }
             at = number(target, at, PublishResponse.SUBSCRIBERS_DROPPED_FIELD_NUMBER, dropped);
             at = number(target, at, PublishResponse.SUBSCRIBERS_BLOCKED_FIELD_NUMBER, blocked);
-            for (NodeReceipt receipt : receipts) {
-                at = ProtoFieldWriter.bytes(target, at, PublishResponse.RECEIPTS_FIELD_NUMBER, receipt.toByteArray());
+            if (receipts.length > 0) {
+                System.arraycopy(receipts, 0, target, at, receipts.length);
+                at += receipts.length;
             }
             return number(target, at, PublishResponse.SUBSCRIBERS_WAITING_FIELD_NUMBER, waiting);
         }
@@ -155,7 +155,7 @@ final class PublishBurst {
 
     /** Adds an accepted request. The span may be null. */
     void accept(Envelope envelope, Spans.Span span) {
-        Result result = new Result(envelope.messageId(), Result.NO_ERROR);
+        Result result = new Result(envelope.messageId(), Result.NONE);
         results.add(result);
         envelopes.add(envelope);
         accepted.add(result);
@@ -239,37 +239,27 @@ final class PublishBurst {
 
     /** Encodes the responses, one frame for each frame of requests. */
     Buffer frames() {
-        int size = 0;
-        int first = 0;
-        for (int end : frameEnds) {
-            size += GrpcFrames.PREFIX_BYTES + frameSize(first, end);
-            first = end;
+        int[] sizes = new int[results.size()];
+        int size = frameEnds.size() * GrpcFrames.PREFIX_BYTES;
+        for (int i = 0; i < sizes.length; i++) {
+            sizes[i] = results.get(i).size();
+            size += batches ? ProtoFieldWriter.delimitedBytes(sizes[i]) : sizes[i];
         }
         byte[] frames = new byte[size];
         int at = 0;
-        first = 0;
+        int first = 0;
         for (int end : frameEnds) {
-            GrpcFrames.writePrefix(frames, at, frameSize(first, end));
+            int prefixAt = at;
             at += GrpcFrames.PREFIX_BYTES;
             for (int i = first; i < end; i++) {
-                Result result = results.get(i);
                 if (batches) {
-                    at = ProtoFieldWriter.delimiter(
-                            frames, at, PublishBatchResponse.RESPONSES_FIELD_NUMBER, result.size());
+                    at = ProtoFieldWriter.delimiter(frames, at, PublishBatchResponse.RESPONSES_FIELD_NUMBER, sizes[i]);
                 }
-                at = result.writeTo(frames, at);
+                at = results.get(i).writeTo(frames, at);
             }
+            GrpcFrames.writePrefix(frames, prefixAt, at - prefixAt - GrpcFrames.PREFIX_BYTES);
             first = end;
         }
         return GrpcFrames.wrap(frames);
-    }
-
-    private int frameSize(int first, int end) {
-        int size = 0;
-        for (int i = first; i < end; i++) {
-            int response = results.get(i).size();
-            size += batches ? ProtoFieldWriter.delimitedBytes(response) : response;
-        }
-        return size;
     }
 }

@@ -32,7 +32,8 @@ final class PublishIntake {
     private final Supplier<Settings> settings;
     private final PublishRights rights;
     private final Utf8String source;
-    private final PublishRequestDecoder request = new PublishRequestDecoder();
+    /** Replaced after each burst, because the garbage collector makes it expensive to set the fields of an object that has lived long. */
+    private PublishRequestDecoder request = new PublishRequestDecoder();
 
     PublishIntake(
             Bus bus,
@@ -87,6 +88,7 @@ final class PublishIntake {
      * @param isSingle whether the burst is one request, which is joined with others of the same turn
      */
     Future<?> route(PublishBurst burst, boolean isSingle) {
+        request = new PublishRequestDecoder(request);
         // With the policy block the reply waits for the slowest receiver of all messages, so calls are not joined.
         boolean isJoined = isSingle
                 && !burst.awaitsReceipts()

@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A decoder of PublishRequests without the generated class, which is used only for unusual or malformed bytes. One instance decodes the
- * requests of all calls of an event loop in turn. Not thread-safe.
+ * A decoder of PublishRequests without the generated class, which is used only for unusual or malformed bytes. One instance decodes one
+ * request after another. Not thread-safe.
  */
 public final class PublishRequestDecoder {
     /**
@@ -28,7 +28,7 @@ public final class PublishRequestDecoder {
      */
     private static final int FIXED_EVENT_BYTES = 2 * 38 + 4 * 11 + 13 + 2 * 6 + 124;
 
-    private final Utf8StringCache texts = new Utf8StringCache();
+    private final Utf8StringCache texts;
     private final ProtoFieldReader fields = new ProtoFieldReader();
     private final HeaderDecoder headerReader = new HeaderDecoder();
     private byte[] bytes;
@@ -45,6 +45,16 @@ public final class PublishRequestDecoder {
     private Map<String, String> headers;
     /** The last valid topic. */
     private Utf8String validTopic;
+
+    public PublishRequestDecoder() {
+        texts = new Utf8StringCache();
+    }
+
+    /** Creates a decoder that takes over the caches of another one. */
+    PublishRequestDecoder(PublishRequestDecoder previous) {
+        texts = previous.texts;
+        validTopic = previous.validTopic;
+    }
 
     /**
      * Decodes the request in a range of an array.
