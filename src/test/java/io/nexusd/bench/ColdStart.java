@@ -225,21 +225,11 @@ public final class ColdStart implements Runnable {
                 "--size", String.valueOf(payloadBytes),
                 "--warm-up", "0",
                 "--duration", String.valueOf(seconds)));
-        if (publishTo.address().startsWith("nats:")) {
-            NatsLoad load = new NatsLoad();
-            new CommandLine(load).parseArgs(options.toArray(String[]::new));
-            return load.measure(progress);
-        }
-        CommandLine command =
-                BenchCommand.commandLine(System.out, System.err).setCaseInsensitiveEnumValuesAllowed(true);
-        if (isMesh) {
+        if (subscribeAt != publishTo) {
             // Only the answers of the first daemon limit the publisher, as in an application.
             options.addAll(List.of("--wait-for", "answers"));
         }
-        command.parseArgs(options.toArray(String[]::new));
-        try (BenchRun run = new BenchRun(((BenchCommand) command.getCommand()).plan())) {
-            return run.run(progress);
-        }
+        return InProcessLoad.run(options, progress);
     }
 
     private void print(PrintStream out) {

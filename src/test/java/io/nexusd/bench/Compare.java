@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -328,9 +327,7 @@ public final class Compare implements Runnable {
         for (int i = 0; i < ratios.length; i++) {
             ratios[i] = figure.applyAsDouble(own.get(i)) / figure.applyAsDouble(peer.get(i));
         }
-        Arrays.sort(ratios);
-        return String.format(
-                Locale.ROOT, "**%.2f** (%.2f to %.2f)", Median.of(ratios), ratios[0], ratios[ratios.length - 1]);
+        return Median.withRange(ratios);
     }
 
     private static double latency(JsonObject result, String percentile) {
