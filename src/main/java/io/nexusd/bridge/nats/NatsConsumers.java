@@ -67,8 +67,7 @@ final class NatsConsumers {
                 .filter(consumer -> own.matcher(consumer.getName()).matches())
                 .max(Comparator.comparingInt(consumer -> number(own, consumer.getName())));
         if (last.isEmpty()) {
-            DeliverPolicy start = route.start() == Start.EARLIEST ? DeliverPolicy.All : DeliverPolicy.New;
-            return create(route.group(), ConsumerConfiguration.builder().deliverPolicy(start));
+            return create(route.group(), first());
         }
         ConsumerInfo info = last.get();
         for (int waitedMs = 0; isInUse(info) && waitedMs < NOTICE_MS; waitedMs += CHECK_MS) {
@@ -78,13 +77,30 @@ final class NatsConsumers {
         if (info.getNumAckPending() == 0 || isInUse(info)) {
             return create(info.getName(), ConsumerConfiguration.builder(info.getConsumerConfiguration()));
         }
-        String next = create(
-                route.group() + "--" + (number(own, info.getName()) + 1),
-                ConsumerConfiguration.builder()
-                        .deliverPolicy(DeliverPolicy.ByStartSequence)
-                        .startSequence(info.getAckFloor().getStreamSequence() + 1));
+        String next =
+                create(route.group() + "--" + (number(own, info.getName()) + 1), startingAt(firstUnconfirmed(info)));
         management.deleteConsumer(stream, info.getName());
         return next;
+    }
+
+    /** The first consumer of a group. The end of the stream is stated as a number, which a successor can read. */
+    private ConsumerConfiguration.Builder first() throws IOException, JetStreamApiException {
+        return route.start() == Start.EARLIEST
+                ? ConsumerConfiguration.builder().deliverPolicy(DeliverPolicy.All)
+                : startingAt(management.getStreamInfo(stream).getStreamState().getLastSequence() + 1);
+    }
+
+    private static ConsumerConfiguration.Builder startingAt(long sequence) {
+        return ConsumerConfiguration.builder()
+                .deliverPolicy(DeliverPolicy.ByStartSequence)
+                .startSequence(sequence);
+    }
+
+    /** Until the first acknowledgement, the server reports a floor of 0, wherever the consumer has begun. */
+    private static long firstUnconfirmed(ConsumerInfo info) {
+        return Math.max(
+                info.getAckFloor().getStreamSequence() + 1,
+                info.getConsumerConfiguration().getStartSequence());
     }
 
     /** Whether somebody reads while records are not acknowledged: another bridge, or a connection whose end the server has not noticed. */
