@@ -182,6 +182,30 @@ class KafkaBridgeIT {
         }
     }
 
+    @Test
+    void shouldPublishWhatIsWrittenAsSoonAsANewSourceIsReady() throws Exception {
+        kafka.addTopic("news", 1, Map.of());
+        bridge.configure(engine() + """
+                routes:
+                  news:
+                    direction: source
+                    start: latest
+                    topics: [{from: news, to: news}]
+                """);
+        List<String> received = new CopyOnWriteArrayList<>();
+        client.subscribe("news", message -> received.add(message.text()));
+        try (KafkaProducer<String, String> producer = kafka.producer()) {
+            producer.send(new ProducerRecord<>("news", "before")).get();
+            try (TestDaemon process = bridge.start().awaitReady()) {
+                producer.send(new ProducerRecord<>("news", "after")).get();
+                await().atMost(PATIENCE)
+                        .untilAsserted(() -> assertThat(received)
+                                .as(() -> process.body("/varz"))
+                                .containsExactly("after"));
+            }
+        }
+    }
+
     /** The headers are those of docs/bridges.md. */
     @Test
     void shouldWriteRecordsThatAForeignProgramReads() {

@@ -31,6 +31,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 
 /** Reads the partitions that the group of a route gives to this consumer. */
@@ -45,6 +46,9 @@ final class KafkaSource implements Source {
     private final KafkaOffsets offsets;
     /** Records that the consumer has returned beyond the limit of the caller. */
     private final Deque<ConsumerRecord<byte[], byte[]>> waiting = new ArrayDeque<>();
+
+    /** The records that were confirmed since the last commit that was awaited. A crash repeats them, so they count towards the window. */
+    private int uncommitted;
 
     private long committedNs = System.nanoTime();
     private long answeredNs = System.nanoTime();
@@ -65,13 +69,17 @@ final class KafkaSource implements Source {
     /** Joins the group. Fails if there is no topic for the route. */
     void subscribe() throws EngineException {
         Pattern topics = topics(route);
-        Set<String> names;
+        Map<String, List<PartitionInfo>> matching;
+        Map<TopicPartition, Long> starts;
         try {
-            names = consumer.listTopics(KafkaClients.ANSWER_WITHIN).keySet();
+            matching = new HashMap<>(consumer.listTopics(KafkaClients.ANSWER_WITHIN));
+            matching.keySet().removeIf(topics.asMatchPredicate().negate());
+            // Now, because the route is ready some seconds before the group assigns its partitions.
+            starts = route.start() == Start.LATEST ? endsOfNew(matching.values()) : Map.of();
         } catch (KafkaException e) {
             throw unavailable.apply(e);
         }
-        if (names.stream().noneMatch(name -> topics.matcher(name).matches())) {
+        if (matching.isEmpty()) {
             throw new EngineException("no topic of Kafka matches "
                     + route.topics().stream().map(TopicRule::from).toList() + "; create one");
         }
@@ -79,7 +87,7 @@ final class KafkaSource implements Source {
             @Override
             public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
                 if (route.start() == Start.LATEST) {
-                    beginAtTheEnd(partitions);
+                    beginAt(starts, partitions);
                 }
             }
 
@@ -111,29 +119,48 @@ final class KafkaSource implements Source {
         return Pattern.compile("(?!" + Pattern.quote(route.deadLetter()) + "$)(?:" + names + ")");
     }
 
-    /** Commits the end of partitions that are new to the group, so that a successor does not begin at a later one. */
-    private void beginAtTheEnd(Collection<TopicPartition> partitions) {
+    /** The ends of the partitions that are new to the group. */
+    private Map<TopicPartition, Long> endsOfNew(Collection<List<PartitionInfo>> topics) {
+        List<TopicPartition> partitions = topics.stream()
+                .flatMap(List::stream)
+                .map(info -> new TopicPartition(info.topic(), info.partition()))
+                .toList();
+        return consumer.endOffsets(withoutPosition(partitions), KafkaClients.ANSWER_WITHIN);
+    }
+
+    private List<TopicPartition> withoutPosition(Collection<TopicPartition> partitions) {
         Map<TopicPartition, OffsetAndMetadata> known = consumer.committed(new HashSet<>(partitions));
-        List<TopicPartition> fresh = partitions.stream()
+        return partitions.stream()
                 .filter(partition -> known.get(partition) == null)
                 .toList();
-        Map<TopicPartition, OffsetAndMetadata> ends = new HashMap<>();
-        consumer.endOffsets(fresh).forEach((partition, end) -> {
-            consumer.seek(partition, end);
-            ends.put(partition, new OffsetAndMetadata(end));
-        });
-        consumer.commitSync(ends);
+    }
+
+    /** Commits the start of partitions that are still new to the group, so that a successor does not begin at a later one. */
+    private void beginAt(Map<TopicPartition, Long> starts, Collection<TopicPartition> assigned) {
+        Map<TopicPartition, OffsetAndMetadata> positions = new HashMap<>();
+        for (TopicPartition partition : withoutPosition(assigned)) {
+            // A partition that was created after the start of the route has only later records.
+            long start = starts.getOrDefault(partition, 0L);
+            consumer.seek(partition, start);
+            positions.put(partition, new OffsetAndMetadata(start));
+        }
+        consumer.commitSync(positions);
     }
 
     @Override
     public List<InboundRecord> poll(int limit, Duration wait) throws EngineException {
+        if (limit > 0 && uncommitted > limit / 2) {
+            offsets.commitNow();
+            uncommitted = 0;
+        }
+        int room = Math.max(0, limit - uncommitted);
         try {
-            read(limit, wait);
+            read(room, wait);
         } catch (KafkaException e) {
             throw unavailable.apply(e);
         }
         List<InboundRecord> records = new ArrayList<>();
-        while (records.size() < limit && !waiting.isEmpty()) {
+        while (records.size() < room && !waiting.isEmpty()) {
             records.add(inbound(waiting.remove()));
         }
         return records;
@@ -200,6 +227,7 @@ final class KafkaSource implements Source {
 
     @Override
     public void confirm(InboundRecord record) {
+        uncommitted++;
         offsets.processed(new TopicPartition(record.name(), Integer.parseInt(record.partition())), record.offset());
     }
 

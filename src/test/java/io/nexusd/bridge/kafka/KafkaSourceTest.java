@@ -12,6 +12,8 @@ import io.nexusd.model.bridge.Naming;
 import io.nexusd.model.bridge.RecordKey;
 import io.nexusd.model.bridge.TopicRule;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,6 +22,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
@@ -47,12 +50,14 @@ class KafkaSourceTest {
     }
 
     private KafkaSource subscribed(Start start) throws EngineException {
-        consumer.updatePartitions("a.x", List.of());
+        consumer.updatePartitions("a.x", List.of(new PartitionInfo("a.x", FIRST.partition(), null, null, null)));
         consumer.updateBeginningOffsets(Map.of(FIRST, 0L, SECOND, 0L));
         consumer.updateEndOffsets(Map.of(FIRST, 7L, SECOND, 7L));
         KafkaSource source = new KafkaSource(
                 consumer, route(start, "", "a.*"), failure -> new EngineException(failure.getMessage(), failure));
         source.subscribe();
+        // The mock assigns known partitions at once and without notice, unlike a group.
+        consumer.rebalance(List.of());
         return source;
     }
 
@@ -104,6 +109,37 @@ class KafkaSourceTest {
         consumer.rebalance(List.of(FIRST));
         assertThat(committed().get(FIRST).offset()).isEqualTo(7);
         assertThat(consumer.position(FIRST)).isEqualTo(7);
+    }
+
+    @Test
+    void shouldReadWhatWasWrittenBeforeTheGroupAssignedThePartitions() throws EngineException {
+        subscribed(Start.LATEST);
+        consumer.updateEndOffsets(Map.of(FIRST, 9L));
+
+        consumer.rebalance(List.of(FIRST, SECOND));
+
+        assertThat(consumer.position(FIRST)).isEqualTo(7);
+        assertThat(consumer.position(SECOND))
+                .as("a partition that was created later")
+                .isZero();
+    }
+
+    @Test
+    void shouldReadAtMostAWindowBeyondTheCommittedPosition() throws EngineException {
+        KafkaSource source = subscribed(Start.EARLIEST);
+        consumer.rebalance(List.of(FIRST));
+        add(FIRST, 1000);
+        Deque<InboundRecord> inFlight = new ArrayDeque<>();
+
+        for (int turn = 0; turn < 40; turn++) {
+            inFlight.addAll(source.poll(100 - inFlight.size(), Duration.ZERO));
+            long position =
+                    committed().getOrDefault(FIRST, new OffsetAndMetadata(0)).offset();
+            assertThat(inFlight.getLast().offset()).isLessThan(position + 100);
+            for (int i = 0; i < turn; i++) {
+                source.confirm(inFlight.remove());
+            }
+        }
     }
 
     @Test
