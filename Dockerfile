@@ -2,7 +2,8 @@
 # The image that k8s/ runs:  docker build -t nexusd:0.1.0 .
 # Without a Docker daemon: `mvn -Pimage -DskipTests package`, see docs/kubernetes.md.
 
-ARG BUILD_IMAGE=maven:3.9-eclipse-temurin-17
+# The JVM of the image is that of the build. Java 17 works too; with 25, the daemon starts faster.
+ARG BUILD_IMAGE=maven:3.9-eclipse-temurin-25
 ARG RUNTIME_IMAGE=debian:12-slim
 
 FROM ${BUILD_IMAGE} AS build
@@ -33,7 +34,7 @@ FROM ${RUNTIME_IMAGE}
 COPY --from=build /opt/java /opt/java
 COPY --from=build /app /app
 COPY --from=build /lib-tls /usr/lib
-# The class archive is valid only for this jar and JVM, so it is created in the final image.
+# The AOT cache, or the class archive of an older JVM, is valid only for this jar and JVM, so it is created in the final image.
 RUN PATH=/opt/java/bin:$PATH /app/nexusd-archive
 # Keeps the JVM below the memory limit of the container; the StatefulSet has the same options.
 ENV PATH=/opt/java/bin:/usr/local/bin:/usr/bin:/bin \

@@ -1,6 +1,7 @@
 package io.nexusd.config;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,15 +35,17 @@ final class Flags {
     private Flags() {}
 
     static Given parse(String[] args) {
-        // Most daemons are started in one of these two ways. Without the parser they start a sixth faster, since its
-        // classes cannot be archived.
-        if (args.length == 0) {
-            return new Given(Map.of(), Set.of(), List.of());
+        // Most command lines are pairs of a flag and its value. Without the parser a daemon starts a sixth faster.
+        Set<String> unused = new HashSet<>(Set.of(CONFIG));
+        Keys.ALL.forEach(key -> unused.addAll(key.flags()));
+        Map<String, String> values = new LinkedHashMap<>();
+        for (int i = 0; i < args.length; i += 2) {
+            if (!unused.remove(args[i]) || i + 1 == args.length || args[i + 1].startsWith("-")) {
+                return parseAny(args);
+            }
+            values.put(args[i], args[i + 1]);
         }
-        if (args.length == 2 && args[0].equals(CONFIG) && !args[1].startsWith("-")) {
-            return new Given(Map.of(CONFIG, args[1]), Set.of(), List.of());
-        }
-        return parseAny(args);
+        return new Given(values, Set.of(), List.of());
     }
 
     /** Parses any command line. */

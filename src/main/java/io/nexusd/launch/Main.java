@@ -10,6 +10,7 @@ import io.nexusd.config.EffectiveConfig;
 import io.nexusd.config.LoadResult;
 import io.nexusd.model.Version;
 import io.nexusd.systemd.ServiceManager;
+import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.transport.Transport;
 import java.io.BufferedOutputStream;
@@ -51,6 +52,7 @@ public final class Main {
             case "acl" -> exit(AclCommand.run(rest, System.getenv(), System.out, System.err));
             case "token" -> exit(TokenCommand.run(rest, System.out, System.err));
             case "cds-train-cli" -> exit(CdsTraining.run());
+            case "cds-train-daemon" -> DaemonTraining.run(rest);
             default -> daemon(args);
         }
     }
@@ -111,7 +113,8 @@ public final class Main {
         return new PrintStream(new BufferedOutputStream(stream), true, StandardCharsets.UTF_8);
     }
 
-    private static void daemon(String[] args) {
+    /** Starts the daemon of this process. If it cannot start, the process ends. */
+    static Future<Node> daemon(String[] args) {
         // Install the handlers first, since a stop may be requested during the start.
         Promise<Node> running = Promise.promise();
         ProcessSignals.handle(running);
@@ -123,6 +126,7 @@ public final class Main {
         } else if (result instanceof LoadResult.Loaded loaded) {
             run(loaded, running);
         }
+        return running.future();
     }
 
     private static void run(LoadResult.Loaded loaded, Promise<Node> running) {

@@ -74,7 +74,9 @@ class ProbesIT {
                 .environment("NEXUSD_PEERS_DIAL_TIMEOUT_MS", "300000")
                 .start()
                 .awaitReady()) {
-            assertThat(daemon.status("/configz")).as("the component that starts last").isEqualTo(200);
+            assertThat(daemon.status("/configz"))
+                    .as("the component that starts last")
+                    .isEqualTo(200);
         }
     }
 

@@ -47,6 +47,17 @@ class CommandLineTest {
     }
 
     @Test
+    void shouldParsePairsOfFlagAndValueLikeAllOtherCommandLines() {
+        for (String flag : Flags.spec().optionsMap().keySet()) {
+            for (String value : List.of("x", "", "a,b", "a=b", "\"a b\"", "@file", "${HOME}", "-1")) {
+                String[] words = {"--peers", "one:1", flag, value, "--name", "n"};
+
+                assertThat(Flags.parse(words)).as("%s '%s'", flag, value).isEqualTo(Flags.parseAny(words));
+            }
+        }
+    }
+
+    @Test
     void shouldPrintTheVersion() {
         assertThat(show(Map.of(), "--version")).isEqualTo(new ShowAndExit(0, "nexusd " + Version.current() + "\n", ""));
     }

@@ -55,7 +55,7 @@ final class AppImage {
 
     private static boolean isFresh(Path app) throws IOException {
         Path jar = app.resolve("nexusd.jar");
-        return Files.exists(app.resolve("nexusd.jsa"))
+        return (Files.exists(app.resolve("nexusd.jsa")) || Files.exists(app.resolve("nexusd.aot")))
                 && Files.exists(app.resolve("nexusd-cli.jsa"))
                 && modifiedAtUs(jar) == modifiedAtUs(TestDaemon.jar());
     }
@@ -83,6 +83,7 @@ final class AppImage {
     private static void build(Path app) throws IOException {
         Files.createDirectories(app);
         // If this method is interrupted, the old archives must not be taken for those of the new jar.
+        Files.deleteIfExists(app.resolve("nexusd.aot"));
         Files.deleteIfExists(app.resolve("nexusd.jsa"));
         Files.deleteIfExists(app.resolve("nexusd-cli.jsa"));
         Files.copy(

@@ -1,0 +1,45 @@
+package io.nexusd.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.testkit.ShellCommand;
+import io.nexusd.testkit.TestDaemon;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The options that {@code bin/nexusd} chooses on a small host give way to those of the operator. */
+class StartScriptIT {
+    private static final String OPTIONS = "-XX:+UseParallelGC -XX:+PrintCommandLineFlags";
+
+    @ParameterizedTest
+    @ValueSource(strings = {"NEXUSD_JAVA_OPTS", "JDK_JAVA_OPTIONS", "JAVA_TOOL_OPTIONS"})
+    void shouldUseTheCollectorOfTheEnvironment(String variable) {
+        assertThat(start(variable + "=" + OPTIONS)).contains("+UseParallelGC").doesNotContain("+UseSerialGC");
+    }
+
+    @Test
+    void shouldUseTheCollectorOfAFileOfOptions(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("options"), OPTIONS);
+
+        assertThat(start("NEXUSD_JAVA_OPTS=@" + file))
+                .contains("+UseParallelGC")
+                .doesNotContain("+UseSerialGC");
+    }
+
+    private static String start(String variable) {
+        // nproc reports the number of threads as that of the processors.
+        return ShellCommand.run(
+                "env",
+                "OMP_NUM_THREADS=2",
+                "NEXUSD_JAR=" + TestDaemon.jar(),
+                variable,
+                "sh",
+                "bin/nexusd",
+                "--version");
+    }
+}
