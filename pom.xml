@@ -630,7 +630,7 @@
       </plugin>
 
       <!-- The classes of the daemon and of the command line client, archived for bin/nexusd and bin/nexusd-cli, and for the daemons
-           of tests, to start fast. Where one cannot be made the build goes on, and the program starts without it. -->
+           of tests, to start fast. Where one cannot be made the build continues, and the program starts without it. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>

@@ -112,7 +112,7 @@ export function slowest(sample: Sample, most: number): Receiver[] {
   return firstOf([...clients.map(ofClient), ...peers.map(ofPeer)], most, (a, b) => compare(a.behind, b.behind, a.fill ?? 0, b.fill ?? 0, a.waiting, b.waiting));
 }
 
-/** Whoever is behind comes first, then the fullest queue, then the longest one. */
+/** Receivers that are behind come first, then the fullest queue, then the longest one. */
 function compare(aBehind: boolean, bBehind: boolean, aFill: number, bFill: number, aWaiting: number, bWaiting: number): number {
   return Number(bBehind) - Number(aBehind) || bFill - aFill || bWaiting - aWaiting;
 }

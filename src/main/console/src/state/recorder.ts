@@ -79,7 +79,7 @@ export class Recorder<T, F extends string> {
     }
   }
 
-  /** Keeps the values that can be read as they are now, or no longer. Recording goes on. */
+  /** Keeps the values that can be read as they are now, or no longer. Recording continues. */
   hold(isHeld: boolean): void {
     this.held = isHeld ? structuredClone(this.recorded) : undefined;
   }

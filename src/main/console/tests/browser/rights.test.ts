@@ -64,7 +64,7 @@ test.skipIf(URL_OF_NODE === undefined)("a viewer sees his topics and can change 
   await page.close();
 });
 
-test.skipIf(URL_OF_NODE === undefined)("a sender is told which topics are not his before he sends", async () => {
+test.skipIf(URL_OF_NODE === undefined)("a forbidden topic is marked before the message is sent", async () => {
   const { page, open } = await openAs("sender");
   await open("send?topic=secret/plan");
   await page.getByText("You may not publish on this topic.").waitFor();

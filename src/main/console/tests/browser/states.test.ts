@@ -40,7 +40,7 @@ test("a split mesh of 100 nodes, lost messages and a slow receiver are seen at o
   await page.close();
 });
 
-test("a lost connection is told, the old values stay, and the console connects again", async () => {
+test("a lost connection is reported, the old values stay, and the console connects again", async () => {
   const { node, page } = await open({});
   await page.getByRole("heading", { name: /Whole/ }).waitFor();
   node.close();

@@ -50,7 +50,7 @@ test("only the samples of the last seconds are kept", () => {
   expect(recorder.recent("early", "messages")).toBeNaN();
 });
 
-test("held values stay while recording goes on", () => {
+test("held values stay while recording continues", () => {
   const recorder = create();
   recorder.record(1000, 1000, [{ id: "a", messages: 1, queued: 1 }]);
   recorder.hold(true);

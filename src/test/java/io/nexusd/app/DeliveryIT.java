@@ -282,16 +282,16 @@ class DeliveryIT {
 
     @Test
     void shouldCreateSubscriptionForAnIdOfAnotherNode() {
-        try (ForeignSubscription here = client.subscribe("anew")) {
-            publish("anew", 0, 5);
+        try (ForeignSubscription here = client.subscribe("renumbered")) {
+            publish("renumbered", 0, 5);
             here.awaitMessages(5);
             ResumeSubscribeRequest request = replay("sub-of-another-node")
-                    .addTopics("anew")
+                    .addTopics("renumbered")
                     .setLastMessageId(here.messages().get(2).getMessageId())
-                    .putLastSequencePerTopic("anew", 777)
+                    .putLastSequencePerTopic("renumbered", 777)
                     .build();
             try (ForeignSubscription resumed = client.resume(request)) {
-                publish("anew", 5, 6);
+                publish("renumbered", 5, 6);
                 resumed.awaitMessages(1);
                 assertThat(resumed.id()).isEqualTo("sub-of-another-node");
                 assertThat(resumed.info().getGapDetected()).isTrue();
