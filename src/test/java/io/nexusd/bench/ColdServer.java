@@ -109,11 +109,7 @@ final class ColdServer implements AutoCloseable {
         } else {
             command.add("bin/nexusd");
         }
-        command.addAll(List.of(
-                "--name",
-                "cold-" + port,
-                "--cluster",
-                "cold-" + ProcessHandle.current().pid()));
+        command.addAll(List.of("--name", "cold-" + port, "--config", configuration()));
         command.addAll(List.of("--bind", "127.0.0.1", "--advertise", "127.0.0.1", "--multicast", "false"));
         command.addAll(List.of("--app-port", String.valueOf(port), "--admin-port", String.valueOf(adminPort)));
         command.addAll(List.of("--mesh-port", String.valueOf(meshPort), "--log-level", "WARN"));
@@ -121,6 +117,19 @@ final class ColdServer implements AutoCloseable {
             command.addAll(List.of("--peers", peers));
         }
         return command;
+    }
+
+    /** Writes a file that every version of the daemon accepts, unlike conf/nexusd.yaml, and returns its path. */
+    private static String configuration() {
+        try {
+            Path file = Files.createTempFile("nexusd-cold-", ".yaml");
+            file.toFile().deleteOnExit();
+            Files.writeString(
+                    file, "cluster:\n  id: cold-" + ProcessHandle.current().pid() + "\n");
+            return file.toString();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static String imageOptions() {
