@@ -2,7 +2,7 @@
 #   docker compose up --build --wait
 # Grafana: http://127.0.0.1:3000, Prometheus: http://127.0.0.1:9090. See docs/docker.md.
 x-node: &node
-  image: nexusd:0.1.0
+  image: nexusd:0.2.0
   build: .
   command: [--config, /etc/nexusd]
   environment:

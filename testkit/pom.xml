@@ -9,7 +9,7 @@
   <groupId>io.nexusd</groupId>
   <artifactId>nexusd-testkit</artifactId>
   <!-- Version and dependencies are those of the daemon; ClientArtifactIT compares them. -->
-  <version>0.1.0</version>
+  <version>0.2.0</version>
   <packaging>jar</packaging>
   <name>NexusD testkit</name>
   <description>Starts a mesh of NexusD daemons for JUnit tests.</description>
