@@ -39,6 +39,7 @@
     <asm.version>9.10.1</asm.version>
     <grpc-java.version>1.85.1</grpc-java.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <nimbus.version>10.10</nimbus.version>
     <jnats.version>2.26.2</jnats.version>
     <kafka.version>4.4.0</kafka.version>
     <commons-compress.version>1.28.0</commons-compress.version>
@@ -209,6 +210,11 @@
       <artifactId>netty-transport-native-epoll</artifactId>
       <classifier>linux-riscv64</classifier>
       <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.nimbusds</groupId>
+      <artifactId>nimbus-jose-jwt</artifactId>
+      <version>${nimbus.version}</version>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
