@@ -19,7 +19,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- The time of every entry of what is built, so that it is the same twice. bin/nexusd-release sets the time of the commit. -->
+    <!-- The time of every entry of what is built, so that it is the same twice. scripts/nexusd-release sets the time of the commit. -->
     <project.build.outputTimestamp>2026-12-01T00:00:00Z</project.build.outputTimestamp>
     <vertx.version>5.0.7</vertx.version>
     <netty.version>4.2.18.Final</netty.version>
@@ -1063,7 +1063,7 @@ ${left.out}To run all of them, as root on Debian 12: .ci/run. It installs what t
       </build>
     </profile>
     <profile>
-      <!-- Sources, documentation of the code and bill of materials beside the jar; bin/nexusd-release calls it, see docs/release.md. -->
+      <!-- Sources, documentation of the code and bill of materials beside the jar; scripts/nexusd-release calls it, see docs/release.md. -->
       <id>release</id>
       <properties>
         <!-- Archives of classes fit one JVM, and no file of a release has them. -->
@@ -1155,7 +1155,7 @@ ${left.out}To run all of them, as root on Debian 12: .ci/run. It installs what t
       </build>
     </profile>
     <profile>
-      <!-- Makes the *Benchmark classes runnable; without it they are only compiled. See bin/nexusd-jmh. -->
+      <!-- Makes the *Benchmark classes runnable; without it they are only compiled. See scripts/nexusd-jmh. -->
       <id>jmh</id>
       <build>
         <plugins>

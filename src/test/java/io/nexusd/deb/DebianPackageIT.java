@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
-/** The content of the Debian package. {@code bin/nexusd-deb-test} tests the installation. */
+/** The content of the Debian package. {@code scripts/nexusd-deb-test} tests the installation. */
 class DebianPackageIT {
     private static DebianPackage deb;
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Pods with the resource limits of the manifests, under a load of 10,000 messages per second between them. However many of these
- * the machine can deliver, every message is accounted for and the limits hold. {@code bin/nexusd-measure} prints the throughput.
+ * the machine can deliver, every message is accounted for and the limits hold. {@code scripts/nexusd-measure} prints the throughput.
  * {@code -Dnexusd.pod-load-seconds=60} sets the duration.
  */
 @Tag("load")

@@ -117,7 +117,7 @@ class ScalingLabIT {
 
     /**
      * Starts three pods, each of which serves applications before the mesh is complete. Prints the times for {@code
-     * bin/nexusd-measure}.
+     * scripts/nexusd-measure}.
      */
     static Duration start(Cluster cluster) {
         cluster.apply(manifests());

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * A change of interest reaches every node at once. The interval of heartbeats is ten minutes here, so that they cannot carry it.
- * {@code bin/nexusd-measure --only interest} measures the time.
+ * {@code scripts/nexusd-measure --only interest} measures the time.
  */
 @ExtendWith(ShowLogs.class)
 class InterestSpreadLabIT {

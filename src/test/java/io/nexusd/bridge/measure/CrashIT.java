@@ -9,7 +9,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A short run of {@code bin/nexusd-bridge-measure crash}. */
+/** A short run of {@code scripts/nexusd-bridge-measure crash}. */
 class CrashIT {
     private static final int MESSAGES_PER_ROUND = 1500;
 
