@@ -194,7 +194,9 @@ class ArchitectureTest {
             .notDependOnEachOther()
             .ignoreDependency(alwaysTrue(), resideInAnyPackage(SHARED))
             .ignoreDependency(resideInAPackage("io.nexusd.launch.."), resideInAnyPackage(COMPONENTS))
-            .ignoreDependency(resideInAPackage("io.nexusd.frontend.."), resideInAPackage("io.nexusd.core.session.."))
+            .ignoreDependency(
+                    resideInAPackage("io.nexusd.frontend.."),
+                    resideInAnyPackage("io.nexusd.core.session..", "io.nexusd.core.publish.."))
             // Programs that use the Java client like any other application.
             .ignoreDependency(
                     resideInAnyPackage(

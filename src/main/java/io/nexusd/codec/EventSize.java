@@ -13,6 +13,12 @@ public final class EventSize {
     /** Largest encoding of the sequence number, the event field, the timestamp, and what a retained message has in addition. */
     public static final int NUMBERS_BYTES = 11 + 6 + 11 + 13;
 
+    /**
+     * The size of an event without the content of the request: two ids of 36 characters, timestamp, sequence number, delivery id and count,
+     * the lifetime of a retained message, the tags and lengths of the event and of a batch, and a trace context that the daemon adds.
+     */
+    public static final int FIXED_EVENT_BYTES = 2 * 38 + 4 * 11 + 13 + 2 * 6 + 124;
+
     private static final int RETAINED_BYTES = 2;
 
     private EventSize() {}
@@ -26,6 +32,20 @@ public final class EventSize {
         return maxPayloadBytes <= BoundedResponse.CLIENT_MESSAGE_BYTES
                 ? BoundedResponse.CLIENT_MESSAGE_BYTES
                 : (long) maxPayloadBytes + ENVELOPE_BYTES;
+    }
+
+    /** The size of the largest event with a message of this content: with the largest numbers, and in a batch of its own. */
+    public static long ofPublish(
+            String topic, int payloadBytes, String contentType, String correlationId, Map<String, String> headers) {
+        long size = (long) FIXED_EVENT_BYTES
+                + field(topic)
+                + ProtoFieldWriter.delimitedBytes(payloadBytes)
+                + field(contentType)
+                + field(correlationId);
+        for (Map.Entry<String, String> header : headers.entrySet()) {
+            size += ProtoFieldWriter.delimitedBytes(field(header.getKey()) + field(header.getValue()));
+        }
+        return size;
     }
 
     /** An upper bound of the size of a message as an event, exact but for a few bytes. */

@@ -38,6 +38,11 @@ public final class MessageIds {
         random = new SplittableRandom(seed);
     }
 
+    /** Creates a generator that shares no counter, so its ids are in order with those of others by the millisecond only. */
+    public MessageIds() {
+        this(new AtomicLong(), UUID.randomUUID().getLeastSignificantBits());
+    }
+
     /** The next id. It is greater than all earlier ones, even after a backward step of the clock. */
     @SuppressWarnings("deprecation") // The constructor that only copies ASCII.
     public String next(long nowMs) {

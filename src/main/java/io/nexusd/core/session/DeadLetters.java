@@ -2,10 +2,12 @@ package io.nexusd.core.session;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Routing;
-import io.nexusd.codec.EventSize;
+import io.nexusd.core.publish.PlainPublication;
+import io.nexusd.core.publish.Publication;
+import io.nexusd.core.publish.Publisher;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.MessageIds;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.Settings;
 import io.nexusd.security.Access;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Refusal;
@@ -19,7 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,16 +46,16 @@ final class DeadLetters {
     private static final long WINDOW_MS = 10_000;
 
     private final Bus bus;
-    private final NodeId self;
+    private final Publisher publisher;
     private final Meters meters;
-    private final Sessions.Rules rules;
+
     private final RateLimitedLog log;
 
     DeadLetters(Vertx vertx, Bus bus, NodeId self, Meters meters, Sessions.Rules rules) {
         this.bus = bus;
-        this.self = self;
+        publisher = new Publisher(self, new MessageIds(), rules.settings(), rules.access(), rules.audit(), bus.spans());
         this.meters = meters;
-        this.rules = rules;
+
         log = new RateLimitedLog(
                 vertx,
                 LINES_PER_WINDOW,
@@ -82,17 +83,18 @@ final class DeadLetters {
                     Meters.text(reason),
                     topic);
         }
-        Envelope letter = letter(session, message, topic, reason);
+        Publication letter = letter(session, message, topic, reason);
         if (!isAccepted(session, message, letter)) {
             meters.dropped(Dropped.UNDELIVERABLE, message.topic(), 1);
             return;
         }
-        bus.request(Routing.PUBLISH, new Routing.Publish(List.of(letter)))
+        publisher
+                .acceptOne(letter, envelope -> bus.request(Routing.PUBLISH, new Routing.Publish(List.of(envelope))))
                 .onSuccess(published -> meters.deadLettered(message.topic()))
                 .onFailure(e -> meters.dropped(Dropped.UNDELIVERABLE, message.topic(), 1));
     }
 
-    private boolean isAccepted(Session session, QueuedMessage message, Envelope letter) {
+    private boolean isAccepted(Session session, QueuedMessage message, Publication letter) {
         String topic = letter.topic();
         // A subscription may match its own dead letter topic. Without this rule, its dead letters would circulate
         // forever.
@@ -101,32 +103,17 @@ final class DeadLetters {
         if (topic.isEmpty() || isReturned) {
             return false;
         }
-        Optional<Refusal> refusal = refusal(rules.access().get(), session.caller(), topic);
-        refusal.ifPresent(denied -> rules.audit().refused(session.caller(), denied));
-        long limit = EventSize.limit(rules.settings().get().app().maxPayloadBytes());
-        return refusal.isEmpty() && EventSize.of(letter) <= limit;
+        return publisher.refusal(session.caller(), letter).isEmpty();
     }
 
-    private Envelope letter(Session session, QueuedMessage message, String topic, Redelivered reason) {
+    private static Publication letter(Session session, QueuedMessage message, String topic, Redelivered reason) {
         Envelope original = message.envelope();
         Map<String, String> headers = new HashMap<>(original.headers());
         headers.put(TOPIC_HEADER, original.topic());
         headers.put(REASON_HEADER, Meters.text(reason));
         headers.put(DELIVERIES_HEADER, String.valueOf(message.deliveries()));
         headers.put(SUBSCRIPTION_HEADER, session.id());
-        Settings.Delivery delivery = rules.settings().get().delivery();
-        long ttlMs = delivery.defaultMessageTtlMs();
-        return new Envelope(
-                UUID.randomUUID().toString(),
-                topic,
-                original.payload(),
-                original.contentType(),
-                System.currentTimeMillis(),
-                self.value(),
-                false,
-                original.correlationId(),
-                ttlMs,
-                headers,
-                Envelope.expiry(ttlMs, System.nanoTime()));
+        return new PlainPublication(
+                topic, original.payload(), original.contentType(), false, original.correlationId(), 0, headers);
     }
 }

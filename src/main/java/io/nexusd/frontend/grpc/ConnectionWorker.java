@@ -4,8 +4,8 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
 import io.nexusd.codec.EventSize;
 import io.nexusd.codec.ProtoFieldReader;
-import io.nexusd.codec.Utf8StringCache.Utf8String;
 import io.nexusd.core.flow.DrainWait;
+import io.nexusd.core.publish.Publisher;
 import io.nexusd.frontend.admin.AdminCalls;
 import io.nexusd.frontend.http.HttpFrontend;
 import io.nexusd.frontend.http.HttpRules;
@@ -106,10 +106,14 @@ final class ConnectionWorker {
         intake = new PublishIntake(
                 shared.bus(),
                 new PublishCoalescer(shared.vertx(), shared.bus()),
-                new MessageIds(shared.newestId(), seed),
-                () -> this.settings,
-                new PublishRights(() -> this.access, shared.audit()),
-                Utf8String.of(shared.self().value()));
+                new Publisher(
+                        shared.self(),
+                        new MessageIds(shared.newestId(), seed),
+                        () -> this.settings,
+                        () -> this.access,
+                        shared.audit(),
+                        shared.bus().spans()),
+                () -> this.settings);
         singlePublishes = new SinglePublishes(intake);
         methods = new ArrayList<>(shared.verticleMethods());
         methods.addAll(publishMethods());

@@ -3,6 +3,7 @@ package io.nexusd.frontend.grpc;
 import io.nexusd.bus.Routing.OverflowCount;
 import io.nexusd.bus.Routing.Published;
 import io.nexusd.codec.ProtoFieldWriter;
+import io.nexusd.core.publish.Publisher;
 import io.nexusd.model.Envelope;
 import io.nexusd.proto.sidecar.NodeReceipt;
 import io.nexusd.proto.sidecar.PublishBatchResponse;
@@ -17,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The requests of one read of a publishing call, with their results. */
-final class PublishBurst {
+final class PublishBurst implements Publisher.Accepted {
     /** The result of one request. Its numbers are complete once the burst is settled. */
     static final class Result {
         private static final byte[] NONE = new byte[0];
@@ -154,7 +155,8 @@ final class PublishBurst {
     }
 
     /** Adds an accepted request. The span may be null. */
-    void accept(Envelope envelope, Spans.Span span) {
+    @Override
+    public void accept(Envelope envelope, Spans.Span span) {
         Result result = new Result(envelope.messageId(), Result.NONE);
         results.add(result);
         envelopes.add(envelope);

@@ -2,12 +2,11 @@ package io.nexusd.frontend.grpc;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Routing;
-import io.nexusd.codec.Utf8StringCache.Utf8String;
-import io.nexusd.model.MessageIds;
+import io.nexusd.core.publish.Publication;
+import io.nexusd.core.publish.Publisher;
 import io.nexusd.model.Settings;
 import io.nexusd.proto.sidecar.WaitFor;
 import io.nexusd.security.Caller;
-import io.nexusd.telemetry.Spans;
 import io.nexusd.transport.grpc.GrpcStatusException;
 import io.vertx.core.Future;
 import io.vertx.grpc.common.GrpcStatus;
@@ -28,56 +27,41 @@ final class PublishIntake {
 
     private final Bus bus;
     private final PublishCoalescer coalescer;
-    private final MessageIds ids;
+    private final Publisher publisher;
     private final Supplier<Settings> settings;
-    private final PublishRights rights;
-    private final Utf8String source;
+
     /** Replaced after each burst, because the garbage collector makes it expensive to set the fields of an object that has lived long. */
     private PublishRequestDecoder request = new PublishRequestDecoder();
 
-    PublishIntake(
-            Bus bus,
-            PublishCoalescer coalescer,
-            MessageIds ids,
-            Supplier<Settings> settings,
-            PublishRights rights,
-            Utf8String source) {
+    PublishIntake(Bus bus, PublishCoalescer coalescer, Publisher publisher, Supplier<Settings> settings) {
         this.bus = bus;
         this.coalescer = coalescer;
-        this.ids = ids;
+        this.publisher = publisher;
         this.settings = settings;
-        this.rights = rights;
-        this.source = source;
     }
 
     /** Adds the message of an encoded request to a burst, or returns the reason to refuse it. */
     Optional<GrpcStatusException> accept(Caller caller, byte[] bytes, int from, int to, PublishBurst burst) {
         request.read(bytes, from, to);
-        Settings now = settings.get();
-        Optional<GrpcStatusException> problem = burst.admits(request.headers().size())
-                ? PublishRules.problemWith(request, now)
-                : Optional.of(TOO_MANY_HEADERS);
-        if (problem.isEmpty() && rights.areLimited()) {
-            problem = rights.problemWith(caller, request.utf8Topic(), request.retain());
+        return accept(caller, request, request.waitFor(), request.waitTimeoutMs(), burst);
+    }
+
+    /** Adds the message of a request to a burst, or returns the reason to refuse it. */
+    Optional<GrpcStatusException> accept(
+            Caller caller, Publication publication, int waitFor, int waitTimeoutMs, PublishBurst burst) {
+        Optional<GrpcStatusException> problem =
+                burst.admits(publication.headers().size())
+                        ? PublishRules.problemWithWait(waitFor, waitTimeoutMs)
+                        : Optional.of(TOO_MANY_HEADERS);
+        if (problem.isEmpty()) {
+            problem = publisher.refusal(caller, publication).map(PublishRules::status);
         }
         if (problem.isPresent()) {
             return problem;
         }
-        String messageId = ids.next(burst.nowMs());
-        Spans.Maker tracing = bus.spans().maker();
-        Spans.Span span = tracing == null ? null : tracing.beginPublish(request.topic(), messageId, request.headers());
-        long ttlMs = request.ttlMs() > 0 ? request.ttlMs() : now.delivery().defaultMessageTtlMs();
-        burst.accept(
-                request.envelope(
-                        messageId,
-                        burst.nowMs(),
-                        burst.nowNs(),
-                        source,
-                        span == null ? request.headers() : span.headers(),
-                        ttlMs),
-                span);
-        if (request.waitFor() == WaitFor.WAIT_DELIVERED_VALUE) {
-            burst.awaitReceipts(request.waitTimeoutMs() == 0 ? DEFAULT_WAIT_MS : request.waitTimeoutMs());
+        publisher.accept(publication, burst.nowMs(), burst.nowNs(), burst);
+        if (waitFor == WaitFor.WAIT_DELIVERED_VALUE) {
+            burst.awaitReceipts(waitTimeoutMs == 0 ? DEFAULT_WAIT_MS : waitTimeoutMs);
         }
         return Optional.empty();
     }

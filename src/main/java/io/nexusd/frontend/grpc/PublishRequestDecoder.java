@@ -1,19 +1,19 @@
 package io.nexusd.frontend.grpc;
 
 import io.nexusd.codec.EnvelopeEncoder;
+import io.nexusd.codec.EventSize;
 import io.nexusd.codec.HeaderDecoder;
 import io.nexusd.codec.MessageHead;
 import io.nexusd.codec.MessageSlice;
 import io.nexusd.codec.ProtoFieldReader;
-import io.nexusd.codec.ProtoFieldWriter;
 import io.nexusd.codec.Utf8StringCache;
 import io.nexusd.codec.Utf8StringCache.Utf8String;
+import io.nexusd.core.publish.Publication;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Topic;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.WaitFor;
 import io.nexusd.transport.grpc.GrpcStatusException;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 
@@ -21,12 +21,7 @@ import java.util.Optional;
  * A decoder of PublishRequests without the generated class, which is used only for unusual or malformed bytes. One instance decodes one
  * request after another. Not thread-safe.
  */
-public final class PublishRequestDecoder {
-    /**
-     * The size of an event without the content of the request: two ids of 36 characters, timestamp, sequence number, delivery id and count,
-     * the lifetime of a retained message, the tags and lengths of the event and of a batch, and a trace context that the daemon adds.
-     */
-    private static final int FIXED_EVENT_BYTES = 2 * 38 + 4 * 11 + 13 + 2 * 6 + 124;
+public final class PublishRequestDecoder implements Publication {
 
     private final Utf8StringCache texts;
     private final ProtoFieldReader fields = new ProtoFieldReader();
@@ -77,17 +72,14 @@ public final class PublishRequestDecoder {
         }
     }
 
-    String topic() {
+    @Override
+    public String topic() {
         return topic.string();
     }
 
-    /** The topic; equal topics are mostly the same instance. */
-    Utf8String utf8Topic() {
-        return topic;
-    }
-
     /** Returns the problem of an invalid topic. */
-    Optional<String> topicProblem() {
+    @Override
+    public Optional<String> topicProblem() {
         // Equal topics are mostly the same instance, because the cache of strings returns it.
         if (topic == validTopic) {
             return Optional.empty();
@@ -99,41 +91,30 @@ public final class PublishRequestDecoder {
         return problem;
     }
 
-    int payloadBytes() {
+    @Override
+    public int payloadBytes() {
         return payloadTo - payloadFrom;
     }
 
     /** An upper bound of {@link #eventBytes} that costs nothing to compute. */
-    long roughEventBytes() {
-        return (long) requestBytes + FIXED_EVENT_BYTES;
+    @Override
+    public long roughEventBytes() {
+        return (long) requestBytes + EventSize.FIXED_EVENT_BYTES;
     }
 
     /** The size of the largest MessageEvent with this message: with the largest numbers, and in a batch of its own. */
-    long eventBytes() {
-        long size = FIXED_EVENT_BYTES
-                + fieldBytes(topic.utf8().length)
-                + fieldBytes(payloadBytes())
-                + fieldBytes(contentType.utf8().length)
-                + fieldBytes(utf8Bytes(correlationId));
-        for (Map.Entry<String, String> header : headers.entrySet()) {
-            size += fieldBytes(fieldBytes(utf8Bytes(header.getKey())) + fieldBytes(utf8Bytes(header.getValue())));
-        }
-        return size;
+    @Override
+    public long eventBytes() {
+        return EventSize.ofPublish(topic(), payloadBytes(), contentType.string(), correlationId, headers);
     }
 
-    private static int fieldBytes(int length) {
-        return ProtoFieldWriter.delimitedBytes(length);
-    }
-
-    private static int utf8Bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8).length;
-    }
-
-    boolean retain() {
+    @Override
+    public boolean retain() {
         return retain;
     }
 
-    long ttlMs() {
+    @Override
+    public long ttlMs() {
         return ttlMs;
     }
 
@@ -147,6 +128,7 @@ public final class PublishRequestDecoder {
         return waitTimeoutMs;
     }
 
+    @Override
     public Map<String, String> headers() {
         return headers;
     }
@@ -157,6 +139,7 @@ public final class PublishRequestDecoder {
      * @param newHeaders the headers of the request, and those that the daemon adds
      * @param lifetimeMs 0 for none
      */
+    @Override
     public Envelope envelope(
             String messageId,
             long nowMs,

@@ -3,7 +3,7 @@ package io.nexusd.frontend.grpc;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Retention;
 import io.nexusd.codec.EventSize;
-import io.nexusd.frontend.PayloadLimits;
+import io.nexusd.core.publish.PayloadLimits;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Settings;

@@ -1,6 +1,9 @@
 package io.nexusd.frontend.grpc;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.nexusd.core.publish.PlainPublication;
+import io.nexusd.core.publish.Publication;
+import io.nexusd.model.Bytes;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.security.Caller;
@@ -22,16 +25,19 @@ final class SinglePublishes {
     /** Publishes a message. Fails with a {@link GrpcStatusException} if it is refused. */
     Future<PublishResponse> publish(Caller caller, PublishRequest request) {
         PublishBurst burst = new PublishBurst(false);
-        byte[] bytes = request.toByteArray();
-        try {
-            Optional<GrpcStatusException> problem = intake.accept(caller, bytes, 0, bytes.length, burst);
-            if (problem.isPresent()) {
-                return Future.failedFuture(problem.get());
-            }
-        } catch (GrpcStatusException e) {
-            return Future.failedFuture(e);
+        Publication publication = new PlainPublication(
+                request.getTopic(),
+                Bytes.wrap(request.getPayload().toByteArray()),
+                request.getContentType(),
+                request.getRetain(),
+                request.getCorrelationId(),
+                request.getTtlMs(),
+                request.getHeadersMap());
+        Optional<GrpcStatusException> problem =
+                intake.accept(caller, publication, request.getWaitForValue(), request.getWaitTimeoutMs(), burst);
+        if (problem.isPresent()) {
+            return Future.failedFuture(problem.get());
         }
-        burst.endFrame(bytes.length);
         unsettled++;
         return intake.route(burst, true)
                 .onComplete(routed -> {

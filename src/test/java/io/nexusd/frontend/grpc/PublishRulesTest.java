@@ -3,6 +3,7 @@ package io.nexusd.frontend.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.nexusd.core.publish.PublishLimits;
 import io.nexusd.model.Settings;
 import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.MessageBatch;
@@ -30,7 +31,9 @@ class PublishRulesTest {
         PublishRequestDecoder fields = new PublishRequestDecoder();
         byte[] bytes = request.toByteArray();
         fields.read(bytes, 0, bytes.length);
-        return PublishRules.problemWith(fields, SETTINGS);
+        return PublishLimits.problemWith(fields, SETTINGS)
+                .map(PublishRules::status)
+                .or(() -> PublishRules.problemWithWait(fields.waitFor(), fields.waitTimeoutMs()));
     }
 
     @Test
@@ -65,7 +68,8 @@ class PublishRulesTest {
                     .build()
                     .toByteArray();
             fields.read(bytes, 0, bytes.length);
-            Optional<GrpcStatusException> problem = PublishRules.problemWith(fields, settings.build());
+            Optional<GrpcStatusException> problem =
+                    PublishLimits.problemWith(fields, settings.build()).map(PublishRules::status);
             if (problem.isPresent()) {
                 high = payload - 1;
                 assertProblem(problem, GrpcStatus.RESOURCE_EXHAUSTED, "4194304", "headers", "app.max-payload-bytes");

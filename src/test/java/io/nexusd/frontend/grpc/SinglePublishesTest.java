@@ -7,9 +7,10 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.Confirmed;
 import io.nexusd.bus.Routing.Published;
-import io.nexusd.codec.Utf8StringCache.Utf8String;
+import io.nexusd.core.publish.Publisher;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.MessageIds;
+import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.WaitFor;
@@ -25,7 +26,6 @@ import io.vertx.junit5.VertxTestContext;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -76,9 +76,7 @@ class SinglePublishesTest {
         return new PublishIntake(
                 bus,
                 new PublishCoalescer(vertx, bus),
-                new MessageIds(new AtomicLong(), 1),
-                () -> settings,
-                new PublishRights(() -> Access.OPEN, audit),
-                Utf8String.of("n"));
+                new Publisher(new NodeId("n"), new MessageIds(), () -> settings, () -> Access.OPEN, audit, bus.spans()),
+                () -> settings);
     }
 }

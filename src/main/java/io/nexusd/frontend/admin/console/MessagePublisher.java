@@ -7,23 +7,20 @@ import io.nexusd.bus.Routing.Confirmed;
 import io.nexusd.bus.Routing.NodeReceipt;
 import io.nexusd.bus.Routing.OverflowCount;
 import io.nexusd.bus.Routing.Published;
-import io.nexusd.codec.EventSize;
-import io.nexusd.frontend.PayloadLimits;
-import io.nexusd.model.EncodedForm;
+import io.nexusd.core.publish.PlainPublication;
+import io.nexusd.core.publish.Publication;
+import io.nexusd.core.publish.PublishRefusal;
+import io.nexusd.core.publish.Publisher;
 import io.nexusd.model.Envelope;
-import io.nexusd.model.NodeId;
+import io.nexusd.model.MessageIds;
 import io.nexusd.model.Settings;
-import io.nexusd.model.Topic;
-import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
-import io.nexusd.security.Refusal;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.Supplier;
 
 /** Publishes the messages of API requests, by the rules for applications. */
@@ -31,6 +28,7 @@ final class MessagePublisher {
     private final Bus bus;
     private final Supplier<Settings> settings;
     private final Audit audit;
+    private final MessageIds ids = new MessageIds();
 
     MessagePublisher(Bus bus, Supplier<Settings> settings, Audit audit) {
         this.bus = bus;
@@ -50,53 +48,30 @@ final class MessagePublisher {
     }
 
     private Future<JsonObject> publish(ApiRequest request, OutgoingMessage message) {
-        Topic.problemWithTopic(message.topic()).ifPresent(problem -> {
-            throw ApiException.invalid(problem);
-        });
-        Access access = request.access();
-        Optional<Refusal> refusal = access.rights(request.caller())
-                .flatMap(rights -> Access.publishing(request.caller(), rights, message.topic(), message.retain()));
-        refusal.ifPresent(denied -> {
-            audit.refused(request.caller(), denied);
-            throw ApiException.of(denied);
-        });
-        return bus.request(Membership.PEERS)
-                .compose(members -> route(envelope(message, members.self().id()), message.waitMs()));
-    }
-
-    private Envelope envelope(OutgoingMessage message, NodeId self) {
-        Settings now = settings.get();
-        int size = message.payload().size();
-        PayloadLimits.problemWithSize(size, now.app().maxPayloadBytes()).ifPresent(MessagePublisher::refuseSize);
-        if (message.retain()) {
-            PayloadLimits.problemWithRetainedSize(size, now.retained().maxBytes())
-                    .ifPresent(MessagePublisher::refuseSize);
-        }
-        long ttlMs = message.ttlMs() > 0 ? message.ttlMs() : now.delivery().defaultMessageTtlMs();
-        long nowNs = System.nanoTime();
-        Envelope envelope = new Envelope(
-                UUID.randomUUID().toString(),
+        Publication publication = new PlainPublication(
                 message.topic(),
                 message.payload(),
                 message.contentType(),
-                System.currentTimeMillis(),
-                self.value(),
                 message.retain(),
                 message.correlationId(),
-                ttlMs,
-                message.headers(),
-                Envelope.expiry(ttlMs, nowNs),
-                nowNs,
-                EncodedForm.NONE);
-        long limit = EventSize.limit(now.app().maxPayloadBytes());
-        if (EventSize.of(envelope) > limit) {
-            refuseSize(EventSize.problem(EventSize.of(envelope), limit));
-        }
-        return envelope;
+                message.ttlMs(),
+                message.headers());
+        return bus.request(Membership.PEERS).compose(members -> {
+            Publisher publisher =
+                    new Publisher(members.self().id(), ids, settings, request::access, audit, bus.spans());
+            Optional<PublishRefusal> refusal = publisher.refusal(request.caller(), publication);
+            return refusal.isPresent()
+                    ? Future.failedFuture(failure(refusal.get()))
+                    : publisher.acceptOne(publication, envelope -> route(envelope, message.waitMs()));
+        });
     }
 
-    private static void refuseSize(String problem) {
-        throw new ApiException(413, problem);
+    private static ApiException failure(PublishRefusal refusal) {
+        return switch (refusal.reason()) {
+            case INVALID -> ApiException.invalid(refusal.text());
+            case TOO_LARGE -> new ApiException(413, refusal.text());
+            case DENIED -> new ApiException(403, refusal.text());
+        };
     }
 
     private Future<JsonObject> route(Envelope envelope, int waitMs) {

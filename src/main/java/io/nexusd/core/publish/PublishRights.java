@@ -1,13 +1,11 @@
-package io.nexusd.frontend.grpc;
+package io.nexusd.core.publish;
 
-import io.nexusd.codec.Utf8StringCache.Utf8String;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.security.Access;
 import io.nexusd.security.AccessRules.Rights;
 import io.nexusd.security.Audit;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Refusal;
-import io.nexusd.transport.grpc.GrpcStatusException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -23,7 +21,7 @@ final class PublishRights {
     private static final class Known {
         private final Caller caller;
         private final Rights rights;
-        private Utf8String topic;
+        private String topic;
         private boolean retain;
 
         Known(Caller caller, Rights rights) {
@@ -51,7 +49,7 @@ final class PublishRights {
     }
 
     /** Returns the reason to refuse a message on a valid topic; empty if it is allowed. There have to be access rules. */
-    Optional<GrpcStatusException> problemWith(Caller caller, Utf8String topic, boolean retain) {
+    Optional<PublishRefusal> problemWith(Caller caller, String topic, boolean retain) {
         Access now = access.get();
         if (now != current) {
             current = now;
@@ -62,16 +60,16 @@ final class PublishRights {
             last = knownByCaller.computeIfAbsent(
                     caller, key -> new Known(key, now.rights(key).orElseThrow()));
         }
-        if (last.topic == topic && (last.retain || !retain)) {
+        if (topic.equals(last.topic) && (last.retain || !retain)) {
             return Optional.empty();
         }
-        Optional<Refusal> refusal = Access.publishing(caller, last.rights, topic.string(), retain);
+        Optional<Refusal> refusal = Access.publishing(caller, last.rights, topic, retain);
         if (refusal.isEmpty()) {
             last.topic = topic;
             last.retain = retain;
             return Optional.empty();
         }
         audit.refused(caller, refusal.get());
-        return refusal.map(GrpcStatusException::of);
+        return refusal.map(denied -> new PublishRefusal(PublishRefusal.Reason.DENIED, denied.text()));
     }
 }

@@ -1,4 +1,4 @@
-package io.nexusd.frontend;
+package io.nexusd.core.publish;
 
 import java.util.Optional;
 

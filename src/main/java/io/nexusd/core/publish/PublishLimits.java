@@ -1,0 +1,60 @@
+package io.nexusd.core.publish;
+
+import io.nexusd.codec.EventSize;
+import io.nexusd.codec.HeaderDecoder;
+import io.nexusd.model.Settings;
+import java.util.Optional;
+
+/** The rules that a message must follow, whoever publishes it. */
+public final class PublishLimits {
+    private PublishLimits() {}
+
+    /** Returns the reason to refuse a request; empty if it follows the rules. */
+    public static Optional<PublishRefusal> problemWith(Publication request, Settings settings) {
+        Settings.App limits = settings.app();
+        int size = request.payloadBytes();
+        Optional<String> sizeProblem = PayloadLimits.problemWithSize(size, limits.maxPayloadBytes());
+        if (sizeProblem.isPresent()) {
+            return refused(PublishRefusal.Reason.TOO_LARGE, sizeProblem.get());
+        }
+        long limit = EventSize.limit(limits.maxPayloadBytes());
+        if (request.roughEventBytes() > limit && request.eventBytes() > limit) {
+            return refused(
+                    PublishRefusal.Reason.TOO_LARGE,
+                    "the message has " + request.eventBytes()
+                            + " bytes as subscribers get it, with topic, headers and ids; at"
+                            + " most " + limit
+                            + " are allowed, which gRPC clients read by default; send a smaller payload ("
+                            + size
+                            + " bytes) or fewer headers, or raise app.max-payload-bytes and the subscribers' own"
+                            + " limit");
+        }
+        if (request.retain()) {
+            Optional<String> retainedProblem = PayloadLimits.problemWithRetainedSize(
+                    size, settings.retained().maxBytes());
+            if (retainedProblem.isPresent()) {
+                return refused(PublishRefusal.Reason.TOO_LARGE, retainedProblem.get());
+            }
+        }
+        Optional<String> topicProblem = request.topicProblem();
+        if (topicProblem.isPresent()) {
+            return refused(PublishRefusal.Reason.INVALID, topicProblem.get());
+        }
+        if (request.headers().size() > HeaderDecoder.MAX_HEADERS) {
+            return refused(
+                    PublishRefusal.Reason.TOO_LARGE,
+                    "a message has more than " + HeaderDecoder.MAX_HEADERS
+                            + " headers, the maximum; send fewer of them");
+        }
+        if (request.ttlMs() < 0) {
+            return refused(
+                    PublishRefusal.Reason.INVALID,
+                    "ttl_ms is " + request.ttlMs() + "; it must be 0 (the daemon's default) or more");
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<PublishRefusal> refused(PublishRefusal.Reason reason, String text) {
+        return Optional.of(new PublishRefusal(reason, text));
+    }
+}

@@ -1,0 +1,87 @@
+package io.nexusd.core.publish;
+
+import io.nexusd.codec.Utf8StringCache.Utf8String;
+import io.nexusd.model.Envelope;
+import io.nexusd.model.MessageIds;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.Settings;
+import io.nexusd.security.Access;
+import io.nexusd.security.Audit;
+import io.nexusd.security.Caller;
+import io.nexusd.telemetry.Spans;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The one way in which a request becomes a message: limits, rights, id, lifetime and trace span. Every frontend and the dead letters use it,
+ * and then send the message to the router. One instance serves one event loop.
+ */
+public final class Publisher {
+    private final Utf8String source;
+    private final MessageIds ids;
+    private final Supplier<Settings> settings;
+    private final PublishRights rights;
+    private final Spans spans;
+
+    /** Receives an accepted message. */
+    @FunctionalInterface
+    public interface Accepted {
+        /** Takes a message, and the span that ends with the response to its publisher, which is null unless the message is traced. */
+        void accept(Envelope envelope, Spans.Span span);
+    }
+
+    public Publisher(
+            NodeId self,
+            MessageIds ids,
+            Supplier<Settings> settings,
+            Supplier<Access> access,
+            Audit audit,
+            Spans spans) {
+        this.source = Utf8String.of(self.value());
+        this.ids = ids;
+        this.settings = settings;
+        this.rights = new PublishRights(access, audit);
+        this.spans = spans;
+    }
+
+    /** Returns the reason to refuse a request; empty if it may be accepted. A denial is written to the audit log. */
+    public Optional<PublishRefusal> refusal(Caller caller, Publication request) {
+        Optional<PublishRefusal> problem = PublishLimits.problemWith(request, settings.get());
+        return problem.isEmpty() && rights.areLimited()
+                ? rights.problemWith(caller, request.topic(), request.retain())
+                : problem;
+    }
+
+    /** Creates the message of a request for which there is no {@link #refusal}. */
+    public void accept(Publication request, long nowMs, long nowNs, Accepted accepted) {
+        String messageId = ids.next(nowMs);
+        Spans.Maker tracing = spans.maker();
+        Spans.Span span = tracing == null ? null : tracing.beginPublish(request.topic(), messageId, request.headers());
+        long ttlMs = request.ttlMs() > 0
+                ? request.ttlMs()
+                : settings.get().delivery().defaultMessageTtlMs();
+        accepted.accept(
+                request.envelope(
+                        messageId, nowMs, nowNs, source, span == null ? request.headers() : span.headers(), ttlMs),
+                span);
+    }
+
+    /** Accepts a single request, passes its message to {@code route}, and ends its span with the result. */
+    public <T> Future<T> acceptOne(Publication request, Function<Envelope, Future<T>> route) {
+        Promise<T> routed = Promise.promise();
+        accept(
+                request,
+                System.currentTimeMillis(),
+                System.nanoTime(),
+                (envelope, span) -> route.apply(envelope).onComplete(result -> {
+                    if (span != null) {
+                        span.end();
+                    }
+                    routed.handle(result);
+                }));
+        return routed.future();
+    }
+}
