@@ -101,6 +101,8 @@ export namespace nexusd {
             deadLetterTopic?: (string|null);
             awaitInterestMs?: (number|null);
             backpressure?: (nexusd.sidecar.Backpressure|null);
+            acceptPositions?: (boolean|null);
+            concurrency?: (number|null);
         }
 
         class SubscribeRequest implements ISubscribeRequest {
@@ -118,6 +120,8 @@ export namespace nexusd {
             public deadLetterTopic: string;
             public awaitInterestMs: number;
             public backpressure: nexusd.sidecar.Backpressure;
+            public acceptPositions: boolean;
+            public concurrency: number;
             public static encode(message: nexusd.sidecar.ISubscribeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.SubscribeRequest;
         }
@@ -142,6 +146,8 @@ export namespace nexusd {
             gapRecoveryMode?: (nexusd.sidecar.GapRecoveryMode|null);
             receiveRetained?: (boolean|null);
             options?: (nexusd.sidecar.ISubscribeRequest|null);
+            position?: (string|null);
+            lastSequencePerSource?: ({ [k: string]: Long }|null);
         }
 
         class ResumeSubscribeRequest implements IResumeSubscribeRequest {
@@ -153,6 +159,8 @@ export namespace nexusd {
             public gapRecoveryMode: nexusd.sidecar.GapRecoveryMode;
             public receiveRetained: boolean;
             public options?: (nexusd.sidecar.ISubscribeRequest|null);
+            public position: string;
+            public lastSequencePerSource: { [k: string]: Long };
             public static encode(message: nexusd.sidecar.IResumeSubscribeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.ResumeSubscribeRequest;
         }
@@ -172,6 +180,7 @@ export namespace nexusd {
             replayComplete?: (nexusd.sidecar.IReplayComplete|null);
             backpressureWarning?: (nexusd.sidecar.IBackpressureWarning|null);
             messageBatch?: (nexusd.sidecar.IMessageBatch|null);
+            gap?: (nexusd.sidecar.IGap|null);
         }
 
         class MessageEvent implements IMessageEvent {
@@ -184,7 +193,8 @@ export namespace nexusd {
             public replayComplete?: (nexusd.sidecar.IReplayComplete|null);
             public backpressureWarning?: (nexusd.sidecar.IBackpressureWarning|null);
             public messageBatch?: (nexusd.sidecar.IMessageBatch|null);
-            public event?: ("subscriptionInfo"|"message"|"retainedMessage"|"heartbeat"|"replayMessage"|"replayComplete"|"backpressureWarning"|"messageBatch");
+            public gap?: (nexusd.sidecar.IGap|null);
+            public event?: ("subscriptionInfo"|"message"|"retainedMessage"|"heartbeat"|"replayMessage"|"replayComplete"|"backpressureWarning"|"messageBatch"|"gap");
             public static encode(message: nexusd.sidecar.IMessageEvent, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.MessageEvent;
         }
@@ -198,6 +208,9 @@ export namespace nexusd {
             replayStarted?: (boolean|null);
             membersTotal?: (number|null);
             membersInformed?: (number|null);
+            position?: (string|null);
+            nodeId?: (string|null);
+            leases?: (boolean|null);
         }
 
         class SubscriptionInfo implements ISubscriptionInfo {
@@ -210,6 +223,9 @@ export namespace nexusd {
             public replayStarted: boolean;
             public membersTotal: number;
             public membersInformed: number;
+            public position: string;
+            public nodeId: string;
+            public leases: boolean;
             public static encode(message: nexusd.sidecar.ISubscriptionInfo, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.SubscriptionInfo;
         }
@@ -228,6 +244,7 @@ export namespace nexusd {
             deliveryCount?: (number|null);
             retained?: (boolean|null);
             ttlMs?: (Long|null);
+            sourceSequence?: (Long|null);
         }
 
         class Message implements IMessage {
@@ -245,6 +262,7 @@ export namespace nexusd {
             public deliveryCount: number;
             public retained: boolean;
             public ttlMs: Long;
+            public sourceSequence: Long;
             public static encode(message: nexusd.sidecar.IMessage, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.Message;
         }
@@ -294,6 +312,11 @@ export namespace nexusd {
             upTo?: (Long|null);
             rejected?: (Long[]|null);
             redeliveryDelayMs?: (Long|null);
+            released?: (Long[]|null);
+            extended?: (Long[]|null);
+            extensionMs?: (Long|null);
+            concurrency?: (number|null);
+            prefetch?: (number|null);
         }
 
         class AckRequest implements IAckRequest {
@@ -303,6 +326,11 @@ export namespace nexusd {
             public upTo: Long;
             public rejected: Long[];
             public redeliveryDelayMs: Long;
+            public released: Long[];
+            public extended: Long[];
+            public extensionMs: Long;
+            public concurrency?: (number|null);
+            public prefetch?: (number|null);
             public static encode(message: nexusd.sidecar.IAckRequest, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.AckRequest;
         }
@@ -355,13 +383,26 @@ export namespace nexusd {
 
         interface IHeartbeat {
             timestampMs?: (Long|null);
+            position?: (string|null);
         }
 
         class Heartbeat implements IHeartbeat {
             constructor(properties?: nexusd.sidecar.IHeartbeat);
             public timestampMs: Long;
+            public position: string;
             public static encode(message: nexusd.sidecar.IHeartbeat, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.Heartbeat;
+        }
+
+        interface IGap {
+            reason?: (string|null);
+        }
+
+        class Gap implements IGap {
+            constructor(properties?: nexusd.sidecar.IGap);
+            public reason: string;
+            public static encode(message: nexusd.sidecar.IGap, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.Gap;
         }
 
         interface IReplayComplete {

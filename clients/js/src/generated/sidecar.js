@@ -418,6 +418,8 @@ $root.nexusd = (function() {
             SubscribeRequest.prototype.deadLetterTopic = "";
             SubscribeRequest.prototype.awaitInterestMs = 0;
             SubscribeRequest.prototype.backpressure = 0;
+            SubscribeRequest.prototype.acceptPositions = false;
+            SubscribeRequest.prototype.concurrency = 0;
 
             var $oneOfFields;
 
@@ -461,6 +463,10 @@ $root.nexusd = (function() {
                     writer.uint32(96).int32(message.awaitInterestMs);
                 if (message.backpressure != null && Object.hasOwnProperty.call(message, "backpressure"))
                     writer.uint32(104).int32(message.backpressure);
+                if (message.acceptPositions != null && Object.hasOwnProperty.call(message, "acceptPositions"))
+                    writer.uint32(112).bool(message.acceptPositions);
+                if (message.concurrency != null && Object.hasOwnProperty.call(message, "concurrency"))
+                    writer.uint32(120).int32(message.concurrency);
                 return writer;
             };
 
@@ -541,6 +547,14 @@ $root.nexusd = (function() {
                             message.backpressure = reader.int32();
                             break;
                         }
+                    case 14: {
+                            message.acceptPositions = reader.bool();
+                            break;
+                        }
+                    case 15: {
+                            message.concurrency = reader.int32();
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -578,6 +592,7 @@ $root.nexusd = (function() {
             function ResumeSubscribeRequest(properties) {
                 this.topics = [];
                 this.lastSequencePerTopic = {};
+                this.lastSequencePerSource = {};
                 if (properties)
                     for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -591,6 +606,8 @@ $root.nexusd = (function() {
             ResumeSubscribeRequest.prototype.gapRecoveryMode = 0;
             ResumeSubscribeRequest.prototype.receiveRetained = false;
             ResumeSubscribeRequest.prototype.options = null;
+            ResumeSubscribeRequest.prototype.position = "";
+            ResumeSubscribeRequest.prototype.lastSequencePerSource = $util.emptyObject;
 
             ResumeSubscribeRequest.encode = function encode(message, writer, q) {
                 if (!writer)
@@ -615,6 +632,11 @@ $root.nexusd = (function() {
                     writer.uint32(48).bool(message.receiveRetained);
                 if (message.options != null && Object.hasOwnProperty.call(message, "options"))
                     $root.nexusd.sidecar.SubscribeRequest.encode(message.options, writer.uint32(58).fork(), q + 1).ldelim();
+                if (message.position != null && Object.hasOwnProperty.call(message, "position"))
+                    writer.uint32(66).string(message.position);
+                if (message.lastSequencePerSource != null && Object.hasOwnProperty.call(message, "lastSequencePerSource"))
+                    for (var keys = Object.keys(message.lastSequencePerSource), i = 0; i < keys.length; ++i)
+                        writer.uint32(74).fork().uint32(10).string(keys[i]).uint32(17).fixed64(message.lastSequencePerSource[keys[i]]).ldelim();
                 return writer;
             };
 
@@ -698,6 +720,41 @@ $root.nexusd = (function() {
                             message.options = $root.nexusd.sidecar.SubscribeRequest.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
+                    case 8: {
+                            message.position = reader.string();
+                            break;
+                        }
+                    case 9: {
+                            if (message.lastSequencePerSource === $util.emptyObject)
+                                message.lastSequencePerSource = {};
+                            var end2 = reader.uint32() + reader.pos;
+                            if (end2 > reader.len)
+                                throw RangeError("index out of range");
+                            reader.len = end2;
+                            key = "";
+                            value = 0;
+                            while (reader.pos < end2) {
+                                var tag2 = reader.uint32();
+                                switch (tag2 >>> 3) {
+                                case 1:
+                                    key = reader.string();
+                                    break;
+                                case 2:
+                                    value = reader.fixed64();
+                                    break;
+                                default:
+                                    reader.skipType(tag2 & 7, long);
+                                    break;
+                                }
+                            }
+                            if (reader.pos !== end2)
+                                throw RangeError("index out of range");
+                            reader.len = end;
+                            if (key === "__proto__")
+                                $util.makeProp(message.lastSequencePerSource, key);
+                            message.lastSequencePerSource[key] = value;
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -739,11 +796,12 @@ $root.nexusd = (function() {
             MessageEvent.prototype.replayComplete = null;
             MessageEvent.prototype.backpressureWarning = null;
             MessageEvent.prototype.messageBatch = null;
+            MessageEvent.prototype.gap = null;
 
             var $oneOfFields;
 
             Object.defineProperty(MessageEvent.prototype, "event", {
-                get: $util.oneOfGetter($oneOfFields = ["subscriptionInfo", "message", "retainedMessage", "heartbeat", "replayMessage", "replayComplete", "backpressureWarning", "messageBatch"]),
+                get: $util.oneOfGetter($oneOfFields = ["subscriptionInfo", "message", "retainedMessage", "heartbeat", "replayMessage", "replayComplete", "backpressureWarning", "messageBatch", "gap"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -770,6 +828,8 @@ $root.nexusd = (function() {
                     $root.nexusd.sidecar.BackpressureWarning.encode(message.backpressureWarning, writer.uint32(58).fork(), q + 1).ldelim();
                 if (message.messageBatch != null && Object.hasOwnProperty.call(message, "messageBatch"))
                     $root.nexusd.sidecar.MessageBatch.encode(message.messageBatch, writer.uint32(66).fork(), q + 1).ldelim();
+                if (message.gap != null && Object.hasOwnProperty.call(message, "gap"))
+                    $root.nexusd.sidecar.Gap.encode(message.gap, writer.uint32(74).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -828,6 +888,10 @@ $root.nexusd = (function() {
                             message.messageBatch = $root.nexusd.sidecar.MessageBatch.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
+                    case 9: {
+                            message.gap = $root.nexusd.sidecar.Gap.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -862,6 +926,9 @@ $root.nexusd = (function() {
             SubscriptionInfo.prototype.replayStarted = false;
             SubscriptionInfo.prototype.membersTotal = 0;
             SubscriptionInfo.prototype.membersInformed = 0;
+            SubscriptionInfo.prototype.position = "";
+            SubscriptionInfo.prototype.nodeId = "";
+            SubscriptionInfo.prototype.leases = false;
 
             SubscriptionInfo.encode = function encode(message, writer, q) {
                 if (!writer)
@@ -887,6 +954,12 @@ $root.nexusd = (function() {
                     writer.uint32(56).int32(message.membersTotal);
                 if (message.membersInformed != null && Object.hasOwnProperty.call(message, "membersInformed"))
                     writer.uint32(64).int32(message.membersInformed);
+                if (message.position != null && Object.hasOwnProperty.call(message, "position"))
+                    writer.uint32(74).string(message.position);
+                if (message.nodeId != null && Object.hasOwnProperty.call(message, "nodeId"))
+                    writer.uint32(82).string(message.nodeId);
+                if (message.leases != null && Object.hasOwnProperty.call(message, "leases"))
+                    writer.uint32(88).bool(message.leases);
                 return writer;
             };
 
@@ -947,6 +1020,18 @@ $root.nexusd = (function() {
                             message.membersInformed = reader.int32();
                             break;
                         }
+                    case 9: {
+                            message.position = reader.string();
+                            break;
+                        }
+                    case 10: {
+                            message.nodeId = reader.string();
+                            break;
+                        }
+                    case 11: {
+                            message.leases = reader.bool();
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -986,6 +1071,7 @@ $root.nexusd = (function() {
             Message.prototype.deliveryCount = 0;
             Message.prototype.retained = false;
             Message.prototype.ttlMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+            Message.prototype.sourceSequence = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             Message.encode = function encode(message, writer, q) {
                 if (!writer)
@@ -1021,6 +1107,8 @@ $root.nexusd = (function() {
                     writer.uint32(96).bool(message.retained);
                 if (message.ttlMs != null && Object.hasOwnProperty.call(message, "ttlMs"))
                     writer.uint32(104).int64(message.ttlMs);
+                if (message.sourceSequence != null && Object.hasOwnProperty.call(message, "sourceSequence"))
+                    writer.uint32(113).fixed64(message.sourceSequence);
                 return writer;
             };
 
@@ -1124,6 +1212,10 @@ $root.nexusd = (function() {
                         }
                     case 13: {
                             message.ttlMs = reader.int64();
+                            break;
+                        }
+                    case 14: {
+                            message.sourceSequence = reader.fixed64();
                             break;
                         }
                     default:
@@ -1374,6 +1466,8 @@ $root.nexusd = (function() {
             function AckRequest(properties) {
                 this.deliveryIds = [];
                 this.rejected = [];
+                this.released = [];
+                this.extended = [];
                 if (properties)
                     for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -1385,6 +1479,25 @@ $root.nexusd = (function() {
             AckRequest.prototype.upTo = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             AckRequest.prototype.rejected = $util.emptyArray;
             AckRequest.prototype.redeliveryDelayMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+            AckRequest.prototype.released = $util.emptyArray;
+            AckRequest.prototype.extended = $util.emptyArray;
+            AckRequest.prototype.extensionMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+            AckRequest.prototype.concurrency = null;
+            AckRequest.prototype.prefetch = null;
+
+            var $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(AckRequest.prototype, "_concurrency", {
+                get: $util.oneOfGetter($oneOfFields = ["concurrency"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(AckRequest.prototype, "_prefetch", {
+                get: $util.oneOfGetter($oneOfFields = ["prefetch"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             AckRequest.encode = function encode(message, writer, q) {
                 if (!writer)
@@ -1411,6 +1524,24 @@ $root.nexusd = (function() {
                 }
                 if (message.redeliveryDelayMs != null && Object.hasOwnProperty.call(message, "redeliveryDelayMs"))
                     writer.uint32(40).int64(message.redeliveryDelayMs);
+                if (message.released != null && message.released.length) {
+                    writer.uint32(50).fork();
+                    for (var i = 0; i < message.released.length; ++i)
+                        writer.int64(message.released[i]);
+                    writer.ldelim();
+                }
+                if (message.extended != null && message.extended.length) {
+                    writer.uint32(58).fork();
+                    for (var i = 0; i < message.extended.length; ++i)
+                        writer.int64(message.extended[i]);
+                    writer.ldelim();
+                }
+                if (message.extensionMs != null && Object.hasOwnProperty.call(message, "extensionMs"))
+                    writer.uint32(64).int64(message.extensionMs);
+                if (message.concurrency != null && Object.hasOwnProperty.call(message, "concurrency"))
+                    writer.uint32(72).int32(message.concurrency);
+                if (message.prefetch != null && Object.hasOwnProperty.call(message, "prefetch"))
+                    writer.uint32(80).int32(message.prefetch);
                 return writer;
             };
 
@@ -1481,6 +1612,52 @@ $root.nexusd = (function() {
                         }
                     case 5: {
                             message.redeliveryDelayMs = reader.int64();
+                            break;
+                        }
+                    case 6: {
+                            if (!(message.released && message.released.length))
+                                message.released = [];
+                            if ((tag & 7) === 2) {
+                                var end2 = reader.uint32() + reader.pos;
+                                if (end2 > reader.len)
+                                    throw RangeError("index out of range");
+                                reader.len = end2;
+                                while (reader.pos < end2)
+                                    message.released.push(reader.int64());
+                                if (reader.pos !== end2)
+                                    throw RangeError("index out of range");
+                                reader.len = end;
+                            } else
+                                message.released.push(reader.int64());
+                            break;
+                        }
+                    case 7: {
+                            if (!(message.extended && message.extended.length))
+                                message.extended = [];
+                            if ((tag & 7) === 2) {
+                                var end2 = reader.uint32() + reader.pos;
+                                if (end2 > reader.len)
+                                    throw RangeError("index out of range");
+                                reader.len = end2;
+                                while (reader.pos < end2)
+                                    message.extended.push(reader.int64());
+                                if (reader.pos !== end2)
+                                    throw RangeError("index out of range");
+                                reader.len = end;
+                            } else
+                                message.extended.push(reader.int64());
+                            break;
+                        }
+                    case 8: {
+                            message.extensionMs = reader.int64();
+                            break;
+                        }
+                    case 9: {
+                            message.concurrency = reader.int32();
+                            break;
+                        }
+                    case 10: {
+                            message.prefetch = reader.int32();
                             break;
                         }
                     default:
@@ -1792,6 +1969,7 @@ $root.nexusd = (function() {
             }
 
             Heartbeat.prototype.timestampMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+            Heartbeat.prototype.position = "";
 
             Heartbeat.encode = function encode(message, writer, q) {
                 if (!writer)
@@ -1802,6 +1980,8 @@ $root.nexusd = (function() {
                     throw Error("max depth exceeded");
                 if (message.timestampMs != null && Object.hasOwnProperty.call(message, "timestampMs"))
                     writer.uint32(8).int64(message.timestampMs);
+                if (message.position != null && Object.hasOwnProperty.call(message, "position"))
+                    writer.uint32(18).string(message.position);
                 return writer;
             };
 
@@ -1832,6 +2012,10 @@ $root.nexusd = (function() {
                             message.timestampMs = reader.int64();
                             break;
                         }
+                    case 2: {
+                            message.position = reader.string();
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -1846,6 +2030,72 @@ $root.nexusd = (function() {
             };
 
             return Heartbeat;
+        })();
+
+        sidecar.Gap = (function() {
+
+            function Gap(properties) {
+                if (properties)
+                    for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            Gap.prototype.reason = "";
+
+            Gap.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.reason != null && Object.hasOwnProperty.call(message, "reason"))
+                    writer.uint32(10).string(message.reason);
+                return writer;
+            };
+
+            Gap.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                var end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.nexusd.sidecar.Gap();
+                while (reader.pos < end) {
+                    var tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.reason = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return Gap;
         })();
 
         sidecar.ReplayComplete = (function() {
