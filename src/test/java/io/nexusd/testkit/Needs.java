@@ -51,6 +51,12 @@ public enum Needs {
             "a JDK of another version, 17 or later, in /usr/lib/jvm or named by -Dnexusd.jdks",
             () -> !OtherJdks.find().isEmpty()),
     FAKETIME("libfaketime, Debian's package faketime", SteppedClock::isInstalled),
+    BASELINE(
+            "the last release: -Dnexusd.baseline=$(scripts/nexusd-baseline)",
+            () -> System.getProperty(Baseline.PROPERTY) != null),
+    KUBERNETES(
+            "a Kubernetes cluster that is named to them, see docs/kubernetes.md",
+            () -> !System.getProperty("nexusd.kube.context", "").isBlank()),
     TIME("minutes", () -> "required".equals(mode()));
 
     private static final Path LEFT_OUT = Path.of("target", "left-out");
@@ -90,8 +96,8 @@ public enum Needs {
         if (!"off".equals(mode) && isMet()) {
             return Optional.empty();
         }
-        // Debian 12 has no package of another JDK, so this requirement is never mandatory.
-        if ("required".equals(mode) && this != OTHER_JDK) {
+        // Debian 12 has no package of another JDK or of a cluster, so these requirements are never mandatory.
+        if ("required".equals(mode) && this != OTHER_JDK && this != KUBERNETES) {
             throw new IllegalStateException(
                     "this test needs " + description + ", and -Dnexusd.lab=required asks for it");
         }
