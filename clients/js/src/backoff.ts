@@ -23,3 +23,10 @@ export function redialDelayMs(
   const round = failures / addresses;
   return random() * Math.min(limits.maxMs, limits.initialMs * 2 ** Math.min(round - 1, 30));
 }
+
+const OUTAGE_PER_WAIT = 8;
+
+/** Limits waits to a share of the outage: a load balancer can lead to a stopping daemon several times in a row while others are ready. */
+export function limitsAfter(outageMs: number, { initialMs, maxMs }: Backoff): Backoff {
+  return { initialMs, maxMs: Math.min(maxMs, Math.max(initialMs, outageMs / OUTAGE_PER_WAIT)) };
+}

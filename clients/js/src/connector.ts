@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Backoff, redialDelayMs } from './backoff.js';
+import { type Backoff, limitsAfter, redialDelayMs } from './backoff.js';
 import type { Credentials } from './credentials.js';
 import { NexusdError } from './errors.js';
 import { Link } from './link.js';
@@ -23,6 +23,7 @@ export class Connector {
   #established: Link | undefined;
   #next = 0;
   #failures = 0;
+  #firstFailureMs = 0;
 
   constructor(
     private readonly options: ConnectorOptions,
@@ -63,7 +64,8 @@ export class Connector {
   async #dial(): Promise<Link> {
     const { addresses, backoff, connectTimeoutMs } = this.options;
     for (;;) {
-      const delayMs = redialDelayMs(this.#failures, addresses.length, backoff);
+      const limits = limitsAfter(performance.now() - this.#firstFailureMs, backoff);
+      const delayMs = redialDelayMs(this.#failures, addresses.length, limits);
       if (delayMs > 0) {
         await sleep(delayMs, undefined, { signal: this.#aborted.signal }).catch(() => {});
       }
@@ -92,7 +94,9 @@ export class Connector {
 
   #failed(address: string, reason: Error): void {
     this.#next++;
-    this.#failures++;
+    if (this.#failures++ === 0) {
+      this.#firstFailureMs = performance.now();
+    }
     if (!this.#aborted.signal.aborted) {
       this.listener.onDisconnected(address, reason);
     }

@@ -47,3 +47,8 @@ export function isPassing(ended: Pick<StatusObject, 'code'>): boolean {
 export function isDraining(ended: Pick<StatusObject, 'code' | 'details'>): boolean {
   return ended.code === status.UNAVAILABLE && ended.details.includes('draining');
 }
+
+/** Whether the daemon cannot resume a subscription from the position that it was given. @internal */
+export function isPositionRefused(ended: Pick<StatusObject, 'code' | 'details'>): boolean {
+  return ended.code === status.INVALID_ARGUMENT && ended.details.startsWith('position');
+}

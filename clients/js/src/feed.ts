@@ -1,8 +1,10 @@
 import { type ClientReadableStream, type StatusObject, status } from '@grpc/grpc-js';
 import { Acknowledgements, type SettlementListener } from './acknowledgements.js';
 import type { Connector } from './connector.js';
-import { NexusdError, isPassing } from './errors.js';
+import { NexusdError, isPassing, isPositionRefused } from './errors.js';
+import type { Int64 } from './int64.js';
 import type { Link } from './link.js';
+import { MeshPosition } from './mesh-position.js';
 import { Message, type MessageKind } from './message.js';
 import { Position } from './position.js';
 import { resume, sidecar, subscribe, unsubscribe } from './rpc.js';
@@ -14,6 +16,8 @@ export interface FeedListener {
   onMessage(message: Message): void;
   /** A message that the subscription has had before, and does not get again. */
   onDuplicate(): void;
+  /** An unknown number of messages is missing. */
+  onGap(): void;
   onDropped(warning: sidecar.IBackpressureWarning): void;
   /** Acknowledgements came too late. */
   onTooLate(count: number): void;
@@ -33,9 +37,12 @@ type EventStream = ClientReadableStream<sidecar.MessageEvent>;
 /** The streams of one subscription, one after the other: when one breaks, the subscription is resumed where it was. */
 export class Feed implements SettlementListener {
   readonly #position = new Position();
+  readonly #inMesh = new MeshPosition();
   /** Whether the application acknowledges messages. */
   readonly isAcknowledged: boolean;
   #id = '';
+  /** The node of the last stream. One address can lead to several. */
+  #nodeId = '';
   #link: Link | undefined;
   #stream: EventStream | undefined;
   #acknowledgements: Acknowledgements | undefined;
@@ -63,6 +70,9 @@ export class Feed implements SettlementListener {
         const ended = this.#isClosed ? CLOSED : await this.#read(link);
         if (this.#isClosed || ended.code === status.OK) {
           this.#isClosed = true;
+        } else if (isPositionRefused(ended) && this.#inMesh.token !== '') {
+          // It belongs to another mesh. Without it, the daemon reports a gap.
+          this.#inMesh.moveTo('');
         } else if (this.#isRetried(ended)) {
           this.connector.retire(link, NexusdError.ofStatus(ended));
         } else {
@@ -164,7 +174,9 @@ export class Feed implements SettlementListener {
       lastMessageId: this.#position.lastMessageIdAt(link.address) || this.#id,
       lastSequencePerTopic: this.#position.sequencesAt(link.address) as Record<string, never>,
       gapRecoveryMode: sidecar.GapRecoveryMode.GAP_RECOVERY_REPLAY_BUFFER,
-      options: this.request,
+      options: { ...this.request, awaitInterestMs: 0 },
+      position: this.#inMesh.token,
+      lastSequencePerSource: this.#inMesh.sequences as Record<string, never>,
     };
   }
 
@@ -189,6 +201,10 @@ export class Feed implements SettlementListener {
       this.#onMessage(event.retainedMessage, 'retained');
     } else if (event.subscriptionInfo) {
       this.#onInfo(link, event.subscriptionInfo);
+    } else if (event.heartbeat?.position) {
+      this.#inMesh.moveTo(event.heartbeat.position);
+    } else if (event.gap) {
+      this.listener.onGap();
     } else if (event.backpressureWarning) {
       this.listener.onDropped(event.backpressureWarning);
     }
@@ -197,7 +213,9 @@ export class Feed implements SettlementListener {
   #onInfo(link: Link, info: sidecar.ISubscriptionInfo): void {
     this.connector.confirm(link);
     this.#id = info.subscriptionId as string;
-    this.#position.continueAt(link.address, (info.missedMessageCount ?? 0) >= 0);
+    this.#position.continueAt(link.address, (info.missedMessageCount ?? 0) >= 0 && info.nodeId === this.#nodeId);
+    this.#nodeId = info.nodeId ?? '';
+    this.#inMesh.moveTo(info.position ?? '');
     if (this.isAcknowledged) {
       this.#acknowledgements = new Acknowledgements(link, this.#id, this);
     }
@@ -209,6 +227,9 @@ export class Feed implements SettlementListener {
     if (this.isAcknowledged) {
       this.listener.onMessage(message);
       return;
+    }
+    if (kind !== 'retained') {
+      this.#inMesh.reach(message.sourceNode, raw.sourceSequence as Int64);
     }
     const isDuplicate = this.#position.has(message.id);
     this.onProcessed(message);

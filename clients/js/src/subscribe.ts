@@ -47,6 +47,7 @@ export function toSubscribeRequest(filters: readonly string[], options: Subscrib
     maxBufferSize: options.maxQueued ?? 0,
     group: options.group ?? '',
     acceptBatches: true,
+    acceptPositions: true,
     awaitInterestMs: options.awaitInterestMs ?? 0,
     backpressure: options.whenFull ? POLICIES[options.whenFull] : sidecar.Backpressure.BACKPRESSURE_DEFAULT,
   };

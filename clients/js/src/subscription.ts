@@ -10,7 +10,7 @@ import { emitOrWarn } from './warnings.js';
 
 /** Messages are missing that the subscription does not get any more. */
 export interface Gap {
-  /** Their number; undefined where the daemon cannot know it, for example after it was replaced by another one. */
+  /** Their number; undefined where the daemon cannot know it. */
   readonly missed: number | undefined;
   readonly filters: readonly string[];
 }
@@ -194,6 +194,7 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
       },
       onMessage: (message) => this.#inbox.add(message),
       onDuplicate: () => this.#counts.duplicates++,
+      onGap: () => this.#onGap(undefined),
       onDropped: (warning) => this.#onDropped(warning),
       onTooLate: (count) => (this.#counts.lateAcknowledgements += count),
       onInterrupted: () => this.#inbox.clear(),
@@ -208,12 +209,15 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
     this.emit('resume', address);
     if (info.gapDetected) {
       const count = info.missedMessageCount ?? 0;
-      const missed = count < 0 ? undefined : count;
-      this.#counts.missed += missed ?? 0;
-      this.#counts.unknownGaps += missed === undefined ? 1 : 0;
-      const text = `${missed ?? 'an unknown number of'} messages for ${this.filters.join(', ')} are missing`;
-      emitOrWarn(this, 'gap', { missed, filters: this.filters }, text);
+      this.#onGap(count < 0 ? undefined : count);
     }
+  }
+
+  #onGap(missed: number | undefined): void {
+    this.#counts.missed += missed ?? 0;
+    this.#counts.unknownGaps += missed === undefined ? 1 : 0;
+    const text = `${missed ?? 'an unknown number of'} messages for ${this.filters.join(', ')} are missing`;
+    emitOrWarn(this, 'gap', { missed, filters: this.filters }, text);
   }
 
   #onDropped(warning: sidecar.IBackpressureWarning): void {

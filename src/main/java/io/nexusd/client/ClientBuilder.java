@@ -27,6 +27,7 @@ public final class ClientBuilder {
     private WhenFull whenFull = WhenFull.BLOCK;
     private boolean resends;
     private boolean failsFast;
+    private boolean resumes;
     private String replyTopic = "replies";
     private Optional<Executor> handlers = Optional.empty();
     private Consumer<ConnectionState> onState = state -> {};
@@ -137,6 +138,15 @@ public final class ClientBuilder {
     }
 
     /**
+     * As {@link #failFast} until a subscription has begun. From then on, the client reconnects and resumes. A subscription that the daemon
+     * refuses or removes still ends at once.
+     */
+    public ClientBuilder failFastUntilSubscribed() {
+        resumes = true;
+        return failFast();
+    }
+
+    /**
      * Sets the topic below which the replies to {@link NexusdClient#request requests} come. Default: {@code replies}. With access rules, a topic of its
      * own for each application, such as {@code replies/gw-1}, keeps others from reading its replies.
      */
@@ -178,6 +188,7 @@ public final class ClientBuilder {
                 whenFull,
                 resends,
                 failsFast,
+                resumes,
                 replyTopic,
                 handlers,
                 onState,

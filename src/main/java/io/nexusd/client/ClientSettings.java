@@ -12,6 +12,7 @@ import java.util.function.Consumer;
  * @param handlers the executor of the application for its handlers; empty for threads of the client
  * @param resends whether publishes without an answer are sent again
  * @param failsFast whether the client fails with its first connection
+ * @param resumes whether a client that fails fast reconnects once a subscription has begun
  * @param replyTopic the topic below which replies to requests come
  */
 record ClientSettings(
@@ -27,6 +28,7 @@ record ClientSettings(
         WhenFull whenFull,
         boolean resends,
         boolean failsFast,
+        boolean resumes,
         String replyTopic,
         Optional<Executor> handlers,
         Consumer<ConnectionState> onState,

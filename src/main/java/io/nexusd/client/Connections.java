@@ -2,6 +2,7 @@ package io.nexusd.client;
 
 import io.nexusd.client.ConnectionState.Phase;
 import io.nexusd.model.Endpoint;
+import io.nexusd.model.MonotonicClock;
 import io.nexusd.transport.ClientOptions;
 import io.nexusd.transport.Connector;
 import io.nexusd.transport.HttpClients;
@@ -38,6 +39,9 @@ final class Connections implements Link.Owner {
     private final ArrayDeque<Consumer<Link>> waiting = new ArrayDeque<>();
 
     private int next;
+    private boolean failsFast;
+    /** When the last connection that served calls was lost. */
+    private long lostMs = MonotonicClock.nowMs();
     /** Null while there is none. */
     private Link current;
     /** The last state, which threads of the application may read. */
@@ -68,6 +72,7 @@ final class Connections implements Link.Owner {
         this.loop = loop;
         this.settings = settings;
         this.counters = counters;
+        failsFast = settings.failsFast();
         backoff =
                 new ReconnectBackoff(settings.addresses().size(), settings.maxBackoffMs(), ThreadLocalRandom.current());
         state = new ConnectionState(
@@ -83,6 +88,11 @@ final class Connections implements Link.Owner {
         onFailed = whenFailed;
         connect();
         loop.runAfter(settings.keepAliveMs(), this::check);
+    }
+
+    /** Replaces lost connections from now on. */
+    void stopFailingFast() {
+        failsFast = false;
     }
 
     ConnectionState state() {
@@ -131,7 +141,7 @@ final class Connections implements Link.Owner {
         if (closed) {
             return;
         }
-        long delayMs = backoff.nextDelayMs();
+        long delayMs = backoff.nextDelayMs(MonotonicClock.nowMs() - lostMs);
         if (delayMs > 0) {
             loop.runAfter(delayMs, this::dial);
         } else {
@@ -201,7 +211,7 @@ final class Connections implements Link.Owner {
         }
         failedAttempts++;
         if (!closed
-                && settings.failsFast()
+                && failsFast
                 && (isUsed || failedAttempts == settings.addresses().size())) {
             closed = true;
             change(new ConnectionState(Phase.CLOSED, daemon.toString(), reason));
@@ -226,7 +236,7 @@ final class Connections implements Link.Owner {
     @Override
     public void onGoAway(Link link, String reason) {
         // A client that fails fast has one connection only, whose calls continue.
-        if (!settings.failsFast()) {
+        if (!failsFast) {
             onRefused(link, reason);
         }
     }
@@ -244,6 +254,7 @@ final class Connections implements Link.Owner {
         current = null;
         if (link.wasUseful()) {
             backoff.reset();
+            lostMs = MonotonicClock.nowMs();
         }
         disconnected(link.daemon(), reason);
     }

@@ -9,6 +9,9 @@ import io.nexusd.codec.Utf8StringCache.Utf8String;
 import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.MessageBatch;
 import io.nexusd.proto.sidecar.MessageEvent;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Map;
 
@@ -23,6 +26,9 @@ final class MessageDecoder {
 
         void onEvent(MessageEvent event);
     }
+
+    private static final VarHandle FIXED64 =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private final Utf8StringCache texts = new Utf8StringCache();
     private final ProtoFieldReader event = new ProtoFieldReader();
@@ -68,6 +74,7 @@ final class MessageDecoder {
         int deliveryCount = 0;
         boolean retained = false;
         long ttlMs = 0;
+        long sourceSequence = 0;
         headers.clear();
         fields.reset(bytes, from, to);
         while (fields.next()) {
@@ -87,6 +94,7 @@ final class MessageDecoder {
                 case Message.DELIVERY_COUNT_FIELD_NUMBER -> deliveryCount = (int) fields.value();
                 case Message.RETAINED_FIELD_NUMBER -> retained = fields.value() != 0;
                 case Message.TTL_MS_FIELD_NUMBER -> ttlMs = fields.value();
+                case Message.SOURCE_SEQUENCE_FIELD_NUMBER -> sourceSequence = (long) FIXED64.get(bytes, start);
                 default -> {
                     // A field of a later version.
                 }
@@ -107,7 +115,8 @@ final class MessageDecoder {
                         deliveryId,
                         deliveryCount,
                         retained,
-                        ttlMs),
+                        ttlMs,
+                        sourceSequence),
                 acknowledger);
     }
 }

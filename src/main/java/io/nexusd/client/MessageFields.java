@@ -9,6 +9,7 @@ import java.util.Map;
  * @param sequence its number on its topic on the node of the subscription; 0 for none
  * @param deliveryId 0 without acknowledgements
  * @param ttlMs the lifetime of a retained message; 0 for none
+ * @param sourceSequence its unsigned number on the node of its publisher; 0 for none
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 record MessageFields(
@@ -24,4 +25,5 @@ record MessageFields(
         long deliveryId,
         int deliveryCount,
         boolean retained,
-        long ttlMs) {}
+        long ttlMs,
+        long sourceSequence) {}

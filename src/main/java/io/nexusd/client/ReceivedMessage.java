@@ -37,6 +37,7 @@ public final class ReceivedMessage {
     private final int deliveryCount;
     private final boolean retained;
     private final long ttlMs;
+    private final long sourceSequence;
     private final Acknowledger acknowledger;
 
     ReceivedMessage(Kind kind, MessageFields fields, Acknowledger acknowledger) {
@@ -55,6 +56,7 @@ public final class ReceivedMessage {
         deliveryCount = fields.deliveryCount();
         retained = fields.retained();
         ttlMs = fields.ttlMs();
+        sourceSequence = fields.sourceSequence();
         this.acknowledger = acknowledger;
     }
 
@@ -176,6 +178,10 @@ public final class ReceivedMessage {
 
     Acknowledger acknowledger() {
         return acknowledger;
+    }
+
+    long sourceSequence() {
+        return sourceSequence;
     }
 
     long deliveryId() {

@@ -9,6 +9,7 @@ import java.util.random.RandomGenerator;
 final class ReconnectBackoff {
     private static final long FIRST_LIMIT_MS = 100;
     private static final int MAX_DOUBLINGS = 20;
+    private static final int OUTAGE_PER_WAIT = 8;
 
     private final int addresses;
     private final long maxMs;
@@ -21,12 +22,17 @@ final class ReconnectBackoff {
         this.random = random;
     }
 
-    /** Returns the wait before the next attempt in milliseconds, and counts that attempt. */
-    long nextDelayMs() {
+    /**
+     * Returns the wait before the next attempt in milliseconds, and counts that attempt. The wait is also limited to a share of the outage:
+     * a load balancer can lead to a stopping daemon several times in a row while others are ready.
+     */
+    long nextDelayMs(long outageMs) {
         int rounds = attempts / addresses;
         boolean begins = attempts % addresses == 0;
         attempts++;
-        return rounds == 0 || !begins ? 0 : random.nextLong(limitMs(rounds)) + 1;
+        return rounds == 0 || !begins
+                ? 0
+                : random.nextLong(Math.min(limitMs(rounds), Math.max(FIRST_LIMIT_MS, outageMs / OUTAGE_PER_WAIT))) + 1;
     }
 
     /** Starts again with short waits, after a daemon has answered. */

@@ -5,13 +5,13 @@ import java.util.List;
 /** An event of a subscription, other than a message. It is reported in order with the messages, on the thread of the handler. */
 public sealed interface SubscriptionEvent {
     /**
-     * Messages were missed while the subscription had no stream, and will not come.
+     * Messages were missed, and will not come.
      *
      * @param filters the topics of the subscription
      * @param missed the number of messages, or {@link #UNKNOWN}
      */
     record Gap(List<String> filters, long missed) implements SubscriptionEvent {
-        /** The subscription continues on another node, or after a restart of its node, whose history does not reach back. */
+        /** The mesh no longer has the messages, and cannot count them. */
         public static final long UNKNOWN = -1;
 
         public Gap {

@@ -20,6 +20,7 @@ final class SubscriptionRequests {
                 .setMaxBufferSize(options.queueLimit())
                 .setGroup(options.group())
                 .setAcceptBatches(true)
+                .setAcceptPositions(true)
                 .setAwaitInterestMs(options.awaitInterestMs())
                 .setBackpressure(
                         switch (options.whenBehind()) {
@@ -56,13 +57,15 @@ final class SubscriptionRequests {
     }
 
     /** Asks for the messages after a position. Retained messages were delivered before, as far as there were any. */
-    Buffer resume(String subscriptionId, Position position) {
+    Buffer resume(String subscriptionId, Position position, MeshPosition inMesh) {
         return GrpcFrames.frame(ResumeSubscribeRequest.newBuilder()
                 .setSubscriptionId(subscriptionId)
                 .addAllTopics(first.getTopicsList())
                 // Without a message, the start of the subscription is the position.
                 .setLastMessageId(position.lastId().isEmpty() ? subscriptionId : position.lastId())
                 .putAllLastSequencePerTopic(position.lastSequences())
+                .setPosition(inMesh.token())
+                .putAllLastSequencePerSource(inMesh.lastSequences())
                 .setGapRecoveryMode(GapRecoveryMode.GAP_RECOVERY_REPLAY_BUFFER)
                 .setOptions(first.toBuilder().setReceiveRetained(false).setAwaitInterestMs(0))
                 .build());

@@ -30,6 +30,7 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
     private final Subscribe options;
     private final Handover handover;
     private final Position position = new Position();
+    private final MeshPosition inMesh = new MeshPosition();
     /** Completes with the first event of the first stream. */
     private final CompletableFuture<Subscription> subscribed = new CompletableFuture<>();
 
@@ -39,6 +40,9 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
     private volatile String id = "";
     private volatile Informed informed = new Informed(0, 0);
     private boolean closed;
+    /** The node of the last stream. One address can lead to several. */
+    private String nodeId = "";
+
     private Link link;
     /** Null while there is no stream. */
     private ClientCall call;
@@ -185,7 +189,7 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
             call.write(requests.claim(id));
         } else {
             position.resumeAt(link.daemon());
-            call.write(requests.resume(id, position));
+            call.write(requests.resume(id, position, inMesh));
         }
         call.halfClose();
     }
@@ -204,6 +208,9 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
 
     @Override
     public void onMessage(ReceivedMessage message) {
+        if (message.deliveryId() == 0) {
+            inMesh.received(message);
+        }
         // A message that has to be acknowledged is delivered again on purpose.
         if (message.kind() != Kind.LIVE && message.deliveryId() == 0 && position.isRepeated(message)) {
             counters.repeated();
@@ -221,6 +228,10 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
     public void onEvent(MessageEvent event) {
         if (event.hasSubscriptionInfo()) {
             onInfo(event.getSubscriptionInfo());
+        } else if (!event.getHeartbeat().getPosition().isEmpty()) {
+            inMesh.moveTo(event.getHeartbeat().getPosition());
+        } else if (event.hasGap()) {
+            read.add(new SubscriptionEvent.Gap(options.filters(), SubscriptionEvent.Gap.UNKNOWN));
         } else if (event.hasBackpressureWarning()) {
             BackpressureWarning warning = event.getBackpressureWarning();
             counters.dropped(warning.getMessagesDropped() + warning.getMessagesExpired());
@@ -232,11 +243,19 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
     private void onInfo(SubscriptionInfo info) {
         boolean resumed = subscribed.isDone();
         id = info.getSubscriptionId();
+        inMesh.moveTo(info.getPosition());
+        if (!nodeId.equals(info.getNodeId())) {
+            nodeId = info.getNodeId();
+            position.forgetNumbers();
+        }
         if (options.isAcknowledged()) {
             acknowledger = new Acknowledgements(loop, link, id, this::changeConnection);
         }
         if (!resumed) {
             position.beginAt(link.daemon());
+            if (shared.settings().resumes()) {
+                connections.stopFailingFast();
+            }
             informed = new Informed(info.getMembersTotal(), info.getMembersInformed());
             subscribed.complete(this);
             if (options.durableId().isEmpty()) {
@@ -264,7 +283,16 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
         if (closed) {
             return;
         }
-        if (shared.settings().failsFast()) {
+        if (status == GrpcStatus.INVALID_ARGUMENT
+                && text.startsWith("position")
+                && !inMesh.token().isEmpty()) {
+            // It belongs to another mesh. Without it, the daemon reports a gap.
+            inMesh.moveTo("");
+            connections.whenConnected(this::open);
+            return;
+        }
+        boolean isBroken = Failures.reasonOf(status) == Reason.UNAVAILABLE;
+        if (shared.settings().failsFast() && !(isBroken && shared.settings().resumes() && subscribed.isDone())) {
             end(
                     status == GrpcStatus.OK
                             ? new NexusdException(Reason.REMOVED, "the subscription was removed at the daemon")

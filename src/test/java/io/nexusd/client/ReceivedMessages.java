@@ -27,7 +27,8 @@ final class ReceivedMessages {
                         0,
                         0,
                         false,
-                        0),
+                        0,
+                        sequence),
                 Acknowledger.NONE);
     }
 
@@ -47,7 +48,8 @@ final class ReceivedMessages {
                         0,
                         0,
                         message.isRetained(),
-                        message.ttlMs()),
+                        message.ttlMs(),
+                        0),
                 Acknowledger.NONE);
     }
 }

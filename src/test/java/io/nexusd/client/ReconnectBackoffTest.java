@@ -34,7 +34,17 @@ class ReconnectBackoffTest {
         assertThat(delays(backoff, 2)).containsExactly(0, 100);
     }
 
+    @Test
+    void shouldWaitBrieflyWhileTheOutageIsShort() {
+        ReconnectBackoff backoff = new ReconnectBackoff(1, 5000, LARGEST);
+        delays(backoff, 10);
+        assertThat(backoff.nextDelayMs(500)).isEqualTo(100);
+        assertThat(backoff.nextDelayMs(4000)).isEqualTo(500);
+    }
+
     private static long[] delays(ReconnectBackoff backoff, int attempts) {
-        return LongStream.range(0, attempts).map(i -> backoff.nextDelayMs()).toArray();
+        return LongStream.range(0, attempts)
+                .map(i -> backoff.nextDelayMs(Long.MAX_VALUE))
+                .toArray();
     }
 }

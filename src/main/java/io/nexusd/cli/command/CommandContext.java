@@ -65,13 +65,18 @@ public final class CommandContext implements AutoCloseable {
         if (messages != null && messages.connection().isConnected()) {
             return messages;
         }
+        return connectMessages(clients.apply(target).keepAlive(CHECK_INTERVAL).failFast());
+    }
+
+    /** Replaces the Java client by one whose subscription is resumed. The command ends it with {@link #closeMessages}. */
+    NexusdClient resumingMessages() {
+        return connectMessages(clients.apply(target).failFastUntilSubscribed());
+    }
+
+    private NexusdClient connectMessages(ClientBuilder builder) {
         checkMayConnect();
         closeMessages();
-        messages = clients.apply(target)
-                .clientId("nexusd-cli")
-                .keepAlive(CHECK_INTERVAL)
-                .failFast()
-                .connect();
+        messages = builder.clientId("nexusd-cli").connect();
         try {
             messages.connected().toCompletableFuture().get(timeoutMs, TimeUnit.MILLISECONDS);
             return messages;
@@ -138,7 +143,7 @@ public final class CommandContext implements AutoCloseable {
         }
     }
 
-    private void closeMessages() {
+    void closeMessages() {
         if (messages != null) {
             messages.close();
             messages = null;

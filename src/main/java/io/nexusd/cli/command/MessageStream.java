@@ -1,6 +1,7 @@
 package io.nexusd.cli.command;
 
 import io.nexusd.cli.CliException;
+import io.nexusd.cli.render.Text;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.client.NexusdException;
 import io.nexusd.client.ReceivedMessage;
@@ -50,8 +51,7 @@ final class MessageStream {
      *
      * @param timeoutMs 0 for no limit
      */
-    EventQueue.End run(Subscribe options, long timeoutMs) {
-        NexusdClient client = context.messages();
+    EventQueue.End run(NexusdClient client, Subscribe options, long timeoutMs) {
         context.onInterrupt(events::interrupt);
         try {
             client.subscribeAsync(options.onEvent(this::onEvent), this::onMessage)
@@ -100,6 +100,12 @@ final class MessageStream {
                 receiver.onLosses(losses);
                 return false;
             });
+        } else if (event instanceof SubscriptionEvent.Gap gap) {
+            note("gap: " + (gap.missed() < 0 ? "an unknown number of" : gap.missed()) + " messages are missing");
+        } else if (event instanceof SubscriptionEvent.Interrupted interrupted) {
+            note("interrupted: " + Text.safe(interrupted.reason()) + "; reconnecting");
+        } else if (event instanceof SubscriptionEvent.Resumed resumed) {
+            note("resumed at " + resumed.daemon());
         } else if (event instanceof SubscriptionEvent.Ended end) {
             if (end.failure().reason() == NexusdException.Reason.REMOVED) {
                 events.end();
@@ -107,6 +113,13 @@ final class MessageStream {
                 events.fail(CliException.of(end.failure(), context.target().toString()));
             }
         }
+    }
+
+    private void note(String text) {
+        events.add(() -> {
+            context.output().note(text);
+            return false;
+        });
     }
 
     /** Waits until the daemon has removed the subscription, so that the next command does not see it. */

@@ -50,7 +50,7 @@ final class Reply extends Subcommand implements MessageStream.Receiver {
         stop.begin();
         io.nexusd.client.Subscribe requests =
                 io.nexusd.client.Subscribe.to(filter).group(group).awaitInterest(AWAIT_INTEREST);
-        stop.check(new MessageStream(context(), this).run(requests, stop.timeoutMs()));
+        stop.check(new MessageStream(context(), this).run(context().messages(), requests, stop.timeoutMs()));
     }
 
     @Override

@@ -68,7 +68,11 @@ final class Subscribe extends Subcommand implements MessageStream.Receiver {
         if (ready) {
             options = options.awaitInterest(AWAIT_INTEREST);
         }
-        stop.check(new MessageStream(context(), this).run(options, stop.timeoutMs()));
+        try {
+            stop.check(new MessageStream(context(), this).run(context().resumingMessages(), options, stop.timeoutMs()));
+        } finally {
+            context().closeMessages();
+        }
     }
 
     @Override
