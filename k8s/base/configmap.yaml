@@ -31,7 +31,7 @@ data:
       outbound-queue-bytes: 8388608
       port: 5671
     peers:
-      dns: nexusd-headless:5671
+      dns: nexusd-headless:5671,nexusd-seed:5671,nexusd-first:5671
       dns-refresh-ms: 2000
       retry-interval-ms: 1000
     retained:

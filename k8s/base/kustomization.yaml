@@ -15,6 +15,7 @@ resources:
   - serviceaccount.yaml
   - configmap.yaml
   - services.yaml
+  - seeds.yaml
   - statefulset.yaml
   - poddisruptionbudget.yaml
   - networkpolicy.yaml

@@ -24,7 +24,7 @@ spec:
       automountServiceAccountToken: false
       # No variables for the Services of the namespace; DNS provides the same information.
       enableServiceLinks: false
-      # Longer than delivery.drain-timeout-ms, with some time for the JVM to exit.
+      # Longer than the preStop hook and delivery.drain-timeout-ms, with some time for the JVM to exit.
       terminationGracePeriodSeconds: 20
       topologySpreadConstraints:
         - maxSkew: 1
@@ -74,6 +74,11 @@ spec:
             - name: admin
               containerPort: 9090
               protocol: TCP
+          # The daemon serves on until every machine has taken the pod out of the Services. Otherwise its clients would come back to it.
+          lifecycle:
+            preStop:
+              exec:
+                command: ["sleep", "3"]
           # One request per second until the daemon has started; the other probes begin after that.
           startupProbe:
             httpGet:

@@ -24,7 +24,7 @@ discovery: dns
 
 # The configuration file of the daemon as a map, without the section `node`, which is derived from the pod. Running daemons apply
 # changes made by `helm upgrade`; only a changed port restarts the pods. Defaults of the chart: cluster.id (`default` in a release
-# called nexusd, otherwise the full name); peers.dns and peers.dns-refresh-ms with discovery dns; discovery.multicast with
+# called nexusd, otherwise the full name); peers.dns with discovery dns or static; discovery.multicast with
 # discovery multicast.
 config:
   # Every address of the pod.
@@ -71,6 +71,12 @@ resources:
     memory: 512Mi
 # Seconds until a stopping pod is killed. Must exceed config.delivery.drain-timeout-ms, with some time for the JVM to exit.
 terminationGracePeriodSeconds: 20
+# Seconds for which a stopping pod serves on, so that it has left the Services when its clients reconnect. At most what the
+# grace period leaves beside the drain is used.
+shutdownDelaySeconds: 3
+# Whether a Job runs `--check-config` of the image before each install and upgrade, which fails if the configuration is refused.
+# The image and the Secrets must exist by then.
+checkConfig: true
 
 # Secrets whose files the pods can read, each with name and mountPath: certificates, tokens, access rules. Changed files apply without a restart.
 secrets: []
@@ -129,7 +135,7 @@ podDisruptionBudget:
   maxUnavailable: 1
 
 networkPolicy:
-  # Whether to create a NetworkPolicy that opens the mesh port only to the pods of the release. Not created with discovery
+  # Whether to create a NetworkPolicy that opens the mesh port only to the release and its sidecars. Not created with discovery
   # multicast, because policies do not apply to pods on the network of their machines.
   enabled: true
   # Peers, as in a NetworkPolicy, that can connect to the application port. Empty: all.

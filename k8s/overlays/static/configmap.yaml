@@ -30,6 +30,7 @@ data:
       outbound-queue-bytes: 8388608
       port: 5671
     peers:
+      dns: nexusd-seed:5671,nexusd-first:5671
       retry-interval-ms: 1000
     retained:
       max-bytes: 33554432

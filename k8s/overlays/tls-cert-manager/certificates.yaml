@@ -45,6 +45,8 @@ spec:
   renewBefore: 720h
   dnsNames:
     - '*.nexusd-headless.nexusd.svc.cluster.local'
+    - nexusd-lb
+    - nexusd-lb.nexusd
     - nexusd-lb.nexusd.svc
     - nexusd-lb.nexusd.svc.cluster.local
     - localhost

@@ -36,7 +36,7 @@ data:
         mode: required
         peers: '*.nexusd-headless.nexusd.svc.cluster.local'
     peers:
-      dns: nexusd-headless:5671
+      dns: nexusd-headless:5671,nexusd-seed:5671,nexusd-first:5671
       dns-refresh-ms: 2000
       retry-interval-ms: 1000
     retained:

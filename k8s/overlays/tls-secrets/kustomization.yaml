@@ -1,7 +1,8 @@
 # kubectl apply -k k8s/overlays/tls-secrets
 # TLS between the nodes and for applications, with certificates in the Secret nexusd-tls, which is created first:
 #   nexusd certs init certs
-#   nexusd certs node nexusd --dir certs --host '*.nexusd-headless.nexusd.svc.cluster.local' --host nexusd-lb.nexusd.svc
+#   nexusd certs node nexusd --dir certs --host '*.nexusd-headless.nexusd.svc.cluster.local' --host localhost --host 127.0.0.1 \
+#     --host nexusd-lb --host nexusd-lb.nexusd --host nexusd-lb.nexusd.svc --host nexusd-lb.nexusd.svc.cluster.local
 #   kubectl create namespace nexusd
 #   kubectl -n nexusd create secret generic nexusd-tls --from-file=ca.crt=certs/ca.crt --from-file=tls.crt=certs/nexusd.crt \
 #     --from-file=tls.key=certs/nexusd.key --dry-run=client -o yaml | kubectl apply -f -

@@ -24,6 +24,20 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/part-of: nexusd
 {{- end }}
 
+{{/* Sidecars as peers of a NetworkPolicy: those of this namespace, and those of namespaces with the label. */}}
+{{- define "nexusd.sidecars" -}}
+{{- $mesh := include "nexusd.fullname" . | quote -}}
+- podSelector:
+    matchExpressions:
+      - {key: nexusd.io/mesh, operator: In, values: [{{ $mesh }}]}
+- podSelector:
+    matchExpressions:
+      - {key: nexusd.io/mesh, operator: In, values: [{{ $mesh }}]}
+  namespaceSelector:
+    matchLabels:
+      nexusd.io/mesh: {{ $mesh }}
+{{- end }}
+
 {{- define "nexusd.serviceAccountName" -}}
 {{- default (ternary (include "nexusd.fullname" .) "default" .Values.serviceAccount.create) .Values.serviceAccount.name }}
 {{- end }}
@@ -50,13 +64,15 @@ app.kubernetes.io/part-of: nexusd
 {{- define "nexusd.config" -}}
 {{- $name := include "nexusd.fullname" . }}
 {{- $additions := dict "cluster" (dict "id" (ternary "default" $name (eq $name "nexusd"))) }}
+{{- $port := include "nexusd.port" (dict "root" . "of" "mesh") }}
+{{- $seeds := printf "%s-seed:%s,%s-first:%s" $name $port $name $port }}
 {{- if eq .Values.discovery "multicast" }}
 {{- $_ := set $additions "discovery" (dict "multicast" (dict "enabled" true "group" "239.255.42.1" "port" 5670)) }}
 {{- else if eq .Values.discovery "dns" }}
-{{- $service := printf "%s-headless:%s" $name (include "nexusd.port" (dict "root" . "of" "mesh")) }}
-{{- $_ := set $additions "peers" (dict "dns" $service "dns-refresh-ms" 2000 "retry-interval-ms" 1000) }}
+{{- $services := printf "%s-headless:%s,%s" $name $port $seeds }}
+{{- $_ := set $additions "peers" (dict "dns" $services "dns-refresh-ms" 2000 "retry-interval-ms" 1000) }}
 {{- else }}
-{{- $_ := set $additions "peers" (dict "retry-interval-ms" 1000) }}
+{{- $_ := set $additions "peers" (dict "dns" $seeds "retry-interval-ms" 1000) }}
 {{- end }}
 {{- $config := deepCopy .Values.config }}
 {{- include "nexusd.addMissing" (list $config $additions) }}

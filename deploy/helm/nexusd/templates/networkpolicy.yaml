@@ -16,6 +16,7 @@ spec:
         - podSelector:
             matchLabels:
               {{- include "nexusd.selectorLabels" . | nindent 14 }}
+        {{- include "nexusd.sidecars" . | nindent 8 }}
       ports:
         - protocol: TCP
           port: mesh
@@ -49,6 +50,12 @@ spec:
       ports:
         - protocol: TCP
           port: mesh
+    # By number, because not every network plugin resolves the port names of sidecars.
+    - to:
+        {{- include "nexusd.sidecars" . | nindent 8 }}
+      ports:
+        - protocol: TCP
+          port: 5671
     - ports:
         - protocol: UDP
           port: 53

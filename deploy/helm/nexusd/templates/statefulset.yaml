@@ -1,4 +1,5 @@
 {{- include "nexusd.validate" . }}
+{{- include "nexusd.rules" . }}
 {{- $hostNetwork := eq .Values.discovery "multicast" }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -118,6 +119,14 @@ spec:
               {{- end }}
               protocol: TCP
             {{- end }}
+          {{- $drainMs := dig "delivery" "drain-timeout-ms" 10000 .Values.config }}
+          {{- $spareSeconds := div (sub (mul .Values.terminationGracePeriodSeconds 1000) (add1 $drainMs)) 1000 }}
+          {{- with min .Values.shutdownDelaySeconds $spareSeconds }}
+          lifecycle:
+            preStop:
+              exec:
+                command: ["sleep", "{{ . }}"]
+          {{- end }}
           startupProbe:
             httpGet:
               path: /livez

@@ -97,12 +97,13 @@ class BridgeComponentTest {
     @Test
     void shouldSeparateThePodsOfDaemonsAndBridge() {
         Map<String, String> bridge = pod(manifests).getMetadata().getLabels();
-        Map<String, String> daemon = manifests
+        Map<String, String> daemon = new HashMap<>(manifests
                 .the(StatefulSet.class)
                 .getSpec()
                 .getTemplate()
                 .getMetadata()
-                .getLabels();
+                .getLabels());
+daemon.put("statefulset.kubernetes.io/pod-name", "nexusd-0");
         for (Service service : manifests.all(Service.class)) {
             boolean isOfBridge = service.getMetadata().getName().equals("nexusd-bridge");
             assertThat((isOfBridge ? bridge : daemon).entrySet())

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
@@ -59,6 +60,21 @@ record HelmChart(String release, String namespace) {
                         .withValuesFile(file)
                         .call()
                         .getOutput());
+    }
+
+    /** Returns the objects including hooks. The library leaves those out, so they are ordinary objects in a copy of the chart. */
+    String templateWithHooks(String values) {
+        Path copy = Path.of("target", "chart-with-hooks");
+        try (Stream<Path> files = Files.walk(DIRECTORY)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Path target = copy.resolve(DIRECTORY.relativize(file));
+                Files.createDirectories(target.getParent());
+                Files.writeString(target, Files.readString(file).replace("helm.sh/hook:", "hook:"));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return withFile(values, file -> new Helm(copy).template().withName(release).withValuesFile(file).call());
     }
 
     /** Returns the objects after strict validation. */

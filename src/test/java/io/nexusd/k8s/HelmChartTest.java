@@ -105,12 +105,12 @@ class HelmChartTest {
         Manifests manifests = new HelmChart(release, "messaging").render(values);
         assertThat(manifests.objects())
                 .extracting(object -> object.getMetadata().getName())
-                .containsExactlyInAnyOrder(name, name + "-config", name + "-headless", name + "-lb", name, name, name);
+                .containsExactlyInAnyOrder(name, name + "-config", name + "-headless", name + "-lb", name + "-seed", name + "-first", name, name, name);
         assertThat(manifests.objects())
                 .extracting(object -> object.getMetadata().getNamespace())
                 .containsOnly("messaging");
         assertReferencesLead(manifests);
-        assertThat(config(manifests).settings().peers().dns()).hasToString("[" + name + "-headless:5671]");
+        assertThat(config(manifests).settings().peers().dns()).hasToString("[%1$s-headless:5671, %1$s-seed:5671, %1$s-first:5671]".formatted(name));
         assertThat(config(manifests).settings().cluster().id()).isEqualTo(name);
     }
 
@@ -133,10 +133,12 @@ class HelmChartTest {
         manifests.named(Service.class, set.getSpec().getServiceName());
         manifests.named(ConfigMap.class, pod.getVolumes().get(0).getConfigMap().getName());
         manifests.named(ServiceAccount.class, pod.getServiceAccountName());
-        selectors(manifests).forEach(each -> assertThat(each).isEqualTo(selector));
+Map<String, String> first = new HashMap<>(selector);
+first.put("statefulset.kubernetes.io/pod-name", set.getMetadata().getName() + "-0");
+        selectors(manifests).forEach(each -> assertThat(each).isIn(selector, first));
     }
 
-    /** Returns all pod selectors of the objects. */
+    /** Returns all pod selectors of the objects, except those for sidecars. */
     private static List<Map<String, String>> selectors(Manifests manifests) {
         List<Map<String, String>> selectors = new ArrayList<>();
         StatefulSet set = manifests.the(StatefulSet.class);
@@ -157,7 +159,7 @@ class HelmChartTest {
             Stream.concat(
                             policy.getSpec().getIngress().stream().flatMap(rule -> rule.getFrom().stream()),
                             policy.getSpec().getEgress().stream().flatMap(rule -> rule.getTo().stream()))
-                    .forEach(peer -> selectors.add(peer.getPodSelector().getMatchLabels()));
+                    .filter(peer -> peer.getPodSelector().getMatchExpressions().isEmpty()).forEach(peer -> selectors.add(peer.getPodSelector().getMatchLabels()));
         }
         return selectors;
     }
@@ -255,7 +257,7 @@ class HelmChartTest {
         assertThat(pod.getContainers().get(0).getPorts())
                 .hasSize(3)
                 .allSatisfy(port -> assertThat(port.getContainerPort()).isEqualTo(ports.get(port.getName())));
-        assertThat(config(manifests).settings().peers().dns()).hasToString("[orders-nexusd-headless:7001]");
+        assertThat(config(manifests).settings().peers().dns()).hasToString("[orders-nexusd-headless:7001, orders-nexusd-seed:7001, orders-nexusd-first:7001]");
         assertThat(config(manifests).settings().admin().port()).isEqualTo(7003);
         assertThat(ORDERS.template("config: {mesh: null, app: null, admin: null}"))
                 .as("default ports of the daemon")
@@ -268,6 +270,32 @@ class HelmChartTest {
                 .contains(
                         "terminationGracePeriodSeconds (20) must be more than config.delivery.drain-timeout-ms (20000 ms)");
         ORDERS.template("{config: {delivery: {drain-timeout-ms: 20000}}, terminationGracePeriodSeconds: 30}");
+    }
+
+    @Test
+    void shouldNotTakeTheShutdownDelayFromTheDrain() {
+        assertThat(ORDERS.template("terminationGracePeriodSeconds: 12")).contains("[\"sleep\", \"1\"]");
+        assertThat(ORDERS.template("terminationGracePeriodSeconds: 11")).doesNotContain("preStop");
+    }
+
+    /** The two values are on either side of a rule, so the defaults in the templates are held to those of the daemon. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {
+        "discovery: {peer-timeout-ms: %s} | 1001 | 1000",
+        "discovery: {beacon-interval-ms: %s} | 4999 | 5000",
+        "peers: {retry-max-interval-ms: %s} | 1000 | 999",
+        "peers: {retry-interval-ms: %s} | 60000 | 60001",
+        "app: {port: %s} | 5673 | 5671",
+        "admin: {port: %s} | 5673 | 5672",
+        "mesh: {tls: {mode: '%s'}} | off | required",
+        "app: {tls: {mode: '%s'}} | off | optional"
+    })
+    void shouldRefuseContradictionsAsTheDaemonDoes(String section, String valid, String invalid) throws IOException {
+        config(ORDERS.render("config: {" + section.formatted(valid) + "}"));
+        String values = "config: {" + section.formatted(invalid) + "}";
+
+        assertThat(ORDERS.refusal(values)).contains("config.", "(" + invalid + ")");
+        assertThat(load(ORDERS.render(values + "\nextraArgs: [--log-level=INFO]"))).isNotInstanceOf(LoadResult.Loaded.class);
     }
 
     @Test
@@ -326,6 +354,12 @@ class HelmChartTest {
 
     /** Loads the configuration as the daemon of the first pod does. */
     private EffectiveConfig config(Manifests manifests) throws IOException {
+LoadResult result = load(manifests);
+        assertThat(result).as("%s", result).isInstanceOf(LoadResult.Loaded.class);
+        return ((LoadResult.Loaded) result).config();
+    }
+
+private LoadResult load(Manifests manifests) throws IOException {
         Files.writeString(
                 dir.resolve("nexusd.yaml"),
                 manifests.the(ConfigMap.class).getData().get("nexusd.yaml"));
@@ -335,10 +369,8 @@ class HelmChartTest {
         set.getSpec().getTemplate().getSpec().getContainers().get(0).getEnv().stream()
                 .filter(variable -> variable.getValue() != null)
                 .forEach(variable -> environment.put(variable.getName(), variable.getValue()));
-        LoadResult result = ConfigLoader.parse(new String[] {"--config", dir.toString()}, environment, Path.of(""));
-        assertThat(result).as("%s", result).isInstanceOf(LoadResult.Loaded.class);
-        return ((LoadResult.Loaded) result).config();
-    }
+        return ConfigLoader.parse(new String[] {"--config", dir.toString()}, environment, Path.of(""));
+}
 
     private static String shown(EffectiveConfig config, String key) {
         return config.entries().stream()

@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -65,6 +66,8 @@ class HelmValuesTest {
             Map.entry(
                     "terminationGracePeriodSeconds",
                     new Example("terminationGracePeriodSeconds: 45", "terminationGracePeriodSeconds: 45")),
+Map.entry("shutdownDelaySeconds", new Example("shutdownDelaySeconds: 7", "[\"sleep\", \"7\"]")),
+Map.entry("checkConfig", new Example("checkConfig: false", "")),
             Map.entry("secrets", new Example("secrets: [{name: keys, mountPath: /etc/keys}]", "secretName: \"keys\"")),
             Map.entry("podAnnotations", new Example("podAnnotations: {team: a}", "team: a")),
             Map.entry("podLabels", new Example("podLabels: {team: b}", "team: b")),
@@ -203,8 +206,9 @@ class HelmValuesTest {
             parent = HelmChart.asMap(parent.get(name));
         }
         assertThat(parent.remove(value.name())).isNotNull();
-        String before = HelmChart.NEXUSD.template(new Yaml().dump(without));
-        String after = HelmChart.NEXUSD.template(example.values());
+        UnaryOperator<String> render = value.path().equals("checkConfig") ? HelmChart.NEXUSD::templateWithHooks : HelmChart.NEXUSD::template;
+String before = render.apply(new Yaml().dump(without));
+        String after = render.apply(example.values());
         assertThat(after).isNotEqualTo(before).contains(example.effect());
         if (!example.effect().isEmpty()) {
             assertThat(before).doesNotContain(example.effect());

@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
@@ -55,7 +56,7 @@ class KustomizationTest {
                         "Namespace nexusd",
                         "ConfigMap nexusd-config",
                         "Service nexusd-headless",
-                        "Service nexusd-lb",
+                        "Service nexusd-lb", "Service nexusd-seed", "Service nexusd-first",
                         "StatefulSet nexusd",
                         "PodDisruptionBudget nexusd",
                         "ServiceAccount nexusd",
@@ -81,7 +82,7 @@ class KustomizationTest {
         Container container = pod.getContainers().get(0);
         assertThat(container.getCommand()).containsExactly("/app/nexusd");
         assertThat(container.getArgs()).containsExactly("--config", "/etc/nexusd");
-        assertThat(container.getLifecycle()).isNull();
+        assertThat(container.getLifecycle().getPreStop().getExec().getCommand()).containsExactly("sleep", "3");
         assertThat(container.toString()).doesNotContain("/bin/", "bash", "$(");
     }
 
@@ -147,10 +148,10 @@ class KustomizationTest {
         String base = withoutPeers(yaml(BASE));
         assertThat(withoutPeers(yaml(MULTICAST))).isEqualTo(base);
         assertThat(withoutPeers(yaml(STATIC))).isEqualTo(base);
-        assertThat(config(BASE).settings().peers().dns()).hasToString("[nexusd-headless:5671]");
+        assertThat(config(BASE).settings().peers().dns()).hasToString("[nexusd-headless:5671, nexusd-seed:5671, nexusd-first:5671]");
         assertThat(config(MULTICAST).settings().peers().dns()).isEmpty();
         assertThat(yaml(MULTICAST)).contains("enabled: true");
-        assertThat(config(STATIC).settings().peers().dns()).isEmpty();
+        assertThat(config(STATIC).settings().peers().dns()).hasToString("[nexusd-seed:5671, nexusd-first:5671]");
         assertThat(config(STATIC).settings().peers().staticPeers())
                 .extracting(Object::toString)
                 .containsExactly(
@@ -256,12 +257,27 @@ class KustomizationTest {
                 .getIngress()
                 .forEach(rule -> rule.getPorts().forEach(port -> {
                     boolean isMesh = port.getPort().getStrVal().equals("mesh");
-                    assertThat(rule.getFrom()).hasSize(isMesh ? 1 : 0);
+                    assertThat(rule.getFrom()).hasSize(isMesh ? 3 : 0);
                 }));
         assertThat(policy.getSpec().getIngress().stream()
                         .flatMap(rule -> rule.getPorts().stream())
                         .map(port -> port.getPort().getStrVal()))
                 .containsExactlyInAnyOrder("mesh", "app", "admin");
+    }
+
+    @Test
+    void shouldAdmitSidecarsOfItsOwnAndOfLabelledNamespaces() {
+        var policy = Manifests.render(BASE).the(NetworkPolicy.class).getSpec();
+        Manifests example = Manifests.parse(Manifests.text("k8s/examples/sidecar").replaceFirst("(?s)apiVersion: batch/v1.*", ""));
+        var pod = example.the(Deployment.class).getSpec().getTemplate().getMetadata().getLabels();
+        var namespace = example.the(Namespace.class).getMetadata().getLabels();
+
+        for (var peers : List.of(policy.getIngress().get(0).getFrom(), policy.getEgress().get(1).getTo())) {
+            assertThat(peers).noneMatch(peer -> Policies.matches(peer.getPodSelector(), Map.of("app", "display")));
+            assertThat(peers).filteredOn(peer -> Policies.matches(peer.getPodSelector(), pod)).satisfiesExactly(
+                    own -> assertThat(own.getNamespaceSelector()).isNull(),
+                    other -> assertThat(other.getNamespaceSelector().getMatchLabels()).isEqualTo(namespace));
+        }
     }
 
     @Test

@@ -16,7 +16,7 @@ import java.util.function.ToIntFunction;
 
 /**
  * Converts NetworkPolicies to packet filter rules of a pod: a selected pod can communicate only as a rule allows, and responses to
- * allowed traffic pass. Peers can only be pods of the same namespace; other peers are rejected.
+ * allowed traffic pass. There is one namespace, without labels; blocks of addresses are rejected.
  */
 final class Policies {
     private static final String ACCEPT = " accept\n";
@@ -75,10 +75,12 @@ final class Policies {
             ToIntFunction<IntOrString> portOf) {
         List<String> addresses = new ArrayList<>();
         for (NetworkPolicyPeer peer : peers) {
-            if (peer.getIpBlock() != null || peer.getNamespaceSelector() != null) {
+            if (peer.getIpBlock() != null) {
                 throw new IllegalArgumentException("a peer that the player does not know: " + peer);
             }
-            addresses.addAll(addressesOf.apply(peer.getPodSelector()));
+            if (peer.getNamespaceSelector() == null) {
+addresses.addAll(addressesOf.apply(peer.getPodSelector()));
+}
         }
         if (!peers.isEmpty() && addresses.isEmpty()) {
             return;
@@ -113,9 +115,9 @@ final class Policies {
     }
 
     static boolean matches(LabelSelector selector, Map<String, String> labels) {
-        if (!selector.getMatchExpressions().isEmpty()) {
+        if (selector.getMatchExpressions().stream().anyMatch(term -> !term.getOperator().equals("In"))) {
             throw new IllegalArgumentException("a selector that the player does not know: " + selector);
         }
-        return labels.entrySet().containsAll(selector.getMatchLabels().entrySet());
+        return labels.entrySet().containsAll(selector.getMatchLabels().entrySet()) && selector.getMatchExpressions().stream().allMatch(term -> term.getValues().contains(labels.get(term.getKey())));
     }
 }

@@ -1,0 +1,77 @@
+# The target in kustomization.yaml replaces this kind and this name.
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: any
+spec:
+  template:
+    metadata:
+      labels:
+        # The NetworkPolicy of the mesh admits pods with this label.
+        nexusd.io/mesh: nexusd
+    spec:
+      initContainers:
+        - name: nexusd
+          # A native sidecar: it starts before the application, is stopped after it, and does not keep a Job from completing.
+          restartPolicy: Always
+          image: nexusd:0.2.0
+          imagePullPolicy: IfNotPresent
+          args: ["--config", "/etc/nexusd"]
+          env:
+            - name: POD_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: POD_IP
+              valueFrom:
+                fieldRef:
+                  fieldPath: status.podIP
+            # Empty counts as not set. The image sets it to 0.0.0.0, which would override app.bind of the ConfigMap.
+            - name: NEXUSD_APP_BIND
+              value: ""
+          ports:
+            - name: nexusd-mesh
+              containerPort: 5671
+            - name: nexusd-admin
+              containerPort: 9090
+          # The application starts when this succeeds, which is after the daemon has dialed the mesh.
+          startupProbe:
+            httpGet:
+              path: /readyz
+              port: nexusd-admin
+            periodSeconds: 1
+            timeoutSeconds: 2
+            failureThreshold: 120
+          livenessProbe:
+            httpGet:
+              path: /livez
+              port: nexusd-admin
+            periodSeconds: 5
+            timeoutSeconds: 3
+            failureThreshold: 3
+            terminationGracePeriodSeconds: 5
+          resources:
+            requests:
+              cpu: 100m
+              memory: 128Mi
+            limits:
+              cpu: 500m
+              memory: 512Mi
+          securityContext:
+            runAsNonRoot: true
+            runAsUser: 65532
+            runAsGroup: 65532
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: ["ALL"]
+            seccompProfile:
+              type: RuntimeDefault
+          volumeMounts:
+            - name: nexusd-config
+              mountPath: /etc/nexusd
+              readOnly: true
+      volumes:
+        - name: nexusd-config
+          configMap:
+            name: nexusd-sidecar-config

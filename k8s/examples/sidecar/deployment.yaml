@@ -1,0 +1,19 @@
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: display
+  labels:
+    nexusd.io/sidecar: "true"
+spec:
+  selector:
+    matchLabels:
+      app: display
+  template:
+    metadata:
+      labels:
+        app: display
+    spec:
+      containers:
+        - name: display
+          image: nexusd:0.2.0
+          command: ["/app/nexusd-cli", "SUBSCRIBE", "prices/#", "--retained"]

@@ -1,0 +1,14 @@
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: set-price
+  labels:
+    nexusd.io/sidecar: "true"
+spec:
+  template:
+    spec:
+      restartPolicy: OnFailure
+      containers:
+        - name: set-price
+          image: nexusd:0.2.0
+          command: ["/app/nexusd-cli", "PUBLISH", "prices/apple", "0.40", "--retain"]
