@@ -103,7 +103,7 @@ class BridgeComponentTest {
                 .getTemplate()
                 .getMetadata()
                 .getLabels());
-daemon.put("statefulset.kubernetes.io/pod-name", "nexusd-0");
+        daemon.put("statefulset.kubernetes.io/pod-name", "nexusd-0");
         for (Service service : manifests.all(Service.class)) {
             boolean isOfBridge = service.getMetadata().getName().equals("nexusd-bridge");
             assertThat((isOfBridge ? bridge : daemon).entrySet())

@@ -24,13 +24,15 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * The parts of a Kubernetes cluster that a StatefulSet needs, on the hosts of a {@link Lab}. It accepts objects like {@code kubectl
- * apply} and applies them with {@link SetController} for the set, a {@link Pod} for each kubelet, and a name server that follows
+ * apply} and applies them with a {@link Pod} for each replica and a name server that follows
  * the Services. Each pod has a host, and another address at each start. A thread checks every 20 ms for changes.
  */
 final class Cluster implements AutoCloseable {
+    static final Duration SOON = Duration.ofSeconds(120);
     private static final String DOMAIN = "svc.cluster.local";
     private static final int FIRST_ADDRESS = 30;
     private static final int LAST_ADDRESS = 239;
@@ -45,7 +47,6 @@ final class Cluster implements AutoCloseable {
     private final List<Pod> pods = new ArrayList<>();
     private final Thread thread = new Thread(this::run, "cluster");
     private int nextAddress = FIRST_ADDRESS;
-    private volatile boolean isNamingAll;
     private volatile boolean isClosed;
     private volatile Throwable failure;
 
@@ -68,27 +69,12 @@ final class Cluster implements AutoCloseable {
 
     /** Creates a cluster whose network does not support multicast, like most overlay networks. */
     static Cluster withPods(int atMost) {
-        return withPods(atMost, "nexusd");
-    }
-
-    /** Creates a cluster whose pods are in another namespace than {@code nexusd}. */
-    static Cluster withPods(int atMost, String namespace) {
-        return new Cluster(atMost, false, namespace);
+        return new Cluster(atMost, false, "nexusd");
     }
 
     /** Creates a cluster whose pods use the network of their machines, which are on one LAN. */
     static Cluster onLan(int machines) {
         return new Cluster(machines, true, "nexusd");
-    }
-
-    /**
-     * Makes the name server include pods that are not ready regardless of the Service, as CoreDNS before 1.8.4 did.
-     *
-     * * @see <a href="https://github.com/coredns/coredns/pull/4580">the change in CoreDNS</a>
-     */
-    Cluster withNamesOfPodsThatAreNotReady() {
-        isNamingAll = true;
-        return this;
     }
 
     /** Applies the objects. */
@@ -115,19 +101,6 @@ final class Cluster implements AutoCloseable {
         apply(new StatefulSetBuilder(set())
                 .editSpec()
                 .withReplicas(replicas)
-                .endSpec()
-                .build());
-    }
-
-    /** Changes an annotation of the template and thereby its revision, like {@code kubectl rollout restart}. */
-    synchronized void restartRollout() {
-        apply(new StatefulSetBuilder(set())
-                .editSpec()
-                .editTemplate()
-                .editMetadata()
-                .addToAnnotations("kubectl.kubernetes.io/restartedAt", String.valueOf(System.nanoTime()))
-                .endMetadata()
-                .endTemplate()
                 .endSpec()
                 .build());
     }
@@ -177,16 +150,11 @@ final class Cluster implements AutoCloseable {
         }
         StatefulSet set = set();
         if (set != null) {
-            SetController.Decision decision = SetController.decide(
-                    set,
-                    pods.stream()
-                            .map(pod -> new SetController.Seen(
-                                    ordinal(pod), pod.revision(), pod.isReady(), pod.isDeleting()))
-                            .toList());
-            decision.create().forEach(ordinal -> create(set, ordinal));
-            decision.delete()
-                    .forEach(ordinal ->
-                            pods.stream().filter(pod -> ordinal(pod) == ordinal).forEach(Pod::delete));
+            int replicas = set.getSpec().getReplicas();
+            IntStream.range(0, replicas)
+                    .filter(i -> pods.stream().noneMatch(pod -> ordinal(pod) == i))
+                    .forEach(i -> create(set, i));
+            pods.stream().filter(pod -> ordinal(pod) >= replicas).forEach(Pod::delete);
         }
         names.publish(addressesByName());
     }
@@ -209,15 +177,13 @@ final class Cluster implements AutoCloseable {
         Pod pod = new Pod(
                 namespace,
                 name,
-                SetController.revision(set),
                 spec,
                 host,
                 new PodFiles(
                         directory.resolve(name + "-" + nextAddress),
                         spec,
                         this::configMap,
-                        secret -> object(Secret.class, secret),
-                        () -> all(Service.class)));
+                        secret -> object(Secret.class, secret)));
         pods.add(pod);
         applyPolicies();
         pod.start();
@@ -271,7 +237,7 @@ final class Cluster implements AutoCloseable {
     }
 
     private List<Pod> endpoints(Service service) {
-        boolean takesAll = isNamingAll || Boolean.TRUE.equals(service.getSpec().getPublishNotReadyAddresses());
+        boolean takesAll = Boolean.TRUE.equals(service.getSpec().getPublishNotReadyAddresses());
         Map<String, String> labels = set().getSpec().getTemplate().getMetadata().getLabels();
         if (!labels.entrySet().containsAll(service.getSpec().getSelector().entrySet())) {
             return List.of();
@@ -293,16 +259,9 @@ final class Cluster implements AutoCloseable {
         return pods.stream().sorted(Comparator.comparing(Pod::name)).toList();
     }
 
-    synchronized Pod pod(String name) {
-        return pods.stream()
-                .filter(pod -> pod.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new AssertionError("no pod " + name));
-    }
-
-    /** Waits until there are exactly the given number of pods, all ready and of the latest revision. */
+    /** Waits until there are exactly the given number of pods, all ready. */
     List<Pod> awaitReady(int count, Duration limit) {
-        return awaitPods(count, limit, pod -> pod.isReady() && pod.revision().equals(SetController.revision(set())));
+        return awaitPods(count, limit, Pod::isReady);
     }
 
     /** Waits until there are exactly the given number of pods, none being deleted, and the condition holds for each. */
@@ -319,6 +278,10 @@ final class Cluster implements AutoCloseable {
                             && all.stream().allMatch(pod -> !pod.isDeleting() && condition.test(pod));
                 });
         return pods();
+    }
+
+    List<TestDaemon> daemons() {
+        return pods().stream().map(Pod::daemon).toList();
     }
 
     Lab lab() {

@@ -25,12 +25,6 @@ final class Containers {
     static Map<String, String> environment(
             Container container, Function<String, Map<String, String>> configMap, Map<String, String> fields) {
         Map<String, String> environment = new LinkedHashMap<>();
-        container.getEnvFrom().forEach(from -> {
-            String prefix = from.getPrefix() == null ? "" : from.getPrefix();
-            configMap
-                    .apply(from.getConfigMapRef().getName())
-                    .forEach((name, value) -> environment.put(prefix + name, value));
-        });
         for (EnvVar variable : container.getEnv()) {
             environment.put(variable.getName(), expand(value(variable, configMap, fields), environment));
         }
@@ -92,18 +86,10 @@ final class Containers {
         return command;
     }
 
-    /** Programs of the image {@code busybox} that may be missing on this machine. */
-    static final String BUSYBOX = "/opt/busybox";
-
-    static boolean isBusybox(Container container) {
-        return container.getImage().startsWith("busybox:");
-    }
-
-    /** The environment of the container's image. */
-    static Map<String, String> imageEnvironment(Container container) {
-        Map<String, String> variables =
-                isBusybox(container) ? new LinkedHashMap<>() : new LinkedHashMap<>(Dockerfile.environment());
-        variables.put("PATH", isBusybox(container) ? BUSYBOX + ":/usr/bin:/bin" : path().replaceFirst("^PATH=", ""));
+    /** The environment of the image. */
+    static Map<String, String> imageEnvironment() {
+        Map<String, String> variables = new LinkedHashMap<>(Dockerfile.environment());
+        variables.put("PATH", path().replaceFirst("^PATH=", ""));
         // The image has the libraries of the jar in /usr/lib, which is that of this machine here.
         variables.put("LD_LIBRARY_PATH", "/app/lib");
         return variables;

@@ -74,7 +74,13 @@ record HelmChart(String release, String namespace) {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return withFile(values, file -> new Helm(copy).template().withName(release).withValuesFile(file).call());
+        return withFile(
+                values,
+                file -> new Helm(copy)
+                        .template()
+                        .withName(release)
+                        .withValuesFile(file)
+                        .call());
     }
 
     /** Returns the objects after strict validation. */

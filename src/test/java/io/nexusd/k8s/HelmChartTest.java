@@ -105,12 +105,22 @@ class HelmChartTest {
         Manifests manifests = new HelmChart(release, "messaging").render(values);
         assertThat(manifests.objects())
                 .extracting(object -> object.getMetadata().getName())
-                .containsExactlyInAnyOrder(name, name + "-config", name + "-headless", name + "-lb", name + "-seed", name + "-first", name, name, name);
+                .containsExactlyInAnyOrder(
+                        name,
+                        name + "-config",
+                        name + "-headless",
+                        name + "-lb",
+                        name + "-seed",
+                        name + "-first",
+                        name,
+                        name,
+                        name);
         assertThat(manifests.objects())
                 .extracting(object -> object.getMetadata().getNamespace())
                 .containsOnly("messaging");
         assertReferencesLead(manifests);
-        assertThat(config(manifests).settings().peers().dns()).hasToString("[%1$s-headless:5671, %1$s-seed:5671, %1$s-first:5671]".formatted(name));
+        assertThat(config(manifests).settings().peers().dns())
+                .hasToString("[%1$s-headless:5671, %1$s-seed:5671, %1$s-first:5671]".formatted(name));
         assertThat(config(manifests).settings().cluster().id()).isEqualTo(name);
     }
 
@@ -133,8 +143,8 @@ class HelmChartTest {
         manifests.named(Service.class, set.getSpec().getServiceName());
         manifests.named(ConfigMap.class, pod.getVolumes().get(0).getConfigMap().getName());
         manifests.named(ServiceAccount.class, pod.getServiceAccountName());
-Map<String, String> first = new HashMap<>(selector);
-first.put("statefulset.kubernetes.io/pod-name", set.getMetadata().getName() + "-0");
+        Map<String, String> first = new HashMap<>(selector);
+        first.put("statefulset.kubernetes.io/pod-name", set.getMetadata().getName() + "-0");
         selectors(manifests).forEach(each -> assertThat(each).isIn(selector, first));
     }
 
@@ -159,7 +169,8 @@ first.put("statefulset.kubernetes.io/pod-name", set.getMetadata().getName() + "-
             Stream.concat(
                             policy.getSpec().getIngress().stream().flatMap(rule -> rule.getFrom().stream()),
                             policy.getSpec().getEgress().stream().flatMap(rule -> rule.getTo().stream()))
-                    .filter(peer -> peer.getPodSelector().getMatchExpressions().isEmpty()).forEach(peer -> selectors.add(peer.getPodSelector().getMatchLabels()));
+                    .filter(peer -> peer.getPodSelector().getMatchExpressions().isEmpty())
+                    .forEach(peer -> selectors.add(peer.getPodSelector().getMatchLabels()));
         }
         return selectors;
     }
@@ -257,7 +268,8 @@ first.put("statefulset.kubernetes.io/pod-name", set.getMetadata().getName() + "-
         assertThat(pod.getContainers().get(0).getPorts())
                 .hasSize(3)
                 .allSatisfy(port -> assertThat(port.getContainerPort()).isEqualTo(ports.get(port.getName())));
-        assertThat(config(manifests).settings().peers().dns()).hasToString("[orders-nexusd-headless:7001, orders-nexusd-seed:7001, orders-nexusd-first:7001]");
+        assertThat(config(manifests).settings().peers().dns())
+                .hasToString("[orders-nexusd-headless:7001, orders-nexusd-seed:7001, orders-nexusd-first:7001]");
         assertThat(config(manifests).settings().admin().port()).isEqualTo(7003);
         assertThat(ORDERS.template("config: {mesh: null, app: null, admin: null}"))
                 .as("default ports of the daemon")
@@ -280,22 +292,25 @@ first.put("statefulset.kubernetes.io/pod-name", set.getMetadata().getName() + "-
 
     /** The two values are on either side of a rule, so the defaults in the templates are held to those of the daemon. */
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {
-        "discovery: {peer-timeout-ms: %s} | 1001 | 1000",
-        "discovery: {beacon-interval-ms: %s} | 4999 | 5000",
-        "peers: {retry-max-interval-ms: %s} | 1000 | 999",
-        "peers: {retry-interval-ms: %s} | 60000 | 60001",
-        "app: {port: %s} | 5673 | 5671",
-        "admin: {port: %s} | 5673 | 5672",
-        "mesh: {tls: {mode: '%s'}} | off | required",
-        "app: {tls: {mode: '%s'}} | off | optional"
-    })
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "discovery: {peer-timeout-ms: %s} | 1001 | 1000",
+                "discovery: {beacon-interval-ms: %s} | 4999 | 5000",
+                "peers: {retry-max-interval-ms: %s} | 1000 | 999",
+                "peers: {retry-interval-ms: %s} | 60000 | 60001",
+                "app: {port: %s} | 5673 | 5671",
+                "admin: {port: %s} | 5673 | 5672",
+                "mesh: {tls: {mode: '%s'}} | off | required",
+                "app: {tls: {mode: '%s'}} | off | optional"
+            })
     void shouldRefuseContradictionsAsTheDaemonDoes(String section, String valid, String invalid) throws IOException {
         config(ORDERS.render("config: {" + section.formatted(valid) + "}"));
         String values = "config: {" + section.formatted(invalid) + "}";
 
         assertThat(ORDERS.refusal(values)).contains("config.", "(" + invalid + ")");
-        assertThat(load(ORDERS.render(values + "\nextraArgs: [--log-level=INFO]"))).isNotInstanceOf(LoadResult.Loaded.class);
+        assertThat(load(ORDERS.render(values + "\nextraArgs: [--log-level=INFO]")))
+                .isNotInstanceOf(LoadResult.Loaded.class);
     }
 
     @Test
@@ -354,12 +369,12 @@ first.put("statefulset.kubernetes.io/pod-name", set.getMetadata().getName() + "-
 
     /** Loads the configuration as the daemon of the first pod does. */
     private EffectiveConfig config(Manifests manifests) throws IOException {
-LoadResult result = load(manifests);
+        LoadResult result = load(manifests);
         assertThat(result).as("%s", result).isInstanceOf(LoadResult.Loaded.class);
         return ((LoadResult.Loaded) result).config();
     }
 
-private LoadResult load(Manifests manifests) throws IOException {
+    private LoadResult load(Manifests manifests) throws IOException {
         Files.writeString(
                 dir.resolve("nexusd.yaml"),
                 manifests.the(ConfigMap.class).getData().get("nexusd.yaml"));
@@ -370,7 +385,7 @@ private LoadResult load(Manifests manifests) throws IOException {
                 .filter(variable -> variable.getValue() != null)
                 .forEach(variable -> environment.put(variable.getName(), variable.getValue()));
         return ConfigLoader.parse(new String[] {"--config", dir.toString()}, environment, Path.of(""));
-}
+    }
 
     private static String shown(EffectiveConfig config, String key) {
         return config.entries().stream()

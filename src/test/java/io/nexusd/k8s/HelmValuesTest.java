@@ -66,8 +66,8 @@ class HelmValuesTest {
             Map.entry(
                     "terminationGracePeriodSeconds",
                     new Example("terminationGracePeriodSeconds: 45", "terminationGracePeriodSeconds: 45")),
-Map.entry("shutdownDelaySeconds", new Example("shutdownDelaySeconds: 7", "[\"sleep\", \"7\"]")),
-Map.entry("checkConfig", new Example("checkConfig: false", "")),
+            Map.entry("shutdownDelaySeconds", new Example("shutdownDelaySeconds: 7", "[\"sleep\", \"7\"]")),
+            Map.entry("checkConfig", new Example("checkConfig: false", "")),
             Map.entry("secrets", new Example("secrets: [{name: keys, mountPath: /etc/keys}]", "secretName: \"keys\"")),
             Map.entry("podAnnotations", new Example("podAnnotations: {team: a}", "team: a")),
             Map.entry("podLabels", new Example("podLabels: {team: b}", "team: b")),
@@ -206,8 +206,9 @@ Map.entry("checkConfig", new Example("checkConfig: false", "")),
             parent = HelmChart.asMap(parent.get(name));
         }
         assertThat(parent.remove(value.name())).isNotNull();
-        UnaryOperator<String> render = value.path().equals("checkConfig") ? HelmChart.NEXUSD::templateWithHooks : HelmChart.NEXUSD::template;
-String before = render.apply(new Yaml().dump(without));
+        UnaryOperator<String> render =
+                value.path().equals("checkConfig") ? HelmChart.NEXUSD::templateWithHooks : HelmChart.NEXUSD::template;
+        String before = render.apply(new Yaml().dump(without));
         String after = render.apply(example.values());
         assertThat(after).isNotEqualTo(before).contains(example.effect());
         if (!example.effect().isEmpty()) {

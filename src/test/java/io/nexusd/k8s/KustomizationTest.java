@@ -56,7 +56,9 @@ class KustomizationTest {
                         "Namespace nexusd",
                         "ConfigMap nexusd-config",
                         "Service nexusd-headless",
-                        "Service nexusd-lb", "Service nexusd-seed", "Service nexusd-first",
+                        "Service nexusd-lb",
+                        "Service nexusd-seed",
+                        "Service nexusd-first",
                         "StatefulSet nexusd",
                         "PodDisruptionBudget nexusd",
                         "ServiceAccount nexusd",
@@ -148,7 +150,8 @@ class KustomizationTest {
         String base = withoutPeers(yaml(BASE));
         assertThat(withoutPeers(yaml(MULTICAST))).isEqualTo(base);
         assertThat(withoutPeers(yaml(STATIC))).isEqualTo(base);
-        assertThat(config(BASE).settings().peers().dns()).hasToString("[nexusd-headless:5671, nexusd-seed:5671, nexusd-first:5671]");
+        assertThat(config(BASE).settings().peers().dns())
+                .hasToString("[nexusd-headless:5671, nexusd-seed:5671, nexusd-first:5671]");
         assertThat(config(MULTICAST).settings().peers().dns()).isEmpty();
         assertThat(yaml(MULTICAST)).contains("enabled: true");
         assertThat(config(STATIC).settings().peers().dns()).hasToString("[nexusd-seed:5671, nexusd-first:5671]");
@@ -268,15 +271,24 @@ class KustomizationTest {
     @Test
     void shouldAdmitSidecarsOfItsOwnAndOfLabelledNamespaces() {
         var policy = Manifests.render(BASE).the(NetworkPolicy.class).getSpec();
-        Manifests example = Manifests.parse(Manifests.text("k8s/examples/sidecar").replaceFirst("(?s)apiVersion: batch/v1.*", ""));
-        var pod = example.the(Deployment.class).getSpec().getTemplate().getMetadata().getLabels();
+        Manifests example =
+                Manifests.parse(Manifests.text("k8s/examples/sidecar").replaceFirst("(?s)apiVersion: batch/v1.*", ""));
+        var pod = example.the(Deployment.class)
+                .getSpec()
+                .getTemplate()
+                .getMetadata()
+                .getLabels();
         var namespace = example.the(Namespace.class).getMetadata().getLabels();
 
-        for (var peers : List.of(policy.getIngress().get(0).getFrom(), policy.getEgress().get(1).getTo())) {
+        for (var peers : List.of(
+                policy.getIngress().get(0).getFrom(), policy.getEgress().get(1).getTo())) {
             assertThat(peers).noneMatch(peer -> Policies.matches(peer.getPodSelector(), Map.of("app", "display")));
-            assertThat(peers).filteredOn(peer -> Policies.matches(peer.getPodSelector(), pod)).satisfiesExactly(
-                    own -> assertThat(own.getNamespaceSelector()).isNull(),
-                    other -> assertThat(other.getNamespaceSelector().getMatchLabels()).isEqualTo(namespace));
+            assertThat(peers)
+                    .filteredOn(peer -> Policies.matches(peer.getPodSelector(), pod))
+                    .satisfiesExactly(
+                            own -> assertThat(own.getNamespaceSelector()).isNull(),
+                            other -> assertThat(other.getNamespaceSelector().getMatchLabels())
+                                    .isEqualTo(namespace));
         }
     }
 

@@ -84,9 +84,9 @@ class LiveEditsLabIT {
                 .map(policy -> Policies.withPort(policy, "mesh", Integer.parseInt(PodKeys.PORTS.get("mesh.port"))))
                 .toList();
         cluster.apply(manifests.replacing(policies));
-        cluster.awaitReady(PODS, ScalingLabIT.SOON);
-        daemons = ScalingLabIT.daemons(cluster);
-        MeshState.awaitFull(ScalingLabIT.SOON, daemons);
+        cluster.awaitReady(PODS, Cluster.SOON);
+        daemons = cluster.daemons();
+        MeshState.awaitFull(Cluster.SOON, daemons);
         load = new PodLoad(daemons);
     }
 

@@ -7,10 +7,8 @@ import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.nexusd.k8s.ProbeState.Verdict;
 import io.nexusd.lab.Host;
-import io.nexusd.testkit.ShellCommand;
 import io.nexusd.testkit.TestDaemon;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,7 +26,6 @@ final class Pod {
 
     private final String namespace;
     private final String name;
-    private final String revision;
     private final PodSpec spec;
     private final Host host;
     private final String address;
@@ -37,19 +34,16 @@ final class Pod {
     private volatile TestDaemon daemon;
     private volatile long startedAtNs;
     private volatile long upAtNs;
-    private volatile long readyAtNs;
     private volatile boolean isReady;
     private volatile boolean isDeleting;
     private volatile boolean isGone;
     private final AtomicInteger restarts = new AtomicInteger();
     private final AtomicInteger unreadyTimes = new AtomicInteger();
-    private volatile int lastExitCode = -1;
     private volatile Throwable failure;
 
-    Pod(String namespace, String name, String revision, PodSpec spec, Host host, PodFiles files) {
+    Pod(String namespace, String name, PodSpec spec, Host host, PodFiles files) {
         this.namespace = namespace;
         this.name = name;
-        this.revision = revision;
         this.spec = spec;
         this.host = host;
         address = host.address();
@@ -69,7 +63,6 @@ final class Pod {
 
     private void live() {
         try {
-            spec.getInitContainers().forEach(this::runInitContainer);
             while (!isDeleting) {
                 runContainer();
                 if (!isDeleting) {
@@ -107,21 +100,6 @@ final class Pod {
                 host.name());
     }
 
-    /** Runs an init container until it succeeds. */
-    private void runInitContainer(Container init) {
-        int exitCode = -1;
-        while (!isDeleting && exitCode != 0) {
-            List<String> command = files.commandLine(init, fields());
-            TestDaemon running = host.startCommand(name + "-" + init.getName(), files.limits(), command);
-            while (running.isAlive() && !isDeleting) {
-                LockSupport.parkNanos(TICK_NS);
-            }
-            running.close();
-            exitCode = running.exitCode(Duration.ofSeconds(5));
-            files.containerEnded();
-        }
-    }
-
     private void runContainer() {
         List<String> command = files.commandLine(container(), fields());
         TestDaemon running = host.startCommand(name, files.limits(), command);
@@ -131,7 +109,7 @@ final class Pod {
         if (running.isAlive()) {
             stop(running, graceSeconds(startup));
         }
-        lastExitCode = running.exitCode(Duration.ofSeconds(5));
+        running.exitCode(Duration.ofSeconds(5));
         running.close();
         files.containerEnded();
     }
@@ -167,9 +145,6 @@ final class Pod {
     private void setReady(boolean ready) {
         if (isReady && !ready) {
             unreadyTimes.incrementAndGet();
-        }
-        if (ready && readyAtNs < startedAtNs) {
-            readyAtNs = System.nanoTime();
         }
         isReady = ready;
     }
@@ -213,18 +188,6 @@ final class Pod {
         return spec.getContainers().get(0);
     }
 
-    /** Runs a command in the container as its user and returns the output, like {@code kubectl exec}. */
-    String exec(String... command) {
-        List<String> whole = new ArrayList<>(
-                List.of("nsenter", "--target", String.valueOf(daemon.pid()), "--mount", "--net", "--root"));
-        whole.addAll(
-                List.of("setpriv", "--reuid", "65532", "--regid", "65532", "--clear-groups", "env", "--chdir=/", "-i"));
-        whole.add(Containers.path());
-        whole.add("NEXUSD_JAVA_OPTS=-XX:+UseSerialGC -XX:TieredStopAtLevel=1");
-        whole.addAll(List.of(command));
-        return ShellCommand.runWithInput("", whole);
-    }
-
     /** The current or last process, null before the first start. */
     TestDaemon daemon() {
         return daemon;
@@ -232,10 +195,6 @@ final class Pod {
 
     String name() {
         return name;
-    }
-
-    String revision() {
-        return revision;
     }
 
     Host host() {
@@ -272,10 +231,6 @@ final class Pod {
         return unreadyTimes.get();
     }
 
-    int lastExitCode() {
-        return lastExitCode;
-    }
-
     /** The failure of this simulation, if there is one. */
     Throwable failure() {
         return failure;
@@ -284,16 +239,6 @@ final class Pod {
     /** {@link System#nanoTime()} at which the process was started. */
     long startedAtNs() {
         return startedAtNs;
-    }
-
-    /** {@link System#nanoTime()} at which the startup probe of the current process succeeded, 0 before that. */
-    long upAtNs() {
-        return upAtNs;
-    }
-
-    /** {@link System#nanoTime()} at which the current process was ready for the first time, 0 before that. */
-    long readyAtNs() {
-        return readyAtNs;
     }
 
     long memoryLimitBytes() {

@@ -5,7 +5,6 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Secret;
-import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import java.io.IOException;
@@ -17,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** The volumes and resource limits of a pod, and the command line that applies them to a container. */
 final class PodFiles implements AutoCloseable {
@@ -30,7 +28,6 @@ final class PodFiles implements AutoCloseable {
     private final PodSpec spec;
     private final Function<String, ConfigMap> configMap;
     private final Function<String, Optional<Secret>> secret;
-    private final Supplier<List<Service>> services;
     private final Map<String, ConfigMapVolume> volumesByName = new HashMap<>();
     private final String group;
     private volatile Cgroup cgroup;
@@ -41,13 +38,11 @@ final class PodFiles implements AutoCloseable {
             Path directory,
             PodSpec spec,
             Function<String, ConfigMap> configMap,
-            Function<String, Optional<Secret>> secret,
-            Supplier<List<Service>> services) {
+            Function<String, Optional<Secret>> secret) {
         this.directory = directory;
         this.spec = spec;
         this.configMap = configMap;
         this.secret = secret;
-        this.services = services;
         group = "nexusd-" + ProcessHandle.current().pid() + "-" + directory.getFileName();
         for (Volume volume : spec.getVolumes()) {
             mode(volume)
@@ -112,7 +107,7 @@ final class PodFiles implements AutoCloseable {
                 group,
                 limits.containsKey("memory") ? Containers.bytes(limits.get("memory")) : DEFAULT_MEMORY_BYTES,
                 limits.containsKey("cpu") ? Containers.millis(limits.get("cpu")) : DEFAULT_CPU_MILLIS);
-        List<String> mounts = new ArrayList<>(List.of(image(container)));
+        List<String> mounts = new ArrayList<>(List.of(AppImage.directory() + ":/app:ro"));
         long tmpBytes = isReadOnly(container) ? 0 : DEFAULT_TMP_BYTES;
         for (VolumeMount mount : container.getVolumeMounts()) {
             ConfigMapVolume volume = volumesByName.get(mount.getName());
@@ -137,10 +132,7 @@ final class PodFiles implements AutoCloseable {
                                 : spec.getSecurityContext().getRunAsGroup()),
                 String.valueOf(tmpBytes),
                 mounts));
-        Containers.imageEnvironment(container).forEach((name, value) -> command.add(name + "=" + value));
-        if (!Boolean.FALSE.equals(spec.getEnableServiceLinks())) {
-            ServiceLinks.of(services.get()).forEach((name, value) -> command.add(name + "=" + value));
-        }
+        Containers.imageEnvironment().forEach((name, value) -> command.add(name + "=" + value));
         command.add("HOSTNAME=" + fields.get("metadata.name"));
         if (!cgroup.isEnforced()) {
             command.add("JAVA_TOOL_OPTIONS=" + cgroup.javaOptions());
@@ -148,12 +140,6 @@ final class PodFiles implements AutoCloseable {
         environment.forEach((name, value) -> command.add(name + "=" + value));
         command.addAll(Containers.command(container, environment));
         return command;
-    }
-
-    private static String image(Container container) {
-        return Containers.isBusybox(container)
-                ? Path.of("src/test/resources/k8s/busybox").toAbsolutePath() + ":" + Containers.BUSYBOX + ":ro"
-                : AppImage.directory() + ":/app:ro";
     }
 
     /** Returns the prefix that runs while the control groups of the machine are still visible. */

@@ -3,6 +3,7 @@ package io.nexusd.k8s;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.nexusd.lab.Host;
 import io.nexusd.testkit.LiveFile;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
@@ -18,15 +19,15 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(ShowLogs.class)
 @LongRun
 class PodLifeLabIT {
-    private static final Duration SOON = ScalingLabIT.SOON;
+    private static final Duration SOON = Cluster.SOON;
     private static final Duration POLL = Duration.ofMillis(20);
 
     @Test
     void shouldApplyValidEditsOnlyAndStayReadyWhenIsolated() {
-        try (Cluster cluster = Cluster.withPods(3)) {
+        try (Cluster cluster = Cluster.withPods(4)) {
             cluster.apply(Manifests.render(KustomizationTest.BASE));
             List<Pod> pods = cluster.awaitReady(3, SOON);
-            List<TestDaemon> daemons = ScalingLabIT.daemons(cluster);
+            List<TestDaemon> daemons = cluster.daemons();
             MeshState.awaitFull(SOON, daemons);
             try (Traffic traffic =
                     new Traffic(daemons.get(0).client(), daemons.get(1).client(), "steady")) {
@@ -36,6 +37,7 @@ class PodLifeLabIT {
                 traffic.awaitFlow();
                 assertThat(traffic.missing()).hasSize(missing);
             }
+            assertPolicyHolds(cluster);
             loseThePeers(cluster, pods.get(2));
             MeshState.awaitFull(SOON, daemons);
             pods.forEach(PodLifeLabIT::assertUndisturbed);
@@ -95,7 +97,7 @@ class PodLifeLabIT {
             cluster.apply(Manifests.render(KustomizationTest.BASE));
             cluster.scale(2);
             List<Pod> pods = cluster.awaitReady(2, SOON);
-            MeshState.awaitFull(SOON, ScalingLabIT.daemons(cluster));
+            MeshState.awaitFull(SOON, cluster.daemons());
             Pod stays = pods.get(0);
             Pod hangs = pods.get(1);
             TestDaemon before = hangs.daemon();
@@ -110,8 +112,8 @@ class PodLifeLabIT {
             cluster.awaitReady(2, SOON);
             assertThat(hangs.daemon()).isNotSameAs(before);
             assertThat(hangs.address()).isEqualTo(address);
-            MeshState.awaitFull(SOON, ScalingLabIT.daemons(cluster));
-            MeshState.assertMessagesCross(ScalingLabIT.daemons(cluster));
+            MeshState.awaitFull(SOON, cluster.daemons());
+            MeshState.assertMessagesCross(cluster.daemons());
             assertThat(hangs.restarts()).isEqualTo(1);
             assertUndisturbed(stays);
         }
@@ -122,5 +124,20 @@ class PodLifeLabIT {
         assertThat(pod.unreadyTimes())
                 .as("number of times %s was not ready", pod.name())
                 .isZero();
+    }
+
+    /**
+     * Checks that other pods reach the application port but not the mesh port, and that a daemon can connect to other daemons only.
+     */
+    private static void assertPolicyHolds(Cluster cluster) {
+        Pod pod = cluster.pods().get(0);
+        Host outsider = cluster.lab().hosts().stream()
+                .filter(host -> cluster.pods().stream().noneMatch(each -> each.host() == host))
+                .findFirst()
+                .orElseThrow();
+        assertThat(outsider.reaches(pod.address(), 5672)).isTrue();
+        assertThat(outsider.reaches(pod.address(), 5671)).isFalse();
+        assertThat(pod.host().reaches(cluster.pods().get(1).address(), 5671)).isTrue();
+        assertThat(pod.host().reaches(cluster.pods().get(1).address(), 5672)).isFalse();
     }
 }

@@ -34,8 +34,8 @@ class PodLimitsLabIT {
         try (Cluster cluster = Cluster.withPods(2)) {
             cluster.apply(Manifests.render(KustomizationTest.BASE));
             cluster.scale(2);
-            List<Pod> pods = cluster.awaitReady(2, ScalingLabIT.SOON);
-            MeshState.awaitFull(ScalingLabIT.SOON, ScalingLabIT.daemons(cluster));
+            List<Pod> pods = cluster.awaitReady(2, Cluster.SOON);
+            MeshState.awaitFull(Cluster.SOON, cluster.daemons());
             int count = PER_SECOND * SECONDS;
             ForeignSubscription subscription = pods.get(1)
                     .daemon()
@@ -45,7 +45,7 @@ class PodLimitsLabIT {
                             .setAcceptBatches(true)
                             .build())
                     .counting();
-            MeshState.awaitInterest(pods.get(0).daemon(), "load", 1, ScalingLabIT.SOON);
+            MeshState.awaitInterest(pods.get(0).daemon(), "load", 1, Cluster.SOON);
             Flood flood = Flood.start(pods.get(0).daemon().client(), "load", count, PER_SECOND);
             assertThat(flood.awaitEnd(LIMIT)).isEqualTo(count);
             await("each message received or counted as dropped")

@@ -79,8 +79,8 @@ final class Policies {
                 throw new IllegalArgumentException("a peer that the player does not know: " + peer);
             }
             if (peer.getNamespaceSelector() == null) {
-addresses.addAll(addressesOf.apply(peer.getPodSelector()));
-}
+                addresses.addAll(addressesOf.apply(peer.getPodSelector()));
+            }
         }
         if (!peers.isEmpty() && addresses.isEmpty()) {
             return;
@@ -115,9 +115,12 @@ addresses.addAll(addressesOf.apply(peer.getPodSelector()));
     }
 
     static boolean matches(LabelSelector selector, Map<String, String> labels) {
-        if (selector.getMatchExpressions().stream().anyMatch(term -> !term.getOperator().equals("In"))) {
+        if (selector.getMatchExpressions().stream()
+                .anyMatch(term -> !term.getOperator().equals("In"))) {
             throw new IllegalArgumentException("a selector that the player does not know: " + selector);
         }
-        return labels.entrySet().containsAll(selector.getMatchLabels().entrySet()) && selector.getMatchExpressions().stream().allMatch(term -> term.getValues().contains(labels.get(term.getKey())));
+        return labels.entrySet().containsAll(selector.getMatchLabels().entrySet())
+                && selector.getMatchExpressions().stream()
+                        .allMatch(term -> term.getValues().contains(labels.get(term.getKey())));
     }
 }

@@ -2,9 +2,6 @@ package io.nexusd.k8s;
 
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.Probe;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -76,18 +73,7 @@ final class ProbeState {
             return HTTP.sendAsync(request, HttpResponse.BodyHandlers.discarding())
                     .thenApply(response -> response.statusCode() >= 200 && response.statusCode() < 400);
         }
-        if (probe.getTcpSocket() != null) {
-            int port = portOf.applyAsInt(probe.getTcpSocket().getPort());
-            return CompletableFuture.supplyAsync(() -> {
-                try (Socket socket = new Socket()) {
-                    socket.connect(new InetSocketAddress(address, port), (int) timeout.toMillis());
-                    return true;
-                } catch (IOException e) {
-                    return false;
-                }
-            });
-        }
-        throw new IllegalArgumentException("neither httpGet nor tcpSocket: " + probe);
+        throw new IllegalArgumentException("not httpGet: " + probe);
     }
 
     private static int seconds(Integer value, int otherwise) {

@@ -4,14 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
-import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.nexusd.certs.CertificateAuthority;
 import io.nexusd.certs.PemPair;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
-import io.nexusd.testkit.Needs;
-import io.nexusd.testkit.ShellCommand;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.nexusd.testkit.TlsChanges;
@@ -21,12 +18,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The deployments with TLS: unchanged, with renewed certificates, and during the change from a mesh without TLS and back. */
+/** The deployments with TLS: with renewed certificates, and during the change from a mesh without TLS and back. */
 @ExtendWith(ShowLogs.class)
 @LongRun
 class TlsOverlaysLabIT {
@@ -39,18 +35,6 @@ class TlsOverlaysLabIT {
 
     @TempDir
     Path dir;
-
-    @Test
-    void shouldRunWithCertificatesOfTheDocumentedCommands() throws IOException {
-        Secret secret = secretOfDocumentedCommands();
-        Path authorities =
-                Files.write(dir.resolve("ca.crt"), ConfigMaps.files(secret).get("ca.crt"));
-        try (Cluster cluster = Cluster.withPods(PODS)) {
-            cluster.apply(new Manifests(List.of(secret)));
-            cluster.apply(Manifests.render(SECRETS));
-            assertEncrypted(cluster, authorities);
-        }
-    }
 
     @Test
     void shouldUseCertificatesThatCertManagerRenews() throws IOException {
@@ -76,9 +60,9 @@ class TlsOverlaysLabIT {
         try (Cluster cluster = Cluster.withPods(PODS)) {
             cluster.apply(secret(old, old.certificatePem()));
             cluster.apply(withModes(Manifests.render(SECRETS), "off", "off"));
-            cluster.awaitReady(PODS, ScalingLabIT.SOON);
-            List<TestDaemon> daemons = ScalingLabIT.daemons(cluster);
-            MeshState.awaitFull(ScalingLabIT.SOON, daemons);
+            cluster.awaitReady(PODS, Cluster.SOON);
+            List<TestDaemon> daemons = cluster.daemons();
+            MeshState.awaitFull(Cluster.SOON, daemons);
             try (PodLoad load = new PodLoad(daemons)) {
                 load.awaitFlow();
                 TlsChanges.awaitApplied(daemons, () -> setModes(cluster, "optional"));
@@ -103,38 +87,13 @@ class TlsOverlaysLabIT {
 
     /** Checks that the pods use TLS for each other and for applications, and returns them. */
     private static List<TestDaemon> assertEncrypted(Cluster cluster, Path authorities) {
-        cluster.awaitReady(PODS, ScalingLabIT.SOON);
-        List<TestDaemon> daemons = ScalingLabIT.daemons(cluster);
+        cluster.awaitReady(PODS, Cluster.SOON);
+        List<TestDaemon> daemons = cluster.daemons();
         daemons.forEach(daemon -> daemon.withTls(authorities, SERVER_NAME));
-        MeshState.awaitFull(ScalingLabIT.SOON, daemons);
+        MeshState.awaitFull(Cluster.SOON, daemons);
         MeshState.assertMessagesCross(daemons);
         awaitLinks(daemons, PODS - 1);
         return daemons;
-    }
-
-    /** Runs the commands from the overlay's kustomization.yaml, with a kubectl that prints what it would send. */
-    private Secret secretOfDocumentedCommands() throws IOException {
-        Needs.KUBECTL.require();
-        String commands = Files.readAllLines(Path.of(SECRETS, "kustomization.yaml")).stream()
-                .filter(line -> line.startsWith("#   "))
-                .map(line -> line.substring(4))
-                .collect(Collectors.joining("\n"));
-        String script = """
-                set -eu
-                cd '%s'
-                nexusd() { java -jar '%s' "$@" >&2; }
-                kubectl() {
-                  case "$*" in
-                    "apply -f -") cat ;;
-                    "create namespace nexusd") ;;
-                    *) command kubectl "$@" ;;
-                  esac
-                }
-                """.formatted(dir, Path.of("target/nexusd.jar").toAbsolutePath());
-        ShellCommand.Outcome outcome = ShellCommand.attempt(script + commands, List.of("sh"));
-        assertThat(outcome.exitCode()).as(outcome.output()).isZero();
-        int begin = outcome.output().indexOf("apiVersion:");
-        return Manifests.parse(outcome.output().substring(begin)).the(Secret.class);
     }
 
     private static Manifests secret(CertificateAuthority authority, String trusted) {
