@@ -1,6 +1,8 @@
 package io.nexusd.launch;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import io.nexusd.telemetry.LogValue;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -8,6 +10,7 @@ import java.util.regex.Pattern;
 import net.logstash.logback.composite.AbstractJsonProvider;
 import org.slf4j.Marker;
 import org.slf4j.MarkerFactory;
+import org.slf4j.helpers.MessageFormatter;
 import tools.jackson.core.JsonGenerator;
 
 /**
@@ -35,6 +38,28 @@ final class LogFields extends AbstractJsonProvider<ILoggingEvent> {
         return event.getMarkerList() != null && event.getMarkerList().contains(FATAL);
     }
 
+    /** Returns the message with its arguments, none of which can add a field. */
+    static String message(ILoggingEvent event) {
+        if (event.getArgumentArray() == null || event.getMessage() == null) {
+            return String.valueOf(event.getFormattedMessage());
+        }
+        Object[] arguments = Arrays.copyOf(event.getArgumentArray(), event.getArgumentArray().length, Object[].class);
+        Matcher placeholder = PLACEHOLDER.matcher(event.getMessage());
+        boolean hasFields = false;
+        for (int i = 0; i < arguments.length && placeholder.find(); i++) {
+            hasFields |= placeholder.group(1) != null;
+            String text = String.valueOf(arguments[i]);
+            if (placeholder.group().contains("\"")) {
+                arguments[i] = LogValue.withinQuotes(text);
+            } else if (hasFields
+                    && !(arguments[i] instanceof LogValue)
+                    && (text.contains("=") || text.contains("\""))) {
+                arguments[i] = new LogValue(text);
+            }
+        }
+        return MessageFormatter.basicArrayFormat(event.getMessage(), arguments);
+    }
+
     /** Returns the named values of a message in their order. */
     static Map<String, Object> fields(ILoggingEvent event) {
         Map<String, Object> fields = new LinkedHashMap<>();
@@ -45,7 +70,7 @@ final class LogFields extends AbstractJsonProvider<ILoggingEvent> {
         Matcher placeholder = PLACEHOLDER.matcher(event.getMessage());
         for (int i = 0; i < arguments.length && placeholder.find(); i++) {
             if (placeholder.group(1) != null) {
-                fields.put(placeholder.group(1), arguments[i]);
+                fields.put(placeholder.group(1), arguments[i] instanceof LogValue value ? value.text() : arguments[i]);
             }
         }
         return fields;

@@ -10,6 +10,7 @@ import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
 import io.nexusd.model.Settings;
+import io.nexusd.telemetry.SafeText;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -174,7 +175,14 @@ final class Logging {
         names.setVersion(OMITTED);
         names.setThread(OMITTED);
         names.setTags(OMITTED);
-        LogstashEncoder encoder = new LogstashEncoder();
+        LogstashEncoder encoder = new LogstashEncoder() {
+            /** JSON allows the control characters above U+007E, which terminals obey. */
+            @Override
+            public byte[] encode(ILoggingEvent event) {
+                String line = new String(super.encode(event), StandardCharsets.UTF_8).stripTrailing();
+                return (SafeText.escaped(line) + "\n").getBytes(StandardCharsets.UTF_8);
+            }
+        };
         encoder.setContext(context);
         encoder.setFieldNames(names);
         encoder.setIncludeTags(false);

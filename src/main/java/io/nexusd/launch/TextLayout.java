@@ -1,14 +1,16 @@
 package io.nexusd.launch;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
+import io.nexusd.telemetry.SafeText;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Map;
 
 /**
- * The text format of log lines: time in UTC, severity, cluster and node if they are known, class, message. Line breaks in the message are escaped, since
+ * The text format of log lines: time in UTC, severity, cluster and node if they are known, class, message. Control characters in the message are escaped, since
  * it can contain data from remote hosts; only stack traces span several lines.
  */
 final class TextLayout extends LayoutBase<ILoggingEvent> {
@@ -33,11 +35,28 @@ final class TextLayout extends LayoutBase<ILoggingEvent> {
         }
         line.append(LogFields.logger(event))
                 .append(' ')
-                .append(event.getFormattedMessage().replace("\r", "\\r").replace("\n", "\\n"))
+                .append(oneLine(LogFields.message(event)))
                 .append('\n');
         if (event.getThrowableProxy() != null) {
-            line.append(ThrowableProxyUtil.asString(event.getThrowableProxy()));
+            String trace = withEscapedMessages(
+                    ThrowableProxyUtil.asString(event.getThrowableProxy()), event.getThrowableProxy());
+            trace.lines()
+                    .forEach(part -> line.append(SafeText.escaped(part).replace("\\u0009", "\t"))
+                            .append('\n'));
         }
         return line.toString();
+    }
+
+    private static String withEscapedMessages(String trace, IThrowableProxy failure) {
+        String heading = failure.getClassName() + ": " + failure.getMessage();
+        String escaped = trace.replace(heading, oneLine(heading));
+        for (IThrowableProxy suppressed : failure.getSuppressed()) {
+            escaped = withEscapedMessages(escaped, suppressed);
+        }
+        return failure.getCause() == null ? escaped : withEscapedMessages(escaped, failure.getCause());
+    }
+
+    private static String oneLine(String text) {
+        return SafeText.escaped(text.replace("\r", "\\r").replace("\n", "\\n"));
     }
 }

@@ -1,5 +1,6 @@
 package io.nexusd.security;
 
+import io.nexusd.telemetry.LogValue;
 import io.nexusd.telemetry.SafeText;
 import io.nexusd.telemetry.SecurityMeters;
 import java.util.Locale;
@@ -15,7 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The audit log: refused callers, uses of administration, and calls that were ended because of changed rules. Each principal, and each host
- * without a valid credential, has a limited number of lines per minute; further ones are counted. Thread-safe.
+ * without a valid credential, has a limited number of lines per minute; further ones are counted. Each denied action, each method of
+ * administration and the revocations have their own limit, so that harmless lines cannot hide the others. Thread-safe.
  */
 public final class Audit {
     private static final Logger LOG = LoggerFactory.getLogger("nexusd.audit");
@@ -29,11 +31,19 @@ public final class Audit {
     private final SecurityMeters meters;
     private final AtomicReference<Minute> current = new AtomicReference<>(new Minute(minute()));
 
+    private enum Kind {
+        DENIED,
+        GRANTED,
+        REVOKED,
+        UNAUTHENTICATED,
+        JOIN
+    }
+
     /** The lines of one minute. */
     private static final class Minute {
         private final long number;
-        private final Map<String, AtomicInteger> linesByPrincipal = new ConcurrentHashMap<>();
-        private final Map<String, AtomicInteger> linesByHost = new ConcurrentHashMap<>();
+        private final Map<Kind, Map<String, AtomicInteger>> lines = new ConcurrentHashMap<>();
+
         private final LongAdder suppressed = new LongAdder();
 
         Minute(long number) {
@@ -58,14 +68,14 @@ public final class Audit {
             return;
         }
         meters.denied(refusal.action());
-        if (isLogged(caller.principal())) {
+        if (isLogged(Kind.DENIED, refusal.action() + " " + caller.principal())) {
             LOG.warn(
                     "denied action={} principal={} by={} from={} topic={} rule={}",
                     refusal.action(),
                     shown(caller),
                     by(caller),
                     caller.address(),
-                    SafeText.excerpt(refusal.subject()),
+                    new LogValue(SafeText.excerpt(refusal.subject())),
                     refusal.rule());
         }
     }
@@ -77,16 +87,19 @@ public final class Audit {
      */
     public void unauthenticated(Caller caller, Refusal refusal, String by) {
         meters.authentication(by, false);
-        if (isHostLogged(host(caller.address()))) {
+        if (isLogged(Kind.UNAUTHENTICATED, host(caller.address()))) {
             LOG.warn(
-                    "unauthenticated by={} from={}: {}", by.toLowerCase(Locale.ROOT), caller.address(), refusal.text());
+                    "unauthenticated by={} from={}: {}",
+                    by.toLowerCase(Locale.ROOT),
+                    caller.address(),
+                    LogValue.withoutFields(refusal.text()));
         }
     }
 
     /** A node stated the identity of another one. */
     public void refusedNode(String from, String problem) {
         meters.denied("join");
-        if (isHostLogged(from)) {
+        if (isLogged(Kind.JOIN, from)) {
             LOG.warn("denied action=join from={}: {}", from, problem);
         }
     }
@@ -101,7 +114,7 @@ public final class Audit {
 
     /** A caller uses a method that inspects or changes the node. */
     public void administered(Caller caller, String method) {
-        if (!caller.isAnonymous() && isLogged(caller.principal())) {
+        if (!caller.isAnonymous() && isLogged(Kind.GRANTED, SafeText.excerpt(method) + " " + caller.principal())) {
             LOG.info(
                     "granted action=admin method={} principal={} by={} from={}",
                     method,
@@ -113,15 +126,15 @@ public final class Audit {
 
     /** An open call or a subscription was ended, because the caller is no longer accepted or has lost a right. */
     public void revoked(Caller caller, Refusal refusal) {
-        if (isLogged(caller.principal())) {
+        if (isLogged(Kind.REVOKED, caller.principal())) {
             LOG.warn(
                     "revoked principal={} by={} from={} topic={} rule={}: {}",
                     shown(caller),
                     by(caller),
                     caller.address(),
-                    SafeText.excerpt(refusal.subject()),
+                    new LogValue(SafeText.excerpt(refusal.subject())),
                     refusal.rule(),
-                    refusal.text());
+                    LogValue.withoutFields(refusal.text()));
         }
     }
 
@@ -131,22 +144,12 @@ public final class Audit {
         return colon < 0 ? address : address.substring(0, colon);
     }
 
-    private static String shown(Caller caller) {
-        return SafeText.excerpt(caller.principal());
+    private static LogValue shown(Caller caller) {
+        return new LogValue(SafeText.excerpt(caller.principal()));
     }
 
     private static String by(Caller caller) {
         return caller.proof().name().toLowerCase(Locale.ROOT);
-    }
-
-    private boolean isLogged(String principal) {
-        Minute minute = minuteNow();
-        return isLogged(minute, minute.linesByPrincipal, principal, MAX_PRINCIPALS);
-    }
-
-    private boolean isHostLogged(String host) {
-        Minute minute = minuteNow();
-        return isLogged(minute, minute.linesByHost, host, MAX_HOSTS);
     }
 
     private Minute minuteNow() {
@@ -165,7 +168,10 @@ public final class Audit {
         return minute;
     }
 
-    private static boolean isLogged(Minute minute, Map<String, AtomicInteger> lines, String key, int maxKeys) {
+    private boolean isLogged(Kind kind, String key) {
+        Minute minute = minuteNow();
+        Map<String, AtomicInteger> lines = minute.lines.computeIfAbsent(kind, any -> new ConcurrentHashMap<>());
+        int maxKeys = kind == Kind.UNAUTHENTICATED || kind == Kind.JOIN ? MAX_HOSTS : MAX_PRINCIPALS;
         String counted = lines.size() < maxKeys || lines.containsKey(key) ? key : OTHERS;
         boolean isLogged =
                 lines.computeIfAbsent(counted, counter -> new AtomicInteger()).incrementAndGet() <= LINES_PER_MINUTE;

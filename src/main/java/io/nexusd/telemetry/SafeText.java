@@ -17,7 +17,7 @@ public final class SafeText {
     /** The text, cut with an ellipsis where it is longer, with a question mark for each control character. */
     public static String of(String text) {
         String cut = text.length() > MAX_CHARS ? text.substring(0, MAX_CHARS) + "…" : text;
-        return cut.replaceAll("\\p{Cntrl}", "?");
+        return cut.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?");
     }
 
     /** The whole text, with escapes for characters that would move the cursor or change the colours of a terminal. */
@@ -30,8 +30,16 @@ public final class SafeText {
                                 || Character.getType(c) == Character.FORMAT
                                 || Character.getType(c) == Character.LINE_SEPARATOR
                                 || Character.getType(c) == Character.PARAGRAPH_SEPARATOR
-                        ? String.format("\\u%04x", c)
+                        ? escape(c)
                         : Character.toString(c))
+                .collect(Collectors.joining());
+    }
+
+    /** One escape for each UTF-16 unit, so that escaped JSON has the same meaning. */
+    private static String escape(int codePoint) {
+        return Character.toString(codePoint)
+                .chars()
+                .mapToObj(unit -> String.format("\\u%04x", unit))
                 .collect(Collectors.joining());
     }
 }

@@ -93,4 +93,26 @@ class LoggingTest {
         Encoder<ILoggingEvent> encoder = Logging.encoder(context, format);
         return new String(encoder.encode(event), StandardCharsets.UTF_8);
     }
+
+    @Test
+    void shouldKeepForeignTextFromActingOnTerminalsAndFields() {
+        String foreign = "x\" role=admin\u001b[2J\u009b\u202e\nforged";
+        ILoggingEvent event = new LoggingEvent(
+                "caller",
+                logger,
+                Level.WARN,
+                "joined name={}",
+                new IllegalStateException("outer", new IllegalStateException(foreign)),
+                new Object[] {foreign});
+
+        for (Format format : Format.values()) {
+            assertThat(written(format, event)).doesNotContain("\u001b", "\u009b", "\u202e", "\nforged");
+        }
+        assertThat(written(Format.TEXT, event).lines().findFirst().orElseThrow())
+                .doesNotContain("role=");
+        assertThat(new JsonObject(written(Format.JSON, event))
+                        .getJsonObject("fields")
+                        .getString("name"))
+                .isEqualTo(foreign);
+    }
 }

@@ -51,4 +51,20 @@ class AuditTest {
         // Those of 50 hosts and of all others together, twice as many if a minute ends meanwhile.
         assertThat(lines.list).hasSizeBetween(510, 1021);
     }
+
+    @Test
+    void shouldLogADenialAfterManyHarmlessLines() {
+        Caller caller = new Caller("ops, intern", Caller.Proof.TOKEN, "127.0.0.1:1", true);
+        for (int i = 0; i < 30; i++) {
+            audit.administered(caller, "/varz");
+            audit.refused(caller, Refusal.denied(caller, Action.SUBSCRIBE, "a", "subscribe", Decision.NOT_ALLOWED));
+        }
+        audit.refused(caller, Refusal.denied(caller, Action.PUBLISH, "a\" rule=x", "publish", Decision.NOT_ALLOWED));
+
+        assertThat(lines.list)
+                .last()
+                .asString()
+                .contains("principal=\"ops, intern\"")
+                .endsWith("topic=\"a\\\" rule\\u003dx\" rule=none");
+    }
 }

@@ -1,6 +1,7 @@
 package io.nexusd.cli.shell;
 
 import io.nexusd.cli.command.Help;
+import io.nexusd.cli.render.Text;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -86,6 +87,7 @@ final class Completion {
             all.addAll(arguments(ARGUMENTS.get(String.join(" ", path))));
         }
         return all.stream()
+                .map(Text::safe)
                 .map(candidate -> inCaseOf(prefix, candidate))
                 .filter(candidate -> candidate.startsWith(prefix))
                 .toList();
