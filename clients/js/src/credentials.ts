@@ -1,3 +1,4 @@
+import { X509Certificate, createPrivateKey } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { type ChannelCredentials, Metadata, credentials as grpcCredentials } from '@grpc/grpc-js';
 
@@ -40,21 +41,68 @@ export class Credentials {
       return grpcCredentials.createInsecure();
     }
     const { caFile, certFile, keyFile } = this.#tls;
-    const [ca, key, cert] = await Promise.all([caFile, keyFile, certFile].map(readIfNamed));
-    return grpcCredentials.createSsl(ca ?? null, key ?? null, cert ?? null);
+    const [ca, key, cert] = await Promise.all([
+      readPem('caFile', caFile, 'CERTIFICATE'),
+      readPem('keyFile', keyFile, 'PRIVATE KEY'),
+      readPem('certFile', certFile, 'CERTIFICATE'),
+    ]);
+    const chain = cert && key ? withOwnFirst(cert, key.join('')) : cert;
+    return grpcCredentials.createSsl(joined(ca), joined(key), joined(chain));
   }
 
   /** Returns the metadata of a new call. A token file is small, and calls are few, so it is read each time. */
   async ofCall(): Promise<Metadata> {
     const metadata = new Metadata();
-    const token = this.#tokenFile === undefined ? this.#token : (await readFile(this.#tokenFile, 'utf8')).trim();
+    const token = (this.#tokenFile === undefined ? this.#token : await readText('tokenFile', this.#tokenFile))?.trim();
     if (token !== undefined) {
+      // The error of the gRPC library would quote the token.
+      const position = token.search(/[^ -~]/);
+      if (position >= 0) {
+        throw new Error(`the token has a character other than visible ASCII at position ${position + 1}; copy it again`);
+      }
       metadata.set('authorization', `Bearer ${token}`);
     }
     return metadata;
   }
 }
 
-async function readIfNamed(file: string | undefined): Promise<Buffer | undefined> {
-  return file === undefined ? undefined : readFile(file);
+/** Reads UTF-8, or UTF-16 with a byte order mark. Errors name the option, because its value may be a secret by mistake. */
+async function readText(option: string, file: string): Promise<string> {
+  const bytes = await readFile(file).catch(({ code }: NodeJS.ErrnoException) => {
+    const message = `${option} cannot be read (${code}); it must be the path of a file, not its content`;
+    throw Object.assign(new Error(message), { code });
+  });
+  const mark = bytes.toString('hex', 0, 2);
+  return new TextDecoder(mark === 'fffe' ? 'utf-16le' : mark === 'feff' ? 'utf-16be' : 'utf-8').decode(bytes);
+}
+
+/** Returns the blocks of a kind in a file, without the indentation that OpenSSL refuses. */
+async function readPem(option: string, file: string | undefined, kind: string): Promise<string[] | undefined> {
+  if (file === undefined) {
+    return undefined;
+  }
+  const text = await readText(option, file);
+  if (kind === 'PRIVATE KEY' && /BEGIN ENCRYPTED|4,ENCRYPTED/.test(text)) {
+    throw new Error(`${option} '${file}' has an encrypted key; write it without a password (openssl pkey)`);
+  }
+  const blocks = [...text.matchAll(new RegExp(`-----BEGIN ([A-Z0-9 ]*${kind})-----([^-]*)-----END \\1-----`, 'g'))];
+  if (blocks.length === 0) {
+    throw new Error(`${option} '${file}' has no ${kind.toLowerCase()} in PEM; convert DER or PKCS#12 with openssl`);
+  }
+  return blocks.map(([, label, body = '']) => {
+    const lines = body.replace(/\s|\\[rn]/g, '').replace(/.{1,64}/g, '$&\n');
+    return `-----BEGIN ${label}-----\n${lines}-----END ${label}-----\n`;
+  });
+}
+
+function withOwnFirst(certificates: string[], key: string): string[] {
+  const own = certificates.find((one) => new X509Certificate(one).checkPrivateKey(createPrivateKey(key)));
+  if (own === undefined) {
+    throw new Error('keyFile is not the key of a certificate in certFile');
+  }
+  return [own, ...certificates.filter((one) => one !== own)];
+}
+
+function joined(blocks: string[] | undefined): Buffer | null {
+  return blocks === undefined ? null : Buffer.from(blocks.join(''));
 }

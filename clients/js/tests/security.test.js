@@ -3,6 +3,7 @@
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const { after, before, test } = require('node:test');
+const { inspect } = require('node:util');
 const { NexusdClient } = require('nexusd-client');
 const { Daemon, createCertificates, hashOf, until } = require('./daemon.js');
 
@@ -45,6 +46,34 @@ test('should identify itself by a certificate', async () => {
   });
   assert.equal((await certified.publish('secured', '')).receivers, 0);
   await certified.close();
+});
+
+test('should read files as Windows and editors write them', async () => {
+  const text = (name) => fs.readFileSync(file(name), 'utf8');
+  const saved = (name, content) => {
+    fs.writeFileSync(file(name), `\ufeff${content.replaceAll('\n', '\r\n  ')}`, 'utf16le');
+    return file(name);
+  };
+  const bundle = saved('bundle.pem', text('ca.crt') + text('meter.crt') + text('meter.key'));
+  const certified = client({
+    tls: { caFile: saved('ca.pem', text('ca.crt')), certFile: bundle, keyFile: bundle },
+    tokenFile: saved('token.txt', 'first\n'),
+  });
+  assert.equal((await certified.publish('secured', '')).receivers, 0);
+  await certified.close();
+});
+
+test('should not repeat a secret in an error', async () => {
+  for (const options of [{ token: 's3cret\u0001' }, { tokenFile: 's3cret' }, { tls: { keyFile: 's3cret' } }]) {
+    const mistaken = client(options);
+    const reason = await new Promise((resolve) => {
+      mistaken.on('disconnect', (event) => resolve(event.reason));
+      mistaken.publish('secured', '').catch(resolve);
+    });
+    await mistaken.close({ timeoutMs: 0 });
+    assert.match(reason.message, /position 7|not its content/);
+    assert.doesNotMatch(inspect(reason), /s3cret/);
+  }
 });
 
 test('should fail without a valid token', async () => {
