@@ -5,6 +5,8 @@ import io.nexusd.cli.SecurityOptions;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.Settings;
+import io.nexusd.security.Secrets;
+import io.nexusd.telemetry.SafeText;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -318,7 +320,7 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     private static int failed(int code, String message, PrintStream err) {
-        err.println("nexusd bench: " + message);
+        err.println("nexusd bench: " + SafeText.escaped(Secrets.hidden(String.valueOf(message))));
         return code;
     }
 }

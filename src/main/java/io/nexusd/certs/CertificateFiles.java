@@ -1,5 +1,6 @@
 package io.nexusd.certs;
 
+import io.nexusd.security.CredentialFiles;
 import io.nexusd.security.FilePermissions;
 import java.io.IOException;
 import java.io.InputStream;
@@ -92,7 +93,7 @@ public final class CertificateFiles {
             if (bytes.length > MAX_BYTES) {
                 throw new IOException("it has more than " + MAX_BYTES + " bytes");
             }
-            return new String(bytes, StandardCharsets.UTF_8);
+            return CredentialFiles.decode(bytes);
         } catch (IOException e) {
             throw new IOException("cannot read " + file + ": " + reason(e), e);
         }

@@ -1,6 +1,8 @@
 package io.nexusd.certs;
 
 import io.nexusd.security.Pem;
+import io.nexusd.security.Secrets;
+import io.nexusd.telemetry.SafeText;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -291,7 +293,7 @@ public final class CertsCommand {
     }
 
     private static int failed(int exitCode, String message, PrintStream err) {
-        err.println("nexusd certs: " + message);
+        err.println("nexusd certs: " + SafeText.escaped(Secrets.hidden(message)));
         return exitCode;
     }
 }

@@ -1,5 +1,6 @@
 package io.nexusd.cli;
 
+import io.nexusd.security.CredentialFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.util.TreeMap;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 
 /**
@@ -37,12 +39,19 @@ record Profile(Map<String, String> values) {
     private static Profile parsed(Path file) {
         Map<String, String> values = new TreeMap<>();
         try {
-            Object root = new Yaml(new SafeConstructor(new LoaderOptions())).load(Files.readString(file));
+            Object root =
+                    new Yaml(new SafeConstructor(new LoaderOptions())).load(CredentialFiles.text(file.toString()));
             if (root instanceof Map<?, ?> entries) {
                 entries.forEach((name, value) -> values.put(String.valueOf(name), String.valueOf(value)));
             } else if (root != null) {
                 throw new CliException(CliException.USAGE, file + " must have entries such as 'ca: /path/ca.crt'");
             }
+        } catch (MarkedYAMLException e) {
+            // The message of the parser quotes the line, which may have a secret.
+            throw new CliException(
+                    CliException.USAGE,
+                    file + " is not valid YAML in line " + (e.getProblemMark().getLine() + 1)
+                            + "; write entries such as 'ca: /path/ca.crt'");
         } catch (IOException | YAMLException e) {
             throw new CliException(CliException.USAGE, file + " cannot be read: " + e.getMessage());
         }

@@ -3,18 +3,14 @@ package io.nexusd.cli;
 import io.nexusd.client.ClientBuilder;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.model.Endpoint;
+import io.nexusd.security.CredentialFiles;
 import io.nexusd.security.FilePermissions;
 import io.nexusd.security.Identity;
-import io.nexusd.security.Pem;
 import io.nexusd.transport.ClientOptions;
 import io.nexusd.transport.ClientTls;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.security.spec.InvalidKeySpecException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +21,6 @@ import picocli.CommandLine.Option;
 /** The options for TLS and credentials that all clients of a daemon have. A profile file provides the values that are not given. */
 public final class SecurityOptions {
     private static final String TOKEN_FILE = "NEXUSD_TOKEN_FILE";
-    private static final int MAX_TOKEN_BYTES = 64 * 1024;
 
     @Option(names = "--tls", description = "Use TLS. The options --ca, --cert and --server-name imply it.")
     private boolean tls;
@@ -139,15 +134,14 @@ public final class SecurityOptions {
     }
 
     private Optional<String> token(String file) {
-        if (token != null || file == null || file.isBlank()) {
-            return Optional.ofNullable(token);
-        }
-        String text = text("--token-file", file).strip();
-        if (text.isEmpty() || text.length() > MAX_TOKEN_BYTES || text.chars().anyMatch(c -> c <= ' ' || c > '~')) {
+        try {
+            return file == null || file.isBlank()
+                    ? Optional.ofNullable(token).map(CredentialFiles::checkedToken)
+                    : Optional.of(CredentialFiles.token(file));
+        } catch (IOException | IllegalArgumentException e) {
             throw new CliException(
-                    CliException.USAGE, "--token-file: '" + file + "' must contain one token and nothing else");
+                    CliException.USAGE, (token == null ? "--token-file: " : "--token: ") + e.getMessage());
         }
-        return Optional.of(text);
     }
 
     private static void warnIfReadable(String option, String file, Consumer<String> warnings) {
@@ -158,34 +152,18 @@ public final class SecurityOptions {
     }
 
     private static Identity identity(String certFile, String keyFile) {
-        List<X509Certificate> chain = certificates("--cert", certFile);
         try {
-            Identity identity = new Identity(chain, Pem.privateKey(text("--key", keyFile)));
-            if (!identity.isMatching()) {
-                throw new CliException(
-                        CliException.USAGE, "--key: '" + keyFile + "' is not the key of the certificate in --cert");
-            }
-            return identity;
-        } catch (InvalidKeySpecException e) {
-            throw new CliException(CliException.USAGE, "--key: '" + keyFile + "' " + e.getMessage());
+            return CredentialFiles.identity(certFile, keyFile);
+        } catch (IOException e) {
+            throw new CliException(CliException.USAGE, "--cert, --key: " + e.getMessage());
         }
     }
 
     private static List<X509Certificate> certificates(String option, String file) {
         try {
-            return Pem.certificates(text(option, file));
-        } catch (CertificateException e) {
-            throw new CliException(CliException.USAGE, option + ": '" + file + "' " + e.getMessage());
-        }
-    }
-
-    private static String text(String option, String file) {
-        try {
-            return Files.readString(Path.of(file));
-        } catch (IOException | InvalidPathException e) {
-            throw new CliException(
-                    CliException.USAGE,
-                    option + ": '" + file + "' cannot be read (" + e.getClass().getSimpleName() + ")");
+            return CredentialFiles.certificates(file);
+        } catch (IOException e) {
+            throw new CliException(CliException.USAGE, option + ": " + e.getMessage());
         }
     }
 

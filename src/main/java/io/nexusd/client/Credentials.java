@@ -1,15 +1,12 @@
 package io.nexusd.client;
 
+import io.nexusd.security.CredentialFiles;
 import io.nexusd.security.Identity;
-import io.nexusd.security.Pem;
 import io.nexusd.transport.ClientOptions;
 import io.nexusd.transport.ClientTls;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.security.spec.InvalidKeySpecException;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,7 +31,6 @@ record Credentials(
         String token,
         Path tokenFile,
         Path socket) {
-    private static final int MAX_TOKEN_BYTES = 64 * 1024;
 
     static final Credentials NONE = new Credentials(false, null, null, null, null, null, null, null);
 
@@ -51,7 +47,15 @@ record Credentials(
     }
 
     Credentials withToken(String newToken, Path file) {
-        return new Credentials(tls, authorities, certificate, key, serverName, newToken, file, socket);
+        return new Credentials(
+                tls,
+                authorities,
+                certificate,
+                key,
+                serverName,
+                newToken == null ? null : CredentialFiles.checkedToken(newToken),
+                file,
+                socket);
     }
 
     Credentials withSocket(Path path) {
@@ -69,13 +73,20 @@ record Credentials(
         if (!tls) {
             return new ClientOptions(Optional.empty(), Optional.empty(), Optional.empty(), path);
         }
-        List<X509Certificate> trusted = authorities == null ? List.of() : certificates(authorities);
-        Optional<Identity> identity = certificate == null ? Optional.empty() : Optional.of(identity());
-        return new ClientOptions(
-                Optional.of(ClientTls.ofApplication(trusted, identity)),
-                Optional.ofNullable(serverName),
-                Optional.empty(),
-                path);
+        try {
+            List<X509Certificate> trusted =
+                    authorities == null ? List.of() : CredentialFiles.certificates(authorities.toString());
+            Optional<Identity> identity = certificate == null
+                    ? Optional.empty()
+                    : Optional.of(CredentialFiles.identity(certificate.toString(), key.toString()));
+            return new ClientOptions(
+                    Optional.of(ClientTls.ofApplication(trusted, identity)),
+                    Optional.ofNullable(serverName),
+                    Optional.empty(),
+                    path);
+        } catch (IOException e) {
+            throw new IllegalStateException("the file " + e.getMessage(), e);
+        }
     }
 
     /**
@@ -87,46 +98,16 @@ record Credentials(
         if (tokenFile == null) {
             return Optional.ofNullable(token);
         }
-        String text = text(tokenFile).strip();
-        if (text.isEmpty() || text.length() > MAX_TOKEN_BYTES || text.chars().anyMatch(c -> c <= ' ' || c > '~')) {
-            throw new IllegalStateException("the file '" + tokenFile + "' must contain one token and nothing else");
+        try {
+            return Optional.of(CredentialFiles.token(tokenFile.toString()));
+        } catch (IOException e) {
+            throw new IllegalStateException("the file " + e.getMessage(), e);
         }
-        return Optional.of(text);
     }
 
     /** Without the token. */
     @Override
     public String toString() {
         return "Credentials[tls=" + tls + "]";
-    }
-
-    private Identity identity() {
-        try {
-            Identity identity = new Identity(certificates(certificate), Pem.privateKey(text(key)));
-            if (!identity.isMatching()) {
-                throw new IllegalStateException(
-                        "'" + key + "' is not the key of the certificate '" + certificate + "'");
-            }
-            return identity;
-        } catch (InvalidKeySpecException e) {
-            throw new IllegalStateException("the file '" + key + "' " + e.getMessage(), e);
-        }
-    }
-
-    private static List<X509Certificate> certificates(Path file) {
-        try {
-            return Pem.certificates(text(file));
-        } catch (CertificateException e) {
-            throw new IllegalStateException("the file '" + file + "' " + e.getMessage(), e);
-        }
-    }
-
-    private static String text(Path file) {
-        try {
-            return Files.readString(file);
-        } catch (IOException e) {
-            throw new IllegalStateException(
-                    "the file '" + file + "' cannot be read (" + e.getClass().getSimpleName() + ")", e);
-        }
     }
 }

@@ -6,6 +6,7 @@ import io.nexusd.config.LoadResult.ShowAndExit;
 import io.nexusd.model.Version;
 import io.nexusd.security.CertificateNames;
 import io.nexusd.security.SecuritySettings;
+import io.nexusd.telemetry.SafeText;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -106,9 +107,9 @@ public final class ConfigLoader {
     }
 
     private static String certificateLine(String key, X509Certificate certificate) {
-        return key + ": subject=" + certificate.getSubjectX500Principal() + " names="
+        return SafeText.escaped(key + ": subject=" + certificate.getSubjectX500Principal() + " names="
                 + CertificateNames.all(certificate) + " expires="
-                + certificate.getNotAfter().toInstant();
+                + certificate.getNotAfter().toInstant());
     }
 
     private static String listing(EffectiveConfig config) {

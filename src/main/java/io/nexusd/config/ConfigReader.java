@@ -20,16 +20,22 @@ final class ConfigReader {
 
     /** Reads all files. Failures are reported as problems. */
     Snapshot read() {
+        return read(List.of());
+    }
+
+    /** Also reads the files in force, which an invalid configuration may no longer name. */
+    Snapshot read(List<String> inForce) {
         Snapshot files = sources.files().read();
         if (!files.equals(lastFiles)) {
             lastFiles = files;
-            paths = Evaluation.namedFiles(sources, files);
+            paths = Evaluation.namedFiles(sources, files, SecurityKeys.FILES);
         }
-        if (paths.isEmpty()) {
+        if (paths.isEmpty() && inForce.isEmpty()) {
             return files;
         }
         Map<String, NamedFile> named = new TreeMap<>();
         paths.forEach(path -> named.put(path, sources.files().readNamed(path)));
+        inForce.forEach(path -> named.computeIfAbsent(path, sources.files()::readNamed));
         return files.with(named);
     }
 }

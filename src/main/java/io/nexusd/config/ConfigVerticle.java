@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Owns the effective configuration, reloads it when files change or on request, and publishes CONFIG_CHANGED. A reload is all or
- * nothing: if any value is invalid, the previous configuration stays in effect.
+ * nothing: if any value is invalid, the previous configuration stays in effect, except for {@link Revocations}.
  */
 public final class ConfigVerticle extends VerticleBase {
     /** Edits are detected within this interval plus the time until the file is stable. */
@@ -46,7 +46,11 @@ public final class ConfigVerticle extends VerticleBase {
     private final boolean watch;
 
     private final int scanIntervalMs;
-    private EffectiveConfig current;
+    /** Also read by the thread that reads the files. */
+    private volatile EffectiveConfig current;
+
+    /** That of the current configuration, without what rejected reloads have revoked since. */
+    private SecuritySettings security;
     /** 1 or 0; read by the metrics registry on other threads. */
     private final AtomicInteger lastReloadSuccessful = new AtomicInteger(1);
 
@@ -81,6 +85,7 @@ public final class ConfigVerticle extends VerticleBase {
         this.watch = watch;
         this.scanIntervalMs = scanIntervalMs;
         current = initial;
+        security = initial.security();
         expiry = new CertificateExpiry(meters.registry());
     }
 
@@ -92,7 +97,8 @@ public final class ConfigVerticle extends VerticleBase {
         bus.answer(Configuration.SHARED, () -> Future.succeededFuture(new Shared(SharedConfig.values(current))));
         bus.answer(Configuration.RELOAD, this::reload);
         bus.on(Configuration.NOT_APPLIED, this::onNotApplied);
-        files = new FilesStore(vertx, new ConfigReader(current.sources())::read);
+        ConfigReader reader = new ConfigReader(current.sources());
+        files = new FilesStore(vertx, () -> reader.read(current.namedPaths()));
         retriever = ConfigRetriever.create(
                 vertx,
                 new ConfigRetrieverOptions()
@@ -191,21 +197,48 @@ public final class ConfigVerticle extends VerticleBase {
         });
     }
 
-    /** Evaluates the files on a worker thread, since large ones take a while. Evaluations complete in the order of the calls. */
+    /**
+     * Evaluates the files on a worker thread, since large ones take a while, and applies the revocations of rejected ones. Evaluations
+     * complete in the order of the calls.
+     */
     private Future<Evaluation.Result> evaluate() {
+        record Evaluated(Evaluation.Result result, Optional<Revocations> revocations) {}
         Snapshot snapshot = files.latest();
-        ConfigSources sources = current.sources();
-        Optional<String> file = current.file();
-        boolean wasEmpty = current.hasEmptyFile();
-        SecuritySettings inForce = current.security();
+        EffectiveConfig inForce = current;
         return vertx.executeBlocking(() -> {
-            if (file.isPresent() && snapshot.isAbsent()) {
-                return Evaluation.Result.failed(removed(file.get()));
-            }
-            return file.isPresent() && snapshot.isEmpty() && !wasEmpty
-                    ? Evaluation.Result.failed(emptied(file.get()))
-                    : Evaluation.evaluate(sources, snapshot, inForce);
-        });
+                    Evaluation.Result result = evaluate(inForce, snapshot);
+                    return new Evaluated(
+                            result,
+                            result.config().isPresent()
+                                    ? Optional.empty()
+                                    : Optional.of(Revocations.read(inForce, snapshot)));
+                })
+                .map(evaluated -> {
+                    evaluated.revocations().ifPresent(this::revoke);
+                    return evaluated.result();
+                });
+    }
+
+    private static Evaluation.Result evaluate(EffectiveConfig inForce, Snapshot snapshot) {
+        Optional<String> file = inForce.file();
+        if (file.isPresent() && snapshot.isAbsent()) {
+            return Evaluation.Result.failed(removed(file.get()));
+        }
+        return file.isPresent() && snapshot.isEmpty() && !inForce.hasEmptyFile()
+                ? Evaluation.Result.failed(emptied(file.get()))
+                : Evaluation.evaluate(inForce.sources(), snapshot, inForce.security());
+    }
+
+    private void revoke(Revocations revocations) {
+        if (stopped || !revocations.paths().equals(current.namedPaths())) {
+            return;
+        }
+        SecuritySettings remaining = revocations.applyTo(security);
+        if (!remaining.equals(security)) {
+            security = remaining;
+            LOG.warn("config revocations applied, although the reload is rejected");
+            bus.publish(Lifecycle.CONFIG_CHANGED, new ConfigChanged(current.settings(), current.settings(), security));
+        }
     }
 
     private ReloadResult apply(Evaluation.Result evaluated) {
@@ -218,7 +251,9 @@ public final class ConfigVerticle extends VerticleBase {
             return new ReloadResult(nowMs, false, List.of(), problems);
         }
         EffectiveConfig before = current;
+        boolean hadRevocations = !security.equals(before.security());
         current = evaluated.config().get();
+        security = current.security();
         List<Key<?>> changed = before.changedKeys(current);
         for (Key<?> key : changed) {
             LOG.info(
@@ -234,7 +269,7 @@ public final class ConfigVerticle extends VerticleBase {
             LOG.info("config file changed key={} file=\"{}\"", key.path(), current.shown(key));
         }
         changed.addAll(changedFiles);
-        if (!changed.isEmpty()) {
+        if (!changed.isEmpty() || hadRevocations) {
             publishHash();
             checkSecurity();
             evaluated.warnings().forEach(warning -> LOG.warn("config warning {}", warning));

@@ -83,6 +83,14 @@ public final class EffectiveConfig {
         return changed;
     }
 
+    /** Returns the paths of the files of certificates, keys, tokens and access rules. */
+    List<String> namedPaths() {
+        return SecurityKeys.FILES.stream()
+                .map(values::get)
+                .filter(path -> !path.isEmpty())
+                .toList();
+    }
+
     /** Returns the content of the file that the value of a key names; empty if it names none. */
     Optional<String> fileContent(Key<?> key) {
         return SecurityKeys.FILES.contains(key)

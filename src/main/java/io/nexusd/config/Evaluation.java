@@ -52,9 +52,9 @@ final class Evaluation {
     }
 
     /** Returns the paths of the files that the valid values of keys name. */
-    static List<String> namedFiles(ConfigSources sources, Snapshot files) {
+    static List<String> namedFiles(ConfigSources sources, Snapshot files, List<Key<String>> keys) {
         Values values = new Evaluation(sources, files).values();
-        return SecurityKeys.FILES.stream()
+        return keys.stream()
                 .flatMap(key -> values.find(key).stream())
                 .map(Value::value)
                 .filter(path -> !path.isEmpty())

@@ -1,6 +1,7 @@
 package io.nexusd.config;
 
 import io.nexusd.config.Snapshot.TextFile;
+import io.nexusd.security.CredentialFiles;
 import io.nexusd.security.FilePermissions;
 import java.io.IOException;
 import java.io.InputStream;
@@ -86,9 +87,11 @@ record FileSource(KeyTable keys, String named, String namedBy, List<Path> defaul
         try {
             Path path = workingDir.resolve(name).toAbsolutePath().normalize();
             if (!Files.exists(path)) {
-                return new NamedFile("", "does not exist", false);
+                return new NamedFile("", NamedFile.MISSING, false);
             }
-            return new NamedFile(text(path).text(), "", FilePermissions.isReadableByOthers(path));
+            return new NamedFile(CredentialFiles.decode(bytes(path)), "", FilePermissions.isReadableByOthers(path));
+        } catch (IOException e) {
+            return new NamedFile("", e.getMessage(), false);
         } catch (InvalidPathException e) {
             return new NamedFile("", "is not a path", false);
         } catch (Unreadable e) {
@@ -155,7 +158,7 @@ record FileSource(KeyTable keys, String named, String namedBy, List<Path> defaul
         }
     }
 
-    private static TextFile text(Path path) throws Unreadable {
+    private static byte[] bytes(Path path) throws Unreadable {
         // Reading a pipe or device could block forever.
         if (!Files.isRegularFile(path)) {
             throw new Unreadable(path, "is not a regular file");
@@ -169,6 +172,11 @@ record FileSource(KeyTable keys, String named, String namedBy, List<Path> defaul
         if (bytes.length > MAX_BYTES) {
             throw new Unreadable(path, "is larger than " + MAX_BYTES + " bytes, the limit for a configuration file");
         }
+        return bytes;
+    }
+
+    private static TextFile text(Path path) throws Unreadable {
+        byte[] bytes = bytes(path);
         try {
             String text = StandardCharsets.UTF_8
                     .newDecoder()

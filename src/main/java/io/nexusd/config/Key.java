@@ -1,5 +1,6 @@
 package io.nexusd.config;
 
+import io.nexusd.security.Secrets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -70,7 +71,7 @@ record Key<T>(
 
     /** Returns the value for output, hidden if it is secret. */
     String shown(String text) {
-        return secret && !text.isEmpty() ? "(hidden)" : text;
+        return secret && !text.isEmpty() ? "(hidden)" : Secrets.hidden(text);
     }
 
     /** Returns the environment variable that is derived from the path. */

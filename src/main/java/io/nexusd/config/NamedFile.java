@@ -6,4 +6,6 @@ package io.nexusd.config;
  * @param problem why it could not be read, completing the sentence "the file ..."; otherwise empty
  * @param isReadableByOthers whether every user of the host can read it
  */
-record NamedFile(String text, String problem, boolean isReadableByOthers) {}
+record NamedFile(String text, String problem, boolean isReadableByOthers) {
+    static final String MISSING = "does not exist";
+}

@@ -1,5 +1,7 @@
 package io.nexusd.config;
 
+import io.nexusd.telemetry.SafeText;
+
 /**
  * An error in the configuration. All errors are reported together.
  *
@@ -19,6 +21,6 @@ public record Problem(String key, String value, String source, String rule) {
         if (!source.isEmpty()) {
             line.append(" (").append(source).append(')');
         }
-        return line.append(": ").append(rule).toString();
+        return SafeText.escaped(line.append(": ").append(rule).toString());
     }
 }

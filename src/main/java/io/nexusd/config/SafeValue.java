@@ -1,5 +1,6 @@
 package io.nexusd.config;
 
+import io.nexusd.security.Secrets;
 import java.util.regex.Pattern;
 
 /** Formats untrusted text for one line of a terminal or log. */
@@ -26,7 +27,7 @@ final class SafeValue {
 
     /** Does the same as {@link #quoted} without quotes. */
     static String plain(String text) {
-        String safe = withoutPassword(text);
+        String safe = withoutPassword(Secrets.hidden(text));
         String shortened = safe.length() <= MAX_SHOWN
                 ? safe
                 : safe.substring(0, MAX_SHOWN - 20) + "... (" + text.length() + " characters)";

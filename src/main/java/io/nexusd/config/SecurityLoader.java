@@ -7,8 +7,10 @@ import io.nexusd.model.Settings.TlsMode;
 import io.nexusd.security.Access;
 import io.nexusd.security.AccessRules;
 import io.nexusd.security.BeaconKeys;
+import io.nexusd.security.CredentialFiles;
 import io.nexusd.security.JwtRules;
 import io.nexusd.security.JwtVerifier;
+import io.nexusd.security.Secrets;
 import io.nexusd.security.SecuritySettings;
 import io.nexusd.security.TlsSettings;
 import io.nexusd.security.TokenFile;
@@ -56,6 +58,7 @@ final class SecurityLoader {
         BeaconKeys beacons = loader.beacons(settings.discovery().verify());
         loader.warnOfReadableSecrets();
         loader.warnOfOpenMesh(settings, tls);
+        loader.warnOfOpenMetrics(settings);
         return new Result(new SecuritySettings(tls, access, beacons), loader.problems, loader.warnings);
     }
 
@@ -70,21 +73,22 @@ final class SecurityLoader {
         Optional<AccessRules> rules = text(SecurityKeys.ACL_FILE).flatMap(text -> {
             AccessRules.Parsed parsed = AccessRules.parse(text, fileName(SecurityKeys.ACL_FILE));
             parsed.problems().forEach(problem -> problem(SecurityKeys.ACL_FILE, problem));
+            parsed.warnings().forEach(warning -> warning(SecurityKeys.ACL_FILE, warning));
             warnOfUnknownRoles(parsed.unlistedRoles(), tokens, settings);
             return parsed.rules();
         });
         boolean isTlsOn = tls.app() != TlsMode.OFF || tls.admin() != TlsMode.OFF;
-        // A file with problems is reported already.
-        boolean hasTokens = isSet(SecurityKeys.AUTH_TOKENS)
-                && tokens.filter(TokenFile::isEmpty).isEmpty();
-        boolean hasCredentials = hasTokens
+        if (settings.auth().required() && tokens.filter(TokenFile::isEmpty).isPresent()) {
+            warning(SecurityKeys.AUTH_TOKENS, "has no token, so none is accepted; 'nexusd token new' makes one");
+        }
+        boolean hasCredentials = isSet(SecurityKeys.AUTH_TOKENS)
                 || isSet(SecurityKeys.JWT_KEYS)
                 || isSet(SecurityKeys.APP_TLS_CLIENT_CA) && isTlsOn
                 || isSet(SecurityKeys.APP_SOCKET);
         if (settings.auth().required() && !hasCredentials) {
             problem(
                     SecurityKeys.AUTH_REQUIRED,
-                    "leaves no way to authenticate; set auth.tokens with at least one token, auth.jwt.keys, app.socket, or"
+                    "leaves no way to authenticate; set auth.tokens, auth.jwt.keys, app.socket, or"
                             + " app.tls.client-ca and app.tls.mode");
         }
         return Access.of(
@@ -101,8 +105,12 @@ final class SecurityLoader {
         if (settings.auth().jwt().roles().isEmpty()) {
             roles.stream()
                     .filter(role -> !granted.contains(role))
-                    .forEach(role -> warnings.add(
-                            entry(SecurityKeys.ACL_FILE, "has rules for role:" + role + ", which nobody has")));
+                    .forEach(
+                            role -> warnings.add(
+                                    entry(
+                                            SecurityKeys.ACL_FILE,
+                                            "has rules for role:" + role
+                                                    + ", which nobody has; correct the name, list its members, or set auth.jwt.roles")));
         }
     }
 
@@ -110,17 +118,19 @@ final class SecurityLoader {
         if (settings.issuer().isEmpty() || settings.audience().isEmpty()) {
             problem(SecurityKeys.JWT_KEYS, "needs auth.jwt.issuer and auth.jwt.audience, which tokens have to match");
         }
-        JwtVerifier.Parsed parsed = JwtVerifier.parse(
-                text,
-                new JwtRules(
-                        settings.issuer(),
-                        settings.audience(),
-                        settings.principal(),
-                        settings.roles(),
-                        settings.leewayMs()));
+        JwtVerifier.Parsed parsed = JwtVerifier.parse(text, jwtRules(settings));
+        if (parsed.isEmptied()) {
+            warning(SecurityKeys.JWT_KEYS, "has no key, so no JSON Web Token is accepted; add the keys of the issuer");
+            return Optional.of(JwtVerifier.withoutKeys(jwtRules(settings)));
+        }
         parsed.problems().forEach(problem -> problem(SecurityKeys.JWT_KEYS, problem));
         parsed.warnings().forEach(warning -> warnings.add(entry(SecurityKeys.JWT_KEYS, warning)));
         return parsed.verifier();
+    }
+
+    static JwtRules jwtRules(Settings.Jwt settings) {
+        return new JwtRules(
+                settings.issuer(), settings.audience(), settings.principal(), settings.roles(), settings.leewayMs());
     }
 
     private BeaconKeys beacons(BeaconVerification verification) {
@@ -159,6 +169,17 @@ final class SecurityLoader {
         }
     }
 
+    private void warnOfOpenMetrics(Settings settings) {
+        boolean areTopicsProtected = settings.auth().required() || isSet(SecurityKeys.ACL_FILE);
+        if (areTopicsProtected
+                && values.get(Keys.METRICS_TOPICS) > 0
+                && settings.admin().auth() == Settings.AdminAuth.VIEWS) {
+            warning(
+                    Keys.METRICS_TOPICS,
+                    "lists the names of protected topics in /metrics, which needs no credential; set admin.auth to all");
+        }
+    }
+
     /** Returns the text of the file that a key names; empty if it names none or the file cannot be read, which is a problem. */
     Optional<String> text(Key<String> key) {
         String path = values.get(key);
@@ -181,9 +202,18 @@ final class SecurityLoader {
         problems.add(entry(key, rule));
     }
 
+    void warning(Key<?> key, String text) {
+        warnings.add(entry(key, text));
+    }
+
     private Problem entry(Key<?> key, String rule) {
         Value<?> value = values.find(key).orElseThrow();
-        return new Problem(key.path(), value.text(), value.source(), rule);
+        String shown = rule.equals(NamedFile.MISSING) ? Secrets.hiddenValue(value.text()) : value.text();
+        return new Problem(
+                key.path(),
+                shown,
+                value.source(),
+                shown.equals(value.text()) ? rule : CredentialFiles.CONTENT_FOR_PATH);
     }
 
     private String fileName(Key<String> key) {

@@ -2,31 +2,26 @@ package io.nexusd.config;
 
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.TlsMode;
+import io.nexusd.security.CertificateChains;
+import io.nexusd.security.CertificateNames;
 import io.nexusd.security.Identity;
+import io.nexusd.security.KeyKinds;
 import io.nexusd.security.Pem;
 import io.nexusd.security.TlsSettings;
-import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
+import java.time.Instant;
 import java.util.Date;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /** Loads the certificates and keys of TLS for a {@link SecurityLoader}, and checks that they serve their purpose. */
 final class TlsLoader {
     private static final String SERVER = "1.3.6.1.5.5.7.3.1";
     private static final String CLIENT = "1.3.6.1.5.5.7.3.2";
-    private static final Pattern FINGERPRINT = Pattern.compile("[0-9a-f]{64}");
-    /** Before the digits, as this command and OpenSSL print them. */
-    private static final Pattern PREFIX = Pattern.compile("^(?i:sha256[: ]\\s*(fingerprint=)?)");
-
-    private static final int MAX_DENIED = 100_000;
 
     private final SecurityLoader files;
     private final Settings settings;
@@ -54,11 +49,14 @@ final class TlsLoader {
                 hasNode || files.isSet(SecurityKeys.APP_TLS_CERT) && files.isSet(SecurityKeys.APP_TLS_KEY);
         require(SecurityKeys.APP_TLS_MODE, app, hasListener, "tls.cert and tls.key, or app.tls.cert and app.tls.key");
         require(SecurityKeys.ADMIN_TLS_MODE, admin, hasListener, "tls.cert and tls.key");
-        if (mesh != TlsMode.OFF && settings.mesh().tls().peers().isEmpty() && areRelated(nodes, clients)) {
+        if (mesh != TlsMode.OFF && settings.mesh().tls().peers().isEmpty() && areRelated(nodes, clients, node)) {
             files.problem(
                     SecurityKeys.MESH_TLS_PEERS,
                     "must be set, because tls.ca and app.tls.client-ca have an authority in common: every application"
                             + " could join the mesh");
+        }
+        if (mesh != TlsMode.OFF) {
+            node.ifPresent(own -> warnIfUntrusted(own, nodes));
         }
         return new TlsSettings(
                 mesh,
@@ -74,25 +72,27 @@ final class TlsLoader {
                 settings.tls().engine());
     }
 
-    /** Whether a certificate that one group of authorities has signed can be valid under the other one. */
-    private static boolean areRelated(List<X509Certificate> nodes, List<X509Certificate> clients) {
-        return nodes.stream()
-                .anyMatch(node ->
-                        clients.stream().anyMatch(client -> isSignedBy(node, client) || isSignedBy(client, node)));
+    /** Whether the files show that a certificate of one group of authorities can be valid under the other one. */
+    private static boolean areRelated(
+            List<X509Certificate> nodes, List<X509Certificate> clients, Optional<Identity> own) {
+        List<X509Certificate> chain = own.map(Identity::chain).orElse(List.of());
+        return nodes.stream().anyMatch(node -> CertificateChains.isBelow(node, clients, List.of()))
+                || clients.stream().anyMatch(client -> CertificateChains.isBelow(client, nodes, chain));
     }
 
-    private static boolean isSignedBy(X509Certificate certificate, X509Certificate authority) {
-        if (certificate.getPublicKey().equals(authority.getPublicKey())) {
-            return true;
+    /** Other nodes may have other authorities during a change, so this is no error. */
+    private void warnIfUntrusted(Identity own, List<X509Certificate> authorities) {
+        if (!authorities.isEmpty() && !CertificateChains.isBelow(own.certificate(), authorities, own.chain())) {
+            files.warning(
+                    SecurityKeys.TLS_CERT,
+                    "is not signed by an authority of tls.ca, so nodes with the same tls.ca refuse it; append its intermediate authorities, or correct tls.ca");
         }
-        if (!certificate.getIssuerX500Principal().equals(authority.getSubjectX500Principal())) {
-            return false;
-        }
-        try {
-            certificate.verify(authority.getPublicKey());
-            return true;
-        } catch (GeneralSecurityException e) {
-            return false;
+        List<String> peers = settings.mesh().tls().peers();
+        if (!peers.isEmpty() && !CertificateNames.matches(own.certificate(), peers)) {
+            files.warning(
+                    SecurityKeys.TLS_CERT,
+                    "has no name that matches mesh.tls.peers, so nodes with the same patterns refuse it; add one of "
+                            + CertificateNames.all(own.certificate()));
         }
     }
 
@@ -110,9 +110,13 @@ final class TlsLoader {
             return Optional.empty();
         }
         try {
-            Identity identity = new Identity(chain, Pem.privateKey(keyText.get()));
-            if (!identity.isMatching()) {
-                files.problem(privateKey, "is not the key of the certificate in " + certificateKey.path());
+            Identity identity = Identity.of(chain, Pem.privateKey(keyText.get()))
+                    .orElseThrow(() -> new InvalidKeySpecException(
+                            "is not the key of the certificate in " + certificateKey.path()));
+            if (settings.tls().engine() == Settings.TlsEngine.OPENSSL && KeyKinds.needsJdk(identity.key())) {
+                files.problem(
+                        privateKey,
+                        "has a key that tls.engine: openssl cannot use; set tls.engine to auto, or use RSA, P-256 or P-384");
             }
             if (!inForce.equals(Optional.of(identity))) {
                 checkDates(certificateKey, identity.certificate());
@@ -141,6 +145,12 @@ final class TlsLoader {
     }
 
     private void checkUsages(Key<String> key, X509Certificate certificate, boolean isForMesh) {
+        boolean[] keyUsage = certificate.getKeyUsage();
+        if (keyUsage != null && !keyUsage[0]) {
+            files.warning(
+                    key,
+                    "has a certificate without the key usage digitalSignature, which nodes and most clients refuse; issue it with that usage");
+        }
         if (!allows(certificate, SERVER)) {
             files.problem(key, "has a certificate that is not for servers (extended key usage serverAuth)");
         }
@@ -164,7 +174,15 @@ final class TlsLoader {
     private List<X509Certificate> certificates(Key<String> key) {
         Optional<String> text = files.text(key);
         try {
-            return text.isEmpty() ? List.of() : Pem.certificates(text.get());
+            List<X509Certificate> certificates = text.isEmpty() ? List.of() : Pem.certificates(text.get());
+            certificates.stream()
+                    .filter(one -> one.getBasicConstraints() >= 0
+                            && one.getNotAfter().toInstant().isBefore(Instant.now()))
+                    .forEach(one -> files.warning(
+                            key,
+                            "has the expired authority " + one.getSubjectX500Principal()
+                                    + ", whose certificates are refused; renew or remove it"));
+            return certificates;
         } catch (CertificateException e) {
             files.problem(key, e.getMessage());
             return List.of();
@@ -172,26 +190,14 @@ final class TlsLoader {
     }
 
     private Set<String> denied() {
-        Set<String> fingerprints = new HashSet<>();
-        List<String> lines = files.text(SecurityKeys.TLS_DENIED).stream()
-                .flatMap(String::lines)
-                .toList();
-        for (int i = 0; i < lines.size(); i++) {
-            String line = lines.get(i).replaceFirst("#.*", "").strip();
-            String fingerprint =
-                    PREFIX.matcher(line).replaceFirst("").replace(":", "").toLowerCase(Locale.ROOT);
-            if (!line.isEmpty() && (!FINGERPRINT.matcher(fingerprint).matches() || fingerprints.size() >= MAX_DENIED)) {
-                files.problem(
-                        SecurityKeys.TLS_DENIED,
-                        "line " + (i + 1)
-                                + " is not a SHA-256 fingerprint of 64 hexadecimal digits; 'nexusd certs show'"
-                                + " prints it");
-                return fingerprints;
-            }
-            if (!line.isEmpty()) {
-                fingerprints.add(fingerprint);
-            }
+        DeniedCertificates denied =
+                DeniedCertificates.parse(files.text(SecurityKeys.TLS_DENIED).orElse(""));
+        if (denied.firstInvalidLine() > 0) {
+            files.problem(
+                    SecurityKeys.TLS_DENIED,
+                    "line " + denied.firstInvalidLine()
+                            + " is not a SHA-256 fingerprint of 64 hexadecimal digits; 'nexusd certs show' prints it");
         }
-        return fingerprints;
+        return denied.fingerprints();
     }
 }

@@ -179,8 +179,8 @@ final class ValueTypes {
     static ValueType<String> file(String what) {
         return matching(
                 what + "; empty for none",
-                "has control characters",
-                text -> text.chars().noneMatch(Character::isISOControl));
+                "has control characters, or is the content of a file",
+                text -> !text.contains("-----BEGIN") && text.chars().noneMatch(Character::isISOControl));
     }
 
     /** Permissions in octal digits, as chmod accepts them. */

@@ -9,11 +9,11 @@ import io.nexusd.security.AccessRules;
 import io.nexusd.security.Action;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Caller.Proof;
+import io.nexusd.security.CredentialFiles;
 import io.nexusd.security.Decision;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -173,6 +173,9 @@ public final class AclCommand implements Callable<Integer> {
         String[] flags = config == null ? new String[0] : new String[] {"--config", config};
         LoadResult result = ConfigLoader.parse(flags, environment, Path.of(""));
         if (result instanceof LoadResult.Loaded loaded) {
+            loaded.warnings().stream()
+                    .filter(warning -> warning.key().equals("acl.file"))
+                    .forEach(warning -> err.println("nexusd acl test: warning: " + warning));
             Access access = loaded.config().security().access();
             rolesByToken = access.rolesByToken(principal);
             Optional<AccessRules> rules = access.accessRules();
@@ -189,12 +192,13 @@ public final class AclCommand implements Callable<Integer> {
     private Optional<AccessRules> read(String name) {
         try {
             Path path = Path.of(name);
-            AccessRules.Parsed parsed = AccessRules.parse(Files.readString(path), String.valueOf(path.getFileName()));
+            AccessRules.Parsed parsed =
+                    AccessRules.parse(CredentialFiles.text(name), String.valueOf(path.getFileName()));
             parsed.problems().forEach(problem -> err.println("nexusd acl test: " + name + ": " + problem));
+            parsed.warnings().forEach(warning -> err.println("nexusd acl test: warning: " + name + ": " + warning));
             return parsed.rules();
         } catch (IOException | InvalidPathException e) {
-            err.println("nexusd acl test: --file: '" + name + "' cannot be read ("
-                    + e.getClass().getSimpleName() + ")");
+            err.println("nexusd acl test: --file: " + e.getMessage());
             return Optional.empty();
         }
     }

@@ -3,7 +3,9 @@ package io.nexusd.security;
 import io.nexusd.model.Settings.AdminAuth;
 import io.nexusd.model.Settings.TokensInClear;
 import io.nexusd.model.SharedFilter;
+import io.nexusd.model.Topic;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -89,6 +91,18 @@ public final class Access {
             boolean isRemoteAdministrationAllowed) {
         return new Access(
                 new Authentication(credentials, rules.isPresent()), rules, adminAuth, isRemoteAdministrationAllowed);
+    }
+
+    /** The credentials that are accepted. */
+    public Credentials credentials() {
+        return authentication.accepted();
+    }
+
+    /** Returns the same settings with other credentials and rules; this instance if they are equal. */
+    public Access with(Credentials credentials, Optional<AccessRules> otherRules) {
+        return credentials.equals(credentials()) && otherRules.equals(rules)
+                ? this
+                : of(credentials, otherRules, adminAuth, isRemoteAdministrationAllowed);
     }
 
     /** The number of access rules. */
@@ -204,6 +218,27 @@ public final class Access {
                         topic,
                         "set or clear the retained message of '" + topic + "'",
                         retained));
+    }
+
+    /** Returns the refusal of a message whose header {@code reply-to}, in any case, names a topic; empty if it is allowed. */
+    public static Optional<Refusal> requesting(Caller caller, AccessRules.Rights rights, Map<String, String> headers) {
+        for (Map.Entry<String, String> header : headers.entrySet()) {
+            String topic = header.getValue();
+            if (header.getKey().equalsIgnoreCase("reply-to")
+                    && Topic.problemWithTopic(topic).isEmpty()) {
+                Decision decision = rights.requestReply(topic);
+                if (!decision.allowed()) {
+                    return Optional.of(Refusal.denied(
+                            caller,
+                            Action.PUBLISH,
+                            topic,
+                            "ask for a reply on '" + topic
+                                    + "' (reply-to), only on a topic on which it may publish, or on one below 'replies' to which it may subscribe",
+                            decision));
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the refusal of a subscription with valid filters; empty if it is allowed. */

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * One of the {@link AccessRules}.
@@ -54,7 +55,10 @@ record AccessRule(
         return callers.stream().anyMatch(pattern -> pattern.matches(caller, roles));
     }
 
-    /** The rule with a principal in place of {@value #PRINCIPAL}, and without those topics if the principal cannot be a level. */
+    /**
+     * The rule with a principal in place of {@value #PRINCIPAL}. If the principal cannot be a level, such topics allow nothing, and deny
+     * both the name as it is written and any one level.
+     */
     AccessRule forPrincipal(String principal) {
         if (topics.stream().noneMatch(filter -> filter.contains(PRINCIPAL))) {
             return this;
@@ -62,10 +66,18 @@ record AccessRule(
         boolean isLevel = !principal.isEmpty()
                 && principal.chars().noneMatch(c -> "/+#$".indexOf(c) >= 0 || Character.isISOControl(c));
         List<String> own = topics.stream()
-                .filter(filter -> isLevel || !filter.contains(PRINCIPAL))
-                .map(filter -> filter.replace(PRINCIPAL, principal))
+                .flatMap(filter -> isLevel || !filter.contains(PRINCIPAL)
+                        ? Stream.of(filter.replace(PRINCIPAL, principal))
+                        : withoutLevel(filter, principal))
                 .toList();
         return new AccessRule(place, callers, allowing, actions, own, groups);
+    }
+
+    private Stream<String> withoutLevel(String filter, String principal) {
+        return allowing
+                ? Stream.empty()
+                : Stream.of(filter.replace(PRINCIPAL, "+"), filter.replace(PRINCIPAL, principal))
+                        .filter(denied -> Topic.problemWithFilter(denied).isEmpty());
     }
 
     /** Whether an allowing rule covers an action on every topic of a filter. The group is empty for none. */

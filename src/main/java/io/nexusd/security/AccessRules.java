@@ -2,9 +2,12 @@ package io.nexusd.security;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The rules of an ACL file: which callers may take which actions on which topics. A denying rule takes precedence over allowing ones
@@ -16,8 +19,16 @@ public final class AccessRules {
     private final List<AccessRule> rules;
     private final Map<String, List<CallerPattern>> roles;
 
+    /** Further rules that have to allow an action too; null for none. */
+    private final AccessRules limit;
+
     /** Creates the rules from the members of each role that they name, and the rules in the order of the file. */
     AccessRules(Map<String, List<CallerPattern>> roles, List<AccessRule> rules) {
+        this(roles, rules, null);
+    }
+
+    private AccessRules(Map<String, List<CallerPattern>> roles, List<AccessRule> rules, AccessRules limit) {
+        this.limit = limit;
         this.roles = Map.copyOf(roles);
         this.rules = List.copyOf(rules);
     }
@@ -28,9 +39,12 @@ public final class AccessRules {
      * @param rules the rules; empty if there are problems
      * @param problems one line for each problem, {@code line 12: ...}, at most 100
      * @param unlistedRoles the roles of rules that only credentials can grant, since the file lists no members
+     * @param warnings entries that probably match less than intended, in the form of problems
      */
-    public record Parsed(Optional<AccessRules> rules, List<String> problems, Set<String> unlistedRoles) {
+    public record Parsed(
+            Optional<AccessRules> rules, List<String> problems, Set<String> unlistedRoles, List<String> warnings) {
         public Parsed {
+            warnings = List.copyOf(warnings);
             problems = List.copyOf(problems);
             unlistedRoles = Set.copyOf(unlistedRoles);
         }
@@ -44,10 +58,18 @@ public final class AccessRules {
     /** Returns the rights of a caller. They depend on its principal, its roles and whether it is anonymous. */
     public Rights of(Caller caller) {
         Set<String> callerRoles = rolesOf(caller);
-        return new Rights(rules.stream()
-                .filter(rule -> rule.appliesTo(caller, callerRoles))
-                .map(rule -> rule.forPrincipal(caller.principal()))
-                .toList());
+        return new Rights(
+                caller.principal(),
+                rules.stream()
+                        .filter(rule -> rule.appliesTo(caller, callerRoles))
+                        .map(rule -> rule.forPrincipal(caller.principal()))
+                        .toList(),
+                limit == null ? null : limit.of(caller));
+    }
+
+    /** Returns rules that allow only what the changed ones allow too. They replace the changed rules of an earlier call. */
+    public AccessRules limitedTo(AccessRules changed) {
+        return equals(changed) ? this : new AccessRules(roles, rules, changed);
     }
 
     /** The number of rules. */
@@ -57,7 +79,10 @@ public final class AccessRules {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof AccessRules that && rules.equals(that.rules) && roles.equals(that.roles);
+        return other instanceof AccessRules that
+                && rules.equals(that.rules)
+                && roles.equals(that.roles)
+                && Objects.equals(limit, that.limit);
     }
 
     @Override
@@ -78,10 +103,17 @@ public final class AccessRules {
 
     /** The rules that apply to one caller. Immutable. Topics and filters must be valid. */
     public static final class Rights {
+        private static final Set<String> REPLY_LEVELS =
+                Set.of("replies", "reply", "responses", "response", "inbox", "_inbox");
+
+        private final String principal;
         private final List<AccessRule> allowing;
         private final List<AccessRule> denying;
+        private final Rights limit;
 
-        private Rights(List<AccessRule> rules) {
+        private Rights(String principal, List<AccessRule> rules, Rights limit) {
+            this.principal = principal;
+            this.limit = limit;
             allowing = rules.stream().filter(AccessRule::allowing).toList();
             denying = rules.stream().filter(rule -> !rule.allowing()).toList();
         }
@@ -105,6 +137,25 @@ public final class AccessRules {
          */
         public Decision subscribe(String filter, String group) {
             return decide(Action.SUBSCRIBE, filter, group);
+        }
+
+        /**
+         * Decides about a request for a reply on a topic, which a responder publishes with its own rights. The requester needs the right to
+         * publish there itself, or to subscribe to the topic as an inbox. That it may read a topic which others rely on is not enough.
+         */
+        public Decision requestReply(String topic) {
+            Decision publish = publish(topic);
+            if (publish.allowed()) {
+                return publish;
+            }
+            boolean isBelowReplies = REPLY_LEVELS.contains(topic.split("/", 2)[0].toLowerCase(Locale.ROOT));
+            boolean isInbox = publish.rule().equals(Decision.NO_RULE)
+                    && topics(Action.SUBSCRIBE).stream()
+                            .filter(pattern -> FilterRelations.contains(pattern, topic))
+                            .flatMap(pattern -> Stream.of(pattern.split("/")))
+                            .anyMatch(level ->
+                                    level.equals(principal) || REPLY_LEVELS.contains(level.toLowerCase(Locale.ROOT)));
+            return isBelowReplies || isInbox ? subscribe(topic, "") : publish;
         }
 
         /** Decides about watching the messages of all applications, by the same rule as for a subscription. */
@@ -134,7 +185,7 @@ public final class AccessRules {
             }
             for (AccessRule rule : allowing) {
                 if (rule.allows(action, filter, group)) {
-                    return new Decision(true, rule.place());
+                    return limit == null ? new Decision(true, rule.place()) : limit.decide(action, filter, group);
                 }
             }
             return Decision.NOT_ALLOWED;

@@ -32,6 +32,7 @@ final class AccessRulesParser {
     private final Map<String, List<CallerPattern>> roles = new HashMap<>();
     private final List<AccessRule> rules = new ArrayList<>();
     private final Set<String> unlistedRoles = new TreeSet<>();
+    private final List<String> warnings = new ArrayList<>();
 
     private AccessRulesParser(String fileName) {
         this.fileName = fileName;
@@ -47,7 +48,8 @@ final class AccessRulesParser {
         return new AccessRules.Parsed(
                 problems.isEmpty() ? Optional.of(new AccessRules(parser.roles, parser.rules)) : Optional.empty(),
                 problems,
-                parser.unlistedRoles);
+                parser.unlistedRoles,
+                parser.warnings);
     }
 
     private void sections(Map<String, Node> sections) {
@@ -65,6 +67,7 @@ final class AccessRulesParser {
     private void role(String name, Node members) {
         List<ScalarNode> entries =
                 YamlReader.isEmpty(members) ? List.of() : yaml.texts("role " + YamlReader.quoted(name), members);
+        warn(members, name, RuleWarnings.ofName(name));
         roles.put(name, callers(entries, AccessRulesParser::problemWithMember));
     }
 
@@ -81,8 +84,24 @@ final class AccessRulesParser {
                             + " are allowed, combine those with the same callers and actions");
             return;
         }
+        List<Node> nodes = new ArrayList<>();
         for (Node entry : entries) {
-            yaml.mapping("a rule", entry, RULE_KEYS).ifPresent(keys -> rules.add(rule(entry, keys)));
+            yaml.mapping("a rule", entry, RULE_KEYS).ifPresent(keys -> {
+                rules.add(rule(entry, keys));
+                nodes.add(entry);
+            });
+        }
+        Caller nobody = Caller.anonymous("", false);
+        List<AccessRule> anonymous =
+                rules.stream().filter(rule -> rule.appliesTo(nobody, Set.of())).toList();
+        for (int i = 0; i < rules.size(); i++) {
+            if (RuleWarnings.sparesAnonymous(rules.get(i), anonymous)) {
+                warn(
+                        nodes.get(i),
+                        "*",
+                        Optional.of(
+                                "does not include anonymous, to whom another rule allows this; add anonymous to 'who'"));
+            }
         }
     }
 
@@ -96,8 +115,9 @@ final class AccessRulesParser {
                 callers(entries("who", keys), this::problemWithCaller),
                 keys.containsKey("allow"),
                 actions,
-                valid(entries("topics", keys), AccessRule::problemWithTopics),
-                Set.copyOf(valid(entries("groups", keys), AccessRulesParser::problemWithGroup)));
+                valid(warned(entries("topics", keys), RuleWarnings::ofTopic), AccessRule::problemWithTopics),
+                Set.copyOf(valid(
+                        warned(entries("groups", keys), RuleWarnings::ofName), AccessRulesParser::problemWithGroup)));
     }
 
     private void reportMissingAndNeedlessKeys(Node rule, Set<String> keys, Set<Action> actions) {
@@ -125,7 +145,20 @@ final class AccessRulesParser {
     }
 
     private List<CallerPattern> callers(List<ScalarNode> entries, Function<String, Optional<String>> problemWith) {
+        entries.forEach(
+                entry -> warn(entry, entry.getValue(), RuleWarnings.ofCaller(entry.getValue(), !entry.isPlain())));
         return valid(entries, problemWith).stream().map(CallerPattern::new).toList();
+    }
+
+    private List<ScalarNode> warned(List<ScalarNode> entries, Function<String, Optional<String>> warningOf) {
+        entries.forEach(entry -> warn(entry, entry.getValue(), warningOf.apply(entry.getValue())));
+        return entries;
+    }
+
+    private void warn(Node at, String entry, Optional<String> warning) {
+        if (warning.isPresent() && warnings.size() < YamlReader.MAX_PROBLEMS) {
+            warnings.add("line " + YamlReader.line(at) + ": " + YamlReader.quoted(entry) + " " + warning.get());
+        }
     }
 
     /** Returns the entries of a list that must not be empty if its key is there. */
@@ -153,7 +186,7 @@ final class AccessRulesParser {
 
     private Optional<String> problemWithCaller(String text) {
         CallerPattern pattern = new CallerPattern(text);
-        if (pattern.isRole() && !roles.containsKey(pattern.role())) {
+        if (pattern.isRole() && roles.getOrDefault(pattern.role(), List.of()).isEmpty()) {
             unlistedRoles.add(pattern.role());
         }
         return CallerPattern.problemWith(text);

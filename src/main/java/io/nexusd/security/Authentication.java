@@ -28,6 +28,10 @@ record Authentication(Credentials accepted, boolean hasRules) {
             return refused("the certificate has no name or several URIs, so it identifies nobody");
         }
         if (connection.proof() == Caller.Proof.CERTIFICATE) {
+            if (connection.principal().equals(Caller.ANONYMOUS)) {
+                return refused(
+                        "the certificate has the name 'anonymous', which stands for callers without a credential");
+            }
             Optional<String> problem = problemWith(connection, nowMs);
             if (problem.isPresent()) {
                 return Authenticated.refused(refusal(connection, problem.get()));

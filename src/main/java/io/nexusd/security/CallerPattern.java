@@ -8,7 +8,8 @@ import java.util.Set;
  * An entry of {@code who} in an access rule, or a member of a role.
  *
  * @param text {@code *} for every authenticated caller, {@code anonymous} for callers without a credential, {@code role:} with a name, or
- *     a principal. In a principal with a {@code /}, each {@code *} stands for any run of characters other than {@code /}.
+ *     a principal. In a principal with a {@code /}, each {@code *} stands for any run of characters other than {@code /}. In other
+ *     principals with a {@code :}, it stands for characters other than {@code :} and {@code /}.
  */
 record CallerPattern(String text) {
     private static final String AUTHENTICATED = "*";
@@ -20,11 +21,12 @@ record CallerPattern(String text) {
         if (!text.equals(text.strip()) || text.chars().anyMatch(Character::isISOControl)) {
             return Optional.of(shown + " begins or ends with a blank or has a control character; remove it");
         }
-        boolean isWildcardAllowed = text.indexOf('/') >= 0 || text.startsWith(ROLE) || text.equals(AUTHENTICATED);
+        boolean isWildcardAllowed = text.indexOf('/') >= 0 || text.indexOf(':') >= 0 || text.equals(AUTHENTICATED);
         return text.indexOf('*') < 0 || isWildcardAllowed
                 ? Optional.empty()
-                : Optional.of(shown
-                        + " has a '*', which is a wildcard only in names with '/'; list the names, or use a role");
+                : Optional.of(
+                        shown
+                                + " has a '*', which is a wildcard only in names with '/' or ':'; list the names, or use a role");
     }
 
     boolean isRole() {
@@ -49,9 +51,10 @@ record CallerPattern(String text) {
 
     /**
      * Whether a pattern matches a principal. Only the last wildcard is ever extended: an earlier one cannot help, since a later one takes the
-     * same characters and no wildcard passes a slash.
+     * same characters and no wildcard passes a separator.
      */
     private static boolean matches(String pattern, String principal) {
+        String separators = pattern.indexOf('/') >= 0 ? "/" : ":/";
         int p = 0;
         int i = 0;
         int afterWildcard = -1;
@@ -64,7 +67,7 @@ record CallerPattern(String text) {
             } else if (p < pattern.length() && pattern.charAt(p) == principal.charAt(i)) {
                 p++;
                 i++;
-            } else if (afterWildcard >= 0 && principal.charAt(wildcardEnd) != '/') {
+            } else if (afterWildcard >= 0 && separators.indexOf(principal.charAt(wildcardEnd)) < 0) {
                 wildcardEnd++;
                 i = wildcardEnd;
                 p = afterWildcard;

@@ -10,14 +10,16 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.naming.NamingException;
+import javax.naming.directory.Attribute;
+import javax.naming.ldap.LdapName;
+import javax.security.auth.x500.X500Principal;
 
 /** The names and the fingerprint of a certificate. */
 public final class CertificateNames {
     private static final int DNS = 2;
     private static final int URI = 6;
-    private static final Pattern COMMON_NAME = Pattern.compile("(?:^|,)CN=([^,+\\\\\"]+)");
 
     private CertificateNames() {}
 
@@ -34,8 +36,30 @@ public final class CertificateNames {
         if (!hosts.isEmpty()) {
             return Optional.of(hosts.get(0));
         }
-        Matcher name = COMMON_NAME.matcher(certificate.getSubjectX500Principal().getName());
-        return name.find() ? Optional.of(name.group(1)) : Optional.empty();
+        return commonName(certificate.getSubjectX500Principal());
+    }
+
+    /** Returns the most specific common name: directories have further ones for containers, such as {@code CN=Users}. */
+    static Optional<String> commonName(X500Principal subject) {
+        try {
+            // Only the older format decodes BMPString on Java 17, but it loses quotes and blanks around a value.
+            String exact = subject.getName();
+            LdapName parts = new LdapName(
+                    exact.contains("\"") || exact.contains("\r") || exact.contains("\\ ")
+                            ? exact
+                            : subject.getName(X500Principal.RFC1779));
+            for (int i = parts.size() - 1; i >= 0; i--) {
+                Attribute names = parts.getRdn(i).toAttributes().get("CN");
+                if (names != null) {
+                    return names.size() == 1 && names.get() instanceof String name
+                            ? Optional.of(name)
+                            : Optional.empty();
+                }
+            }
+            return Optional.empty();
+        } catch (NamingException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 
     /** Whether one of the URIs or DNS names of a certificate matches one of the patterns. */

@@ -10,6 +10,7 @@ import java.security.interfaces.RSAPrivateKey;
 import java.security.interfaces.RSAPublicKey;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A certificate with its private key.
@@ -21,6 +22,14 @@ public record Identity(List<X509Certificate> chain, PrivateKey key) {
 
     public Identity {
         chain = List.copyOf(chain);
+    }
+
+    /** Finds the certificate of a key and its authorities among certificates in any order; empty if the key belongs to none. */
+    public static Optional<Identity> of(List<X509Certificate> certificates, PrivateKey key) {
+        return certificates.stream()
+                .filter(certificate -> new Identity(List.of(certificate), key).isMatching())
+                .findFirst()
+                .map(own -> new Identity(CertificateChains.of(own, certificates), key));
     }
 
     public X509Certificate certificate() {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The reader of a JSON Web Key Set. Keys that cannot be used are left out with a warning. */
 final class JwksReader {
@@ -22,6 +23,9 @@ final class JwksReader {
     private final Set<String> ids = new HashSet<>();
     private final List<String> problems = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
+
+    private boolean isKeySet;
+    private boolean isEmptied;
 
     private JwksReader(JwtRules rules) {
         this.rules = rules;
@@ -37,7 +41,13 @@ final class JwksReader {
         reader.read(jwks);
         Optional<JwtVerifier> verifier =
                 reader.problems.isEmpty() ? Optional.of(new JwtVerifier(rules, reader.keys)) : Optional.empty();
-        return new JwtVerifier.Parsed(verifier, reader.problems, reader.warnings);
+        Set<String> listed = reader.keys.stream().map(JwtKey::credential).collect(Collectors.toUnmodifiableSet());
+        return new JwtVerifier.Parsed(
+                verifier,
+                reader.problems,
+                reader.warnings,
+                reader.isKeySet || reader.isEmptied ? Optional.of(listed) : Optional.empty(),
+                reader.isEmptied);
     }
 
     private void read(String jwks) {
@@ -45,18 +55,22 @@ final class JwksReader {
             problems.add("the key set has more than " + MAX_BYTES + " bytes; remove keys that are not used");
             return;
         }
+        isEmptied = jwks.isBlank();
         Object list;
         try {
-            list = StrictJson.object(jwks).get("keys");
+            Map<String, Object> set = StrictJson.object(jwks);
+            list = set.get("keys");
+            isKeySet = set.isEmpty() || (set.containsKey("keys") && list == null);
         } catch (IOException e) {
-            // The message of the parser may quote a secret, if the path names the wrong file.
-            problems.add(place(e) + "the key set is not a JSON object without repeated names");
+            problems.add(place(e) + "the key set is not a JSON object" + syntaxError(jwks, e));
             return;
         }
         if (!(list instanceof List<?> entries) || entries.size() > MAX_KEYS) {
             problems.add("the key set must have a list 'keys' of at most " + MAX_KEYS + " keys");
             return;
         }
+        isKeySet = true;
+        isEmptied = entries.isEmpty();
         for (int i = 0; i < entries.size(); i++) {
             key("key " + (i + 1), entries.get(i));
         }
@@ -93,5 +107,29 @@ final class JwksReader {
         return e instanceof JsonProcessingException json && json.getLocation() != null
                 ? "line " + json.getLocation().getLineNr() + ": "
                 : "";
+    }
+
+    /** Describes an error without the message of the parser, which may quote a secret if the path names the wrong file. */
+    private static String syntaxError(String jwks, IOException e) {
+        String message = String.valueOf(e.getMessage());
+        if (message.startsWith("Duplicate field")) {
+            return " without repeated names; remove one of them";
+        }
+        if (!jwks.stripLeading().startsWith("{")) {
+            return "; save the document at the jwks_uri of the issuer, {\"keys\": [...]}";
+        }
+        if (message.startsWith("Unexpected end-of-input")) {
+            return ": it ends before all quotes and brackets are closed";
+        }
+        if (!(e instanceof JsonProcessingException json) || json.getLocation() == null) {
+            return ": it is nested too deeply, or a value is too long";
+        }
+        int offset =
+                (int) Math.max(0, Math.min(jwks.length(), json.getLocation().getCharOffset()));
+        String near = jwks.substring(Math.max(0, offset - 1), Math.min(jwks.length(), offset + 1));
+        return ": syntax error near column " + json.getLocation().getColumnNr() + "; "
+                + Lookalikes.in(near.strip())
+                        .map(found -> "it " + found)
+                        .orElse("check the commas, double quotes and brackets, and remove comments");
     }
 }

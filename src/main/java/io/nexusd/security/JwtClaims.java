@@ -62,7 +62,7 @@ final class JwtClaims {
 
     private String principal() throws InvalidTokenException {
         String claim = rules.principalClaim();
-        if (!(claims.get(claim) instanceof String principal)) {
+        if (!(find(claims, claim) instanceof String principal)) {
             throw new InvalidTokenException("the token names no principal in '" + claim + "'");
         }
         String violation = PrincipalNames.violation(principal).orElse("");
@@ -73,8 +73,15 @@ final class JwtClaims {
     }
 
     private Set<String> roles() throws InvalidTokenException {
-        Object value = rules.rolesClaim().isEmpty() ? null : claims.get(rules.rolesClaim());
+        Object value = rules.rolesClaim().isEmpty() ? null : find(claims, rules.rolesClaim());
         if (value == null) {
+            // Entra ID leaves out more than 200 groups. Without them, no rule that denies a group would apply.
+            boolean isElsewhere =
+                    claims.get("_claim_names") instanceof Map<?, ?> names && names.containsKey(rules.rolesClaim());
+            if (isElsewhere || (rules.rolesClaim().equals("groups") && claims.containsKey("hasgroups"))) {
+                throw new InvalidTokenException("the issuer has left the roles ('" + rules.rolesClaim()
+                        + "') out of the token; let it include only the groups of this application");
+            }
             return Set.of();
         }
         if (value instanceof String text) {
@@ -86,5 +93,16 @@ final class JwtClaims {
         }
         throw new InvalidTokenException(
                 "the roles of the token ('" + rules.rolesClaim() + "') are not a list of names");
+    }
+
+    /** Returns the claim with a name, or else at a path of names separated by dots; null for none. The longest name is tried first. */
+    private static Object find(Map<?, ?> object, String path) {
+        Object value = object.get(path);
+        for (int dot = path.lastIndexOf('.'); value == null && dot > 0; dot = path.lastIndexOf('.', dot - 1)) {
+            if (object.get(path.substring(0, dot)) instanceof Map<?, ?> inner) {
+                value = find(inner, path.substring(dot + 1));
+            }
+        }
+        return value;
     }
 }

@@ -1,5 +1,8 @@
 package io.nexusd.security;
 
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.util.Base64URL;
+import io.nexusd.model.Settings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +16,7 @@ import java.util.Set;
  * contains or refers to are ignored, and nothing is fetched. Instances are immutable.
  */
 public final class JwtVerifier {
-    private static final int MAX_TOKEN_CHARS = 8192;
+    private static final int MAX_TOKEN_CHARS = Settings.Connections.MAX_METADATA_BYTES;
 
     /** The limit for the work that a token without {@code kid} can cause. */
     private static final int MAX_KEYS_TRIED = 16;
@@ -25,8 +28,15 @@ public final class JwtVerifier {
      * The result of reading a key set: a verifier, or at least one problem.
      *
      * @param warnings the keys that are ignored, and why
+     * @param listed the credentials of the usable keys, also if there are problems; absent if the text is no key set
+     * @param isEmptied whether the text is blank or its list of keys is empty
      */
-    public record Parsed(Optional<JwtVerifier> verifier, List<String> problems, List<String> warnings) {
+    public record Parsed(
+            Optional<JwtVerifier> verifier,
+            List<String> problems,
+            List<String> warnings,
+            Optional<Set<String>> listed,
+            boolean isEmptied) {
         public Parsed {
             problems = List.copyOf(problems);
             warnings = List.copyOf(warnings);
@@ -58,6 +68,21 @@ public final class JwtVerifier {
     JwtVerifier(JwtRules rules, List<JwtKey> keys) {
         this.rules = rules;
         this.keys = List.copyOf(keys);
+    }
+
+    /** Returns a verifier that refuses every token. */
+    public static JwtVerifier withoutKeys(JwtRules rules) {
+        return new JwtVerifier(rules, List.of());
+    }
+
+    /** Returns a verifier without the keys that a changed key set no longer lists; this one if it lists all. */
+    public JwtVerifier limitedTo(Parsed changed) {
+        List<JwtKey> kept = changed.listed()
+                .map(listed -> keys.stream()
+                        .filter(key -> listed.contains(key.credential()))
+                        .toList())
+                .orElse(keys);
+        return kept.size() == keys.size() ? this : new JwtVerifier(rules, kept);
     }
 
     /** Reads a JSON Web Key Set. */
@@ -98,11 +123,11 @@ public final class JwtVerifier {
         if (header.containsKey("crit")) {
             throw new InvalidTokenException("the token demands extensions ('crit') that are not known here");
         }
-        JwtAlgorithm algorithm = JwtAlgorithm.named(header.get("alg"))
-                .orElseThrow(() ->
-                        new InvalidTokenException("the signature algorithm of the token ('alg') is not accepted here"));
+        if (!(header.get("alg") instanceof String algorithm) || !JwtKey.ALGORITHMS.contains(algorithm)) {
+            throw new InvalidTokenException("the signature algorithm of the token ('alg') is not accepted here");
+        }
         byte[] signed = token.substring(0, token.lastIndexOf('.')).getBytes(StandardCharsets.US_ASCII);
-        JwtKey signer = signer(algorithm, header.get("kid"), signed, bytes(parts[2]));
+        JwtKey signer = signer(JWSAlgorithm.parse(algorithm), header.get("kid"), signed, encoded(parts[2]));
         return new JwtClaims(json(parts[1]), rules).verify(signer.credential(), nowMs);
     }
 
@@ -111,13 +136,13 @@ public final class JwtVerifier {
      *
      * @param id the key that the token names, null for none. No other is tried.
      */
-    private JwtKey signer(JwtAlgorithm algorithm, Object id, byte[] signed, byte[] signature)
+    private JwtKey signer(JWSAlgorithm algorithm, Object id, byte[] signed, Base64URL signature)
             throws InvalidTokenException {
         return keys.stream()
                 .filter(key -> id == null || key.id().equals(id))
                 .filter(key -> key.algorithms().contains(algorithm))
                 .limit(MAX_KEYS_TRIED)
-                .filter(key -> algorithm.verifies(key.key(), signed, signature))
+                .filter(key -> key.verifies(algorithm, signed, signature))
                 .findFirst()
                 .orElseThrow(() -> new InvalidTokenException("the token is not signed by a key known here"));
     }
@@ -127,18 +152,18 @@ public final class JwtVerifier {
             // The decoder refuses invalid UTF-8, which would otherwise be replaced: different names would become one.
             return StrictJson.object(StandardCharsets.UTF_8
                     .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes(part)))
+                    .decode(ByteBuffer.wrap(encoded(part).decode()))
                     .toString());
         } catch (IOException e) {
             throw new InvalidTokenException("the token is not a valid JWT");
         }
     }
 
-    private static byte[] bytes(String part) throws InvalidTokenException {
-        try {
-            return Base64Url.decode(part);
-        } catch (IllegalArgumentException e) {
+    private static Base64URL encoded(String part) throws InvalidTokenException {
+        Base64URL encoded = new Base64URL(part);
+        if (!JwtKey.isCanonical(encoded)) {
             throw new InvalidTokenException("the token is not a valid JWT");
         }
+        return encoded;
     }
 }

@@ -54,6 +54,12 @@ public record TlsSettings(
         peers = List.copyOf(peers);
     }
 
+    /** Returns the same settings with other authorities and denied certificates. */
+    public TlsSettings withTrust(List<X509Certificate> ofNodes, List<X509Certificate> ofClients, Set<String> refused) {
+        return new TlsSettings(
+                mesh, app, admin, node, listener, ofNodes, ofClients, refused, peers, minVersion, engine);
+    }
+
     /** Whether no listener uses TLS. */
     public boolean isOff() {
         return mesh == TlsMode.OFF && app == TlsMode.OFF && admin == TlsMode.OFF;

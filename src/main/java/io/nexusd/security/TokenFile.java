@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,9 +37,11 @@ public final class TokenFile {
      * The result of reading a file: its tokens, or at least one problem.
      *
      * @param problems one line each, without tokens in clear
+     * @param hashes if there are problems, the hashes that the text lists nevertheless
      */
-    public record Parsed(Optional<TokenFile> tokens, List<String> problems) {
+    public record Parsed(Optional<TokenFile> tokens, List<String> problems, Set<String> hashes) {
         public Parsed {
+            hashes = Set.copyOf(hashes);
             problems = List.copyOf(problems);
         }
     }
@@ -68,6 +71,30 @@ public final class TokenFile {
      */
     public static Parsed parse(String text, String fileName) {
         return TokenFileReader.read(text, fileName);
+    }
+
+    /**
+     * Returns the tokens that a changed file still grants in the same way, each with the earlier expiry; this instance if nothing differs.
+     * Of an invalid file only the hashes count, and one without any hash takes nothing away.
+     */
+    public TokenFile limitedTo(Parsed changed) {
+        Map<String, Entry> kept = new HashMap<>();
+        entriesByCredential.forEach((credential, entry) -> {
+            StaticToken before = entry.token();
+            if (changed.tokens().isPresent()) {
+                changed.tokens()
+                        .get()
+                        .current(credential)
+                        .filter(now -> now.principal().equals(before.principal())
+                                && now.roles().equals(before.roles()))
+                        .ifPresent(now -> kept.put(
+                                credential,
+                                now.expiresAtMs() < before.expiresAtMs() ? new Entry(entry.hash(), now) : entry));
+            } else if (changed.hashes().isEmpty() || changed.hashes().contains(entry.hash())) {
+                kept.put(credential, entry);
+            }
+        });
+        return kept.equals(entriesByCredential) ? this : new TokenFile(kept);
     }
 
     /** The roles that tokens grant. */

@@ -4,8 +4,9 @@ import io.nexusd.telemetry.SafeText;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
+import java.time.Instant;
 import java.time.LocalDate;
-import java.time.OffsetDateTime;
+import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,7 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -37,6 +40,10 @@ final class TokenFileReader {
     private static final int MAX_BYTES = 1 << 20;
 
     private static final int DATE_LENGTH = "2027-01-31".length();
+
+    /** A time with its zone, as RFC 3339, YAML, date(1), PostgreSQL and Go write it. */
+    private static final Pattern TIME = Pattern.compile(
+            "(\\S+?)(?:T|\\h+)([\\d:.,]+)\\h*(?:Z|UTC|GMT|([+-][\\d:]+)(?: [A-Z]{3,5})?)", Pattern.CASE_INSENSITIVE);
 
     private static final int MAX_DEPTH = 10;
     private static final int MAX_PROBLEMS = 100;
@@ -67,8 +74,16 @@ final class TokenFileReader {
             reader.problems.add(fileName + ": has " + reader.moreProblems + " more problems");
         }
         return reader.problems.isEmpty()
-                ? new TokenFile.Parsed(Optional.of(new TokenFile(reader.entriesByCredential)), List.of())
-                : new TokenFile.Parsed(Optional.empty(), reader.problems);
+                ? new TokenFile.Parsed(Optional.of(new TokenFile(reader.entriesByCredential)), List.of(), Set.of())
+                : new TokenFile.Parsed(Optional.empty(), reader.problems, hashes(text));
+    }
+
+    /** Returns the hashes outside the comments of a text that may not be valid YAML. */
+    private static Set<String> hashes(String text) {
+        return HASH.matcher(text.replaceAll("(?m)(^|\\s)#.*", "").toLowerCase(Locale.ROOT))
+                .results()
+                .map(found -> found.group())
+                .collect(Collectors.toSet());
     }
 
     private void read(String text) {
@@ -195,12 +210,21 @@ final class TokenFileReader {
         try {
             return (text.length() == DATE_LENGTH
                             ? LocalDate.parse(text).atStartOfDay(ZoneOffset.UTC).toInstant()
-                            : OffsetDateTime.parse(text).toInstant())
+                            : instant(text))
                     .toEpochMilli();
         } catch (DateTimeException | ArithmeticException e) {
             problem(node, "'expires' is " + shown(text) + "; write a time with its zone, such as 2027-01-31T00:00:00Z");
             return 0;
         }
+    }
+
+    private static Instant instant(String text) {
+        Matcher time = TIME.matcher(text.strip());
+        if (!time.matches()) {
+            throw new DateTimeException("no time with a zone");
+        }
+        return LocalDateTime.parse(time.group(1) + "T" + time.group(2).replace(',', '.'))
+                .toInstant(time.group(3) == null ? ZoneOffset.UTC : ZoneOffset.of(time.group(3)));
     }
 
     private List<Node> items(Node node, String key) {
@@ -242,7 +266,7 @@ final class TokenFileReader {
 
     /** Quotes a value unless it is a token. */
     private static String shown(String text) {
-        return text.contains(TokenFile.TOKEN_PREFIX) ? "(a token)" : "'" + SafeText.of(text) + "'";
+        return text.contains(TokenFile.TOKEN_PREFIX) ? "(a token)" : "'" + SafeText.of(Secrets.hiddenValue(text)) + "'";
     }
 
     /** Whether a value is missing or null, such as {@code gw-1:} with all its tokens commented out. */

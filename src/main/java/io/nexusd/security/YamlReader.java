@@ -139,7 +139,7 @@ final class YamlReader {
     }
 
     static String quoted(String text) {
-        return "'" + SafeText.of(text) + "'";
+        return "'" + SafeText.of(Secrets.hiddenValue(text)) + "'";
     }
 
     /** Whether a node is a text that can be used; reports a problem if not. */

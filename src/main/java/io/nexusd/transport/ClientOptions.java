@@ -15,6 +15,12 @@ public record ClientOptions(
     public static final ClientOptions PLAIN =
             new ClientOptions(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
+    /** Without the token. */
+    @Override
+    public String toString() {
+        return "ClientOptions[tls=" + tls.isPresent() + "]";
+    }
+
     /**
      * Returns the options for a daemon that was found by multicast. Anybody can send such an announcement, so another host does not get the
      * token unless it proves its name by TLS.

@@ -38,11 +38,7 @@ public record ClientTls(
     /** The client of links to other nodes, which are verified by the names in their certificates and not by their addresses. */
     public static ClientTls ofNode(TlsSettings settings) {
         return new ClientTls(
-                settings.node(),
-                PeerTrust.of(settings.nodeAuthorities(), settings.denied(), settings.peers()),
-                false,
-                settings.minVersion(),
-                settings.engine());
+                settings.node(), PeerTrust.ofNodes(settings), false, settings.minVersion(), settings.engine());
     }
 
     /**
@@ -70,15 +66,22 @@ public record ClientTls(
         return context;
     }
 
+    /** Returns the settings for a server whose key OpenSSL cannot verify; empty if the implementation is prescribed. */
+    Optional<ClientTls> withJdk() {
+        return engine == TlsEngine.AUTO
+                ? Optional.of(new ClientTls(identity, trust, verifiesHost, minVersion, TlsEngine.JDK))
+                : Optional.empty();
+    }
+
     HttpClientOptions applyTo(HttpClientOptions options) {
         options.setSsl(true)
                 .setUseAlpn(true)
-                .setSslEngineOptions(TlsEngines.options(engine))
+                .setSslEngineOptions(TlsEngines.options(TlsEngines.forKey(engine, identity)))
                 .setTrustOptions(TrustOptions.wrap(trust))
                 .setVerifyHost(verifiesHost)
                 .setSslHandshakeTimeout(HANDSHAKE_SECONDS)
                 .setEnabledSecureTransportProtocols(new LinkedHashSet<>(TlsEngines.protocols(minVersion)));
-        identity.ifPresent(own -> options.setKeyCertOptions(KeyCertOptions.wrap(KeyStores.keys(own))));
+        identity.ifPresent(own -> options.setKeyCertOptions(KeyCertOptions.wrap(new ClientKey(own))));
         return options;
     }
 }

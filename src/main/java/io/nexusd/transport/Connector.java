@@ -17,6 +17,7 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -29,9 +30,14 @@ public final class Connector {
 
     private final Vertx vertx;
     private final HttpClientAgent client;
+    private final Optional<Supplier<HttpClientAgent>> withJdk;
     private final ClientOptions options;
 
-    Connector(Vertx vertx, HttpClientAgent client, ClientOptions options) {
+    /** The client for servers whose keys OpenSSL cannot verify; null until one is met. */
+    private HttpClientAgent jdkClient;
+
+    Connector(Vertx vertx, HttpClientAgent client, Optional<Supplier<HttpClientAgent>> withJdk, ClientOptions options) {
+        this.withJdk = withJdk;
         this.vertx = vertx;
         this.client = client;
         this.options = options;
@@ -71,8 +77,17 @@ public final class Connector {
     }
 
     /** Closes the client and its connections. */
-    public Future<Void> close() {
-        return client.close();
+    public synchronized Future<Void> close() {
+        return jdkClient == null
+                ? client.close()
+                : Future.join(client.close(), jdkClient.close()).mapEmpty();
+    }
+
+    private synchronized HttpClientAgent jdkClient() {
+        if (jdkClient == null) {
+            jdkClient = withJdk.orElseThrow().get();
+        }
+        return jdkClient;
     }
 
     private static List<Endpoint> addresses(Endpoint endpoint) throws UnknownHostException {
@@ -95,7 +110,15 @@ public final class Connector {
 
     private Future<HttpClientConnection> connect(Endpoint address, Endpoint named) {
         try {
-            return client.connect(connectOptions(address, named)).map(this::identified);
+            HttpConnectOptions target = connectOptions(address, named);
+            return client.connect(target)
+                    .recover(e -> withJdk.isPresent() && TlsFailures.hasNoCommonAlgorithm(e)
+                            ? jdkClient().connect(target)
+                            : Future.failedFuture(e))
+                    .recover(e -> Future.failedFuture(options.tls()
+                            .map(tls -> TlsFailures.explained(e, tls.identity()))
+                            .orElse(e)))
+                    .map(this::identified);
         } catch (UnknownHostException e) {
             return Future.failedFuture(e);
         }
@@ -104,6 +127,9 @@ public final class Connector {
     private HttpClientConnection identified(HttpClientConnection connection) {
         if (options.token().isPresent()) {
             identify(connection, options.token());
+        } else if (ClientKey.wasLeftOut(connection.sslSession())) {
+            connection.close();
+            throw new IllegalStateException(TlsFailures.UNVERIFIABLE_KEY);
         }
         return connection;
     }

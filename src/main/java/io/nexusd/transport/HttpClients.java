@@ -3,9 +3,11 @@ package io.nexusd.transport;
 import io.nexusd.transport.grpc.GrpcFrames;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.Http2Settings;
+import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpVersion;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The only place that makes HTTP clients, and the options of each purpose. */
 public final class HttpClients {
@@ -46,7 +48,10 @@ public final class HttpClients {
 
     private static Connector connector(Vertx vertx, HttpClientOptions options, ClientOptions client) {
         client.tls().ifPresent(settings -> settings.applyTo(options));
-        return new Connector(vertx, vertx.createHttpClient(options), client);
+        Optional<Supplier<HttpClientAgent>> withJdk = client.tls()
+                .flatMap(ClientTls::withJdk)
+                .map(jdk -> () -> vertx.createHttpClient(jdk.applyTo(new HttpClientOptions(options))));
+        return new Connector(vertx, vertx.createHttpClient(options), withJdk, client);
     }
 
     private static HttpClientOptions http2(int connectTimeoutMs, int streamWindowBytes) {

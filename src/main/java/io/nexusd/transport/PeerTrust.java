@@ -1,13 +1,16 @@
 package io.nexusd.transport;
 
 import io.netty.handler.ssl.ResumableX509ExtendedTrustManager;
+import io.nexusd.security.CertificateChains;
 import io.nexusd.security.CertificateNames;
+import io.nexusd.security.TlsSettings;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
@@ -18,32 +21,29 @@ import javax.net.ssl.X509TrustManager;
  * are verified again. Thread-safe.
  */
 final class PeerTrust extends X509ExtendedTrustManager implements ResumableX509ExtendedTrustManager {
+    /** Limits the signatures that one handshake makes this node verify. */
+    private static final int MAX_CHAIN = 16;
+
+    private final TlsSettings settings;
+    private final boolean isForNodes;
+    private final List<X509Certificate> authorities;
+
+    /** Null without authorities: every certificate is refused. */
     private final X509TrustManager chains;
-    private final Set<String> denied;
-    private final List<String> names;
-    private final List<String> excluded;
 
-    private PeerTrust(X509TrustManager chains, Set<String> denied, List<String> names, List<String> excluded) {
-        this.chains = chains;
-        this.denied = denied;
-        this.names = names;
-        this.excluded = excluded;
+    private PeerTrust(TlsSettings settings, boolean isForNodes) {
+        this.settings = settings;
+        this.isForNodes = isForNodes;
+        authorities = isForNodes ? settings.nodeAuthorities() : settings.clientAuthorities();
+        chains = authorities.isEmpty() ? null : KeyStores.trust(authorities);
     }
 
-    /**
-     * Creates the verification.
-     *
-     * @param authorities those that are trusted; if there is none, every certificate is refused
-     * @param denied fingerprints of refused certificates
-     * @param names patterns, one of which has to match; none: any name
-     */
-    static PeerTrust of(List<X509Certificate> authorities, Set<String> denied, List<String> names) {
-        return new PeerTrust(authorities.isEmpty() ? null : KeyStores.trust(authorities), denied, names, List.of());
+    static PeerTrust ofNodes(TlsSettings settings) {
+        return new PeerTrust(settings, true);
     }
 
-    /** Returns the same verification, which also refuses certificates whose names match one of the patterns. */
-    PeerTrust without(List<String> patterns) {
-        return new PeerTrust(chains, denied, names, patterns);
+    static PeerTrust ofApplications(TlsSettings settings) {
+        return new PeerTrust(settings, false);
     }
 
     /** Returns the reason why the certificates of an open connection would be refused now; empty if they are accepted. */
@@ -60,14 +60,14 @@ final class PeerTrust extends X509ExtendedTrustManager implements ResumableX509E
     public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
         requireAuthorities();
         chains.checkClientTrusted(chain, authType);
-        checkRules(chain[0]);
+        checkRules(chain);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
         requireAuthorities();
         chains.checkServerTrusted(chain, authType);
-        checkRules(chain[0]);
+        checkRules(chain);
     }
 
     private void requireAuthorities() throws CertificateException {
@@ -76,17 +76,57 @@ final class PeerTrust extends X509ExtendedTrustManager implements ResumableX509E
         }
     }
 
-    private void checkRules(X509Certificate certificate) throws CertificateException {
-        if (denied.contains(CertificateNames.fingerprint(certificate))) {
-            throw new CertificateException("the certificate is denied (tls.denied)");
+    private void checkRules(X509Certificate[] sent) throws CertificateException {
+        if (sent.length > MAX_CHAIN) {
+            throw new CertificateException("the chain has more than " + MAX_CHAIN + " certificates");
         }
-        if (CertificateNames.matches(certificate, excluded)) {
+        X509Certificate own = sent[0];
+        // A sender can leave out the authorities that this node has.
+        List<X509Certificate> chain = CertificateChains.of(
+                own,
+                Stream.of(List.of(sent), settings.nodeAuthorities(), settings.clientAuthorities())
+                        .flatMap(List::stream)
+                        .toList());
+        for (X509Certificate link : chain) {
+            if (settings.denied().contains(CertificateNames.fingerprint(link))) {
+                throw new CertificateException(
+                        (link.equals(own) ? "the certificate" : "the authority " + link.getSubjectX500Principal())
+                                + " is denied (tls.denied)");
+            }
+        }
+        // The JDK does not check the dates of certificates that it is told to trust.
+        own.checkValidity();
+        if (!CertificateChains.isBelow(own, unexpired(authorities), unexpired(chain))) {
+            throw new CertificateException("an authority of the certificate has expired");
+        }
+        if (isForNodes) {
+            checkNode(chain);
+        } else if (CertificateNames.matches(own, settings.peers())) {
             throw new CertificateException("the certificate is that of a node (mesh.tls.peers), not of an application");
         }
-        if (!names.isEmpty() && !CertificateNames.matches(certificate, names)) {
-            throw new CertificateException("none of the names " + CertificateNames.all(certificate)
-                    + " of the certificate matches " + names + " (mesh.tls.peers)");
+    }
+
+    /** Names tell nodes from applications. Without patterns for them, the nearer authority does. */
+    private void checkNode(List<X509Certificate> chain) throws CertificateException {
+        if (settings.peers().isEmpty()) {
+            boolean isApplication = chain.stream()
+                    .anyMatch(link -> CertificateChains.hasKeyOf(settings.clientAuthorities(), link)
+                            && CertificateChains.isBelow(link, authorities, chain));
+            if (isApplication) {
+                throw new CertificateException(
+                        "the certificate is from an authority of applications (app.tls.client-ca); if that signs nodes too, set mesh.tls.peers");
+            }
+        } else if (!CertificateNames.matches(chain.get(0), settings.peers())) {
+            throw new CertificateException("none of the names " + CertificateNames.all(chain.get(0))
+                    + " of the certificate matches " + settings.peers() + " (mesh.tls.peers)");
         }
+    }
+
+    private static List<X509Certificate> unexpired(List<X509Certificate> certificates) {
+        Instant now = Instant.now();
+        return certificates.stream()
+                .filter(one -> !now.isAfter(one.getNotAfter().toInstant()))
+                .toList();
     }
 
     @Override

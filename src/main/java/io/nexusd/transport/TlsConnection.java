@@ -4,6 +4,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.util.ReferenceCountUtil;
 import io.nexusd.security.CertificateNames;
 import io.nexusd.telemetry.Meters.Closed;
 import io.nexusd.telemetry.SafeText;
@@ -19,8 +20,11 @@ final class TlsConnection extends ChannelInboundHandlerAdapter {
 
     private final GuardedTransport shared;
     private final ConnectionAcceptor acceptor;
+    private final TlsContexts.Listener atAccept;
+    private boolean isRevoked;
 
-    TlsConnection(GuardedTransport shared, ConnectionAcceptor acceptor) {
+    TlsConnection(GuardedTransport shared, ConnectionAcceptor acceptor, TlsContexts.Listener atAccept) {
+        this.atAccept = atAccept;
         this.shared = shared;
         this.acceptor = acceptor;
     }
@@ -39,7 +43,12 @@ final class TlsConnection extends ChannelInboundHandlerAdapter {
                         chain.length == 0
                                 ? "none"
                                 : CertificateNames.principal(chain[0]).orElse("ambiguous"));
+                closeIfRevoked(ctx);
             } else {
+                shared.tls()
+                        .of(acceptor.role())
+                        .fallback()
+                        .ifPresent(jdk -> jdk.onFailure(ctx.channel(), handshake.cause(), shared.handshakes()));
                 shared.closed(
                         ctx.channel(),
                         Closed.UNTRUSTED,
@@ -56,6 +65,27 @@ final class TlsConnection extends ChannelInboundHandlerAdapter {
             ctx.close();
         } else {
             ctx.fireExceptionCaught(cause);
+        }
+    }
+
+    /** The handshake has used the settings of the moment at which the connection was accepted. */
+    private void closeIfRevoked(ChannelHandlerContext ctx) {
+        TlsContexts.Listener now = shared.tls().of(acceptor.role());
+        if (!now.equals(atAccept)) {
+            now.problemWith(ctx.channel(), acceptor.role()).ifPresent(problem -> {
+                isRevoked = true;
+                shared.closed(ctx.channel(), Closed.UNTRUSTED, problem);
+                ctx.close();
+            });
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        if (isRevoked) {
+            ReferenceCountUtil.release(message);
+        } else {
+            ctx.fireChannelRead(message);
         }
     }
 }

@@ -7,30 +7,38 @@ import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBeh
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.nexusd.bus.Lifecycle.ListenerRole;
+import io.nexusd.model.Settings.TlsEngine;
 import io.nexusd.model.Settings.TlsMode;
 import io.nexusd.security.Identity;
 import io.nexusd.security.TlsSettings;
 import java.lang.management.ManagementFactory;
 import java.security.cert.X509Certificate;
-import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
 /** The TLS contexts of the listeners, made from one state of the settings. Immutable. */
-public record TlsContexts(Listener mesh, Listener app, Listener admin, SslProvider provider) {
+public record TlsContexts(Listener mesh, Listener app, Listener admin) {
     /**
      * TLS of one listener.
      *
      * @param context null while the mode is off
      */
-    record Listener(TlsMode mode, SslContext context, PeerTrust trust) {
-        static final Listener OFF = new Listener(TlsMode.OFF, null, PeerTrust.of(List.of(), Set.of(), List.of()));
+    record Listener(TlsMode mode, SslContext context, PeerTrust trust, Optional<JdkFallback> fallback) {
+        static final Listener OFF =
+                new Listener(TlsMode.OFF, null, PeerTrust.ofApplications(TlsSettings.OFF), Optional.empty());
+
+        SslContext contextFor(Channel channel) {
+            return fallback.map(jdk -> jdk.contextFor(channel, context)).orElse(context);
+        }
 
         /** Returns the reason why an open connection would not be accepted now; empty if it would. */
         Optional<String> problemWith(Channel channel, ListenerRole role) {
@@ -43,14 +51,16 @@ public record TlsContexts(Listener mesh, Listener app, Listener admin, SslProvid
                         : Optional.empty();
             }
             X509Certificate[] chain = PeerCertificates.chain(channel);
-            // A connection that began with TLS continues where the mode is off now.
-            return mode == TlsMode.OFF || chain.length == 0 ? Optional.empty() : trust.problemWith(chain);
+            // Without TLS any node may join, but the certificate of an application still grants its rights.
+            return (mode == TlsMode.OFF && role == ListenerRole.MESH) || chain.length == 0
+                    ? Optional.empty()
+                    : trust.problemWith(chain);
         }
     }
 
     private static final String SLOW = ", slow with -XX:TieredStopAtLevel=1";
 
-    static final TlsContexts OFF = new TlsContexts(Listener.OFF, Listener.OFF, Listener.OFF, SslProvider.JDK);
+    static final TlsContexts OFF = new TlsContexts(Listener.OFF, Listener.OFF, Listener.OFF);
 
     /**
      * Creates the contexts. Blocks, the first time for up to a second.
@@ -58,27 +68,27 @@ public record TlsContexts(Listener mesh, Listener app, Listener admin, SslProvid
      * @throws IllegalStateException with a text for the operator if the certificates cannot be used
      */
     public static TlsContexts of(TlsSettings settings) {
-        if (settings.isOff()) {
+        if (settings.isOff() && settings.clientAuthorities().isEmpty()) {
             return OFF;
         }
-        PeerTrust nodes = PeerTrust.of(settings.nodeAuthorities(), settings.denied(), settings.peers());
-        PeerTrust applications = PeerTrust.of(settings.clientAuthorities(), settings.denied(), List.of())
-                .without(settings.peers());
+        PeerTrust nodes = PeerTrust.ofNodes(settings);
+        PeerTrust applications = PeerTrust.ofApplications(settings);
         ClientAuth asked = settings.clientAuthorities().isEmpty() ? ClientAuth.NONE : ClientAuth.OPTIONAL;
         Optional<Identity> shown = settings.listenerIdentity();
         return new TlsContexts(
                 listener(settings, settings.mesh(), settings.node(), nodes, ClientAuth.REQUIRE),
                 listener(settings, settings.app(), shown, applications, asked),
-                listener(settings, settings.admin(), shown, applications, asked),
-                TlsEngines.provider(settings.engine()));
+                listener(settings, settings.admin(), shown, applications, asked));
     }
 
     /** The implementation of TLS for the log, and why it is slow if it is; empty while TLS is off. */
     public String description() {
-        if (this == OFF) {
-            return "";
-        }
-        return provider == SslProvider.JDK ? "JDK" + (isSlow() ? SLOW : "") : "OpenSSL";
+        return Stream.of(mesh, app, admin)
+                .map(Listener::context)
+                .filter(Objects::nonNull)
+                .map(context -> context instanceof JdkSslContext ? "JDK" + (isSlow() ? SLOW : "") : "OpenSSL")
+                .distinct()
+                .collect(Collectors.joining(" and "));
     }
 
     /** Without its optimizing compiler, the JVM encrypts some twenty times slower. */
@@ -97,13 +107,26 @@ public record TlsContexts(Listener mesh, Listener app, Listener admin, SslProvid
     private static Listener listener(
             TlsSettings settings, TlsMode mode, Optional<Identity> identity, PeerTrust trust, ClientAuth clients) {
         if (mode == TlsMode.OFF) {
-            return Listener.OFF;
+            return new Listener(mode, null, trust, Optional.empty());
         }
         Identity own = identity.orElseThrow(() -> new IllegalStateException("a mode of TLS is set without tls.cert"));
+        TlsEngine engine = TlsEngines.forKey(settings.engine(), identity);
+        // A client whose key OpenSSL cannot verify would send no certificate, and be anonymous without an error.
+        SslProvider provider = engine == TlsEngine.AUTO && clients == ClientAuth.OPTIONAL
+                ? SslProvider.JDK
+                : TlsEngines.provider(engine);
+        Optional<JdkFallback> fallback = engine == TlsEngine.AUTO && clients == ClientAuth.REQUIRE
+                ? Optional.of(new JdkFallback(() -> context(settings, SslProvider.JDK, own, trust, clients)))
+                : Optional.empty();
+        return new Listener(mode, context(settings, provider, own, trust, clients), trust, fallback);
+    }
+
+    private static SslContext context(
+            TlsSettings settings, SslProvider provider, Identity own, PeerTrust trust, ClientAuth clients) {
         try {
-            SslContext context = SslContextBuilder.forServer(own.key(), own.chain())
+            return SslContextBuilder.forServer(own.key(), own.chain())
                     .keyStoreType(KeyStores.TYPE)
-                    .sslProvider(TlsEngines.provider(settings.engine()))
+                    .sslProvider(provider)
                     .protocols(TlsEngines.protocols(settings.minVersion()))
                     .ciphers(TlsEngines.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
                     .trustManager(trust)
@@ -115,7 +138,7 @@ public record TlsContexts(Listener mesh, Listener app, Listener admin, SslProvid
                             ApplicationProtocolNames.HTTP_2,
                             ApplicationProtocolNames.HTTP_1_1))
                     .build();
-            return new Listener(mode, context, trust);
+
         } catch (SSLException e) {
             throw new IllegalStateException("the certificate cannot be used for TLS: " + e.getMessage(), e);
         }

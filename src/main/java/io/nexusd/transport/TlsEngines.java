@@ -4,10 +4,13 @@ import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslProvider;
 import io.nexusd.model.Settings.TlsEngine;
 import io.nexusd.model.Settings.TlsVersion;
+import io.nexusd.security.Identity;
+import io.nexusd.security.KeyKinds;
 import io.vertx.core.net.JdkSSLEngineOptions;
 import io.vertx.core.net.OpenSSLEngineOptions;
 import io.vertx.core.net.SSLEngineOptions;
 import java.util.List;
+import java.util.Optional;
 
 /** The choice of the implementation of TLS. Loading the library of OpenSSL blocks for some time. */
 final class TlsEngines {
@@ -40,6 +43,15 @@ final class TlsEngines {
                     + "); set tls.engine to auto or jdk, or provide a temporary folder that allows execution");
         }
         return SslProvider.JDK;
+    }
+
+    /** Returns the setting for one side of a connection: {@code auto} means the JDK for a key that OpenSSL cannot use. */
+    static TlsEngine forKey(TlsEngine engine, Optional<Identity> own) {
+        return engine == TlsEngine.AUTO
+                        && own.filter(identity -> KeyKinds.needsJdk(identity.key()))
+                                .isPresent()
+                ? TlsEngine.JDK
+                : engine;
     }
 
     /** Why the library of OpenSSL cannot be loaded; empty if it is loaded. */

@@ -36,10 +36,10 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
         }
         int first = bytes.getUnsignedByte(bytes.readerIndex());
         if (first == ConnectionGuard.TLS_HANDSHAKE) {
-            SslHandler handler = tls.context().newHandler(ctx.alloc(), shared.handshakes());
+            SslHandler handler = tls.contextFor(ctx.channel()).newHandler(ctx.alloc(), shared.handshakes());
             handler.setHandshakeTimeout(shared.limits().openingNs(role), TimeUnit.NANOSECONDS);
             ctx.pipeline().addAfter(ctx.name(), NettyChannels.SSL, handler);
-            ctx.pipeline().addAfter(NettyChannels.SSL, TlsConnection.NAME, new TlsConnection(shared, acceptor));
+            ctx.pipeline().addAfter(NettyChannels.SSL, TlsConnection.NAME, new TlsConnection(shared, acceptor, tls));
             ctx.fireChannelRead(message);
             ctx.pipeline().remove(this);
         } else if (tls.mode() == TlsMode.REQUIRED && role != ListenerRole.ADMIN) {

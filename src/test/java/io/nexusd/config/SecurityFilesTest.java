@@ -9,9 +9,11 @@ import io.nexusd.certs.PemPair;
 import io.nexusd.model.Settings.TlsMode;
 import io.nexusd.security.SecuritySettings;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -147,5 +149,32 @@ class SecurityFilesTest {
                     .as("seed " + seed)
                     .isInstanceOf(LoadResult.ShowAndExit.class);
         }
+    }
+
+    @Test
+    void shouldNotRepeatAKeyThatIsGivenInPlaceOfAPath() {
+        String body = node.key().replaceAll("-----.*-----|\n", "");
+        String encoded = Base64.getEncoder().encodeToString(node.key().getBytes(StandardCharsets.UTF_8));
+        for (String secret :
+                List.of(node.key(), node.key().replace('\n', ' '), body, encoded, body.substring(50, 93) + "=")) {
+            assertThat(report(dir, Map.of("NEXUSD_TLS_KEY", secret)))
+                    .contains("tls.key", "(hidden)", "content")
+                    .doesNotContain(secret.substring(30, 42));
+        }
+        assertThat(problems("acl.file: n1.key")).doesNotContain(body.substring(0, 12));
+    }
+
+    @Test
+    void shouldStartWithoutAnyTokenOrKeyAndWarn() {
+        Samples.write(dir, "tokens.yaml", "# none\n");
+        Samples.write(dir, "jwks.json", "{\"keys\":[]}");
+        Samples.write(dir, "acl.yaml", "rules: [{who: [a], deny: [publish], topics: [config/*]}]");
+        String yaml = "auth: {required: true, tokens: tokens.yaml, jwt: {keys: jwks.json, issuer: i, audience: a}}\n"
+                + "acl.file: acl.yaml\nmetrics.topics: 5\n";
+
+        assertThat(check(yaml).exitCode()).isZero();
+        assertThat(check(yaml).stderr())
+                .contains("has no token", "has no key", "line 1: 'config/*'", "set admin.auth to all");
+        assertThat(check(yaml + "admin.auth: all").stderr()).doesNotContain("metrics.topics");
     }
 }

@@ -34,7 +34,7 @@ class AccessRulesParserTest {
             {who: [&x a], allow: [admin]}                         | an entry of 'who' has the anchor 'x'; repeat the text where it is used
             {who: [' a'], allow: [admin]}                         | ' a' begins or ends with a blank or has a control character; remove it
             {who: ["a\\0b"], allow: [admin]}                      | 'a?b' begins or ends with a blank or has a control character; remove it
-            {who: [gw-*], allow: [admin]}                         | 'gw-*' has a '*', which is a wildcard only in names with '/'; list the names, or use a role
+            {who: [gw-*], allow: [admin]}                         | 'gw-*' has a '*', which is a wildcard only in names with '/' or ':'; list the names, or use a role
             {who: [a], allow: [admin], topic: [a]}                | 'topic' is not a key of a rule; the keys are who, allow, deny, topics, groups
             {who: [a], allow: [admin], allow: [watch]}            | 'allow' is set twice, first in line 2; remove one
             {who: [a], allow: [watch], topics: [a/#/b]}           | filter 'a/#/b' has '#' before its end; '#' is only allowed as the last level
@@ -74,7 +74,7 @@ class AccessRulesParserTest {
                         "line 4: 'role:a' cannot be a member of a role; list its members instead"),
                 Arguments.of(
                         "roles: {a: [gw*]}",
-                        "line 1: 'gw*' has a '*', which is a wildcard only in names with '/'; list the names, or use a role"),
+                        "line 1: 'gw*' has a '*', which is a wildcard only in names with '/' or ':'; list the names, or use a role"),
                 Arguments.of(
                         "a\u0007", "line 1: the file has the character U+0007, which YAML does not allow; remove it"),
                 Arguments.of(

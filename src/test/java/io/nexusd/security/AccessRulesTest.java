@@ -197,4 +197,16 @@ class AccessRulesTest {
     private static void assertNotAllowed(Decision decision) {
         assertThat(decision).isEqualTo(new Decision(false, "none"));
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a/b", "spiffe://prod/ns/iot", "a+b@example.com", "host$"})
+    void shouldDenyForAPrincipalThatCannotBeALevel(String principal) {
+        AccessRules.Rights rights = rules("rules: [{who: ['*'], allow: [subscribe], topics: ['#']},"
+                        + " {who: ['*'], deny: [subscribe], topics: ['files/{principal}/notes']}]")
+                .of(caller(principal));
+        assertThat(rights.subscribe("files/#", "").allowed()).isFalse();
+        assertThat(rights.subscribe("files/x/notes", "").allowed()).isFalse();
+        assertThat(rights.subscribe("files/a/b/notes", "").allowed()).isEqualTo(!principal.equals("a/b"));
+        assertThat(rights.subscribe("files/x/public", "").allowed()).isTrue();
+    }
 }

@@ -26,6 +26,9 @@ class CallerPatternTest {
         "spiffe://prod/ns/*/sa/gw-*, spiffe://prod/ns/iot/sa/gw-1, true",
         "spiffe://prod/ns/*/sa/gw-*, spiffe://prod/ns/iot/x/sa/gw-1, false",
         "spiffe://*, spiffe://prod/ns, false",
+        "system:serviceaccount:iot:*, system:serviceaccount:iot:gw, true",
+        "system:serviceaccount:iot:*, system:serviceaccount:iot2:gw, false",
+        "system:*:gw, system:serviceaccount:iot:gw, false",
         "anonymous, anonymous, false",
         "role:gw, role:gw, false",
     })

@@ -107,6 +107,11 @@ class JwksReaderTest {
                 "[]|line 1: the key set is not a JSON object",
                 "hunter2|line 1: the key set is not a JSON object",
                 "`{\"keys\":[],\n\"keys\":[]}`|line 2: the key set is not a JSON object without repeated names",
+                "{\"keys\":[],}|syntax error near column 12; check the commas",
+                "{\"keys\":[hunter2]}|syntax error near column",
+                "{\"keys\":[|it ends before",
+                "{\u201ckeys\u201d:[]}|U+201C",
+                "{\"keys\":\u00a0[]}|no-break space",
                 "{}|must have a list 'keys'",
                 "{\"keys\":{}}|must have a list 'keys'",
                 "{\"keys\":[]}|no usable key"

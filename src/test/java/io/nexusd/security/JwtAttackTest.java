@@ -76,7 +76,7 @@ class JwtAttackTest {
         }
         assertThat(reason(unsigned + ".")).isEqualTo(UNKNOWN_KEY);
         assertThat(reason("..")).isEqualTo("the token is not a valid JWT");
-        assertThat(reason("a".repeat(8193))).isEqualTo("the token has more than 8192 characters");
+        assertThat(reason("a".repeat(262_145))).isEqualTo("the token has more than 262144 characters");
     }
 
     @Test

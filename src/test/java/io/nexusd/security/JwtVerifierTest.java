@@ -9,6 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.security.JwtVerifier.Refused;
 import io.nexusd.security.JwtVerifier.Verified;
 import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -165,5 +168,49 @@ class JwtVerifierTest {
             assertThat(verified.roles()).isEmpty();
         });
         assertThat(reason(verifier.verify(token, (NOW_S + 3600) * 1000))).contains("expired at 2026-12-17T11:00:00Z");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "realm_access.roles|'realm_access':{'roles':['ops']}",
+                "resource_access.my.app.roles|'resource_access':{'my.app':{'roles':['ops']}}",
+                "https://example.com/roles|'https://example.com/roles':['ops']",
+                "https://example.com/app.roles|'https://example.com/app':{'roles':['ops']}",
+                "kubernetes.io.namespace|'kubernetes.io':{'namespace':'ops'}",
+                "a.b|'a':{'b':['other']},'a.b':['ops']"
+            })
+    void shouldFindTheRolesOfProviders(String name, String claim) {
+        assertThat(((Verified) verify("sub", name, claim)).roles()).containsExactly("ops");
+    }
+
+    @Test
+    void shouldFindANestedPrincipal() {
+        assertThat(((Verified) verify("kubernetes.io.pod.name", "", "'kubernetes.io':{'pod':{'name':'p'}}"))
+                        .principal())
+                .isEqualTo("p");
+    }
+
+    @Test
+    void shouldAcceptManyGroupsAndRefuseOmittedOnes() {
+        String groups = IntStream.range(0, 200)
+                .mapToObj(i -> "'" + new UUID(0, i) + "'")
+                .collect(Collectors.joining(","));
+        assertThat(((Verified) verify("sub", "groups", "'groups':[" + groups + "]")).roles())
+                .hasSize(200);
+        assertThat(reason(verify("sub", "groups", "'_claim_names':{'groups':'src1'}")))
+                .contains("has left the roles");
+    }
+
+    private static JwtVerifier.Result verify(String principal, String roles, String claim) {
+        return JwtVerifier.parse(
+                        TestIssuer.jwks(
+                                TestIssuer.jwk(TestIssuer.KEYS.get("rsa").getPublic(), "\"kid\":\"rsa\"")),
+                        new JwtRules(RULES.issuer(), RULES.audience(), principal, roles, 0))
+                .verifier()
+                .orElseThrow()
+                .verify(TestIssuer.token("RS256", CLAIMS.replace("}", "," + claim.replace('\'', '"') + "}")), NOW_MS);
     }
 }

@@ -192,4 +192,23 @@ class TokenFileTest {
         assertThat(TokenFile.hash("abc"))
                 .isEqualTo("sha256:ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "2027-01-31 00:00:00Z",
+                "2027-01-31T00:00:00+0000",
+                "2027-01-31 01:00:00+01",
+                "2027-01-30 19:00:00.000 -05:00",
+                "2027-01-31t00:00z",
+                "2027-01-31 00:00:00 UTC",
+                "2027-01-31 01:00:00 +0100 CET",
+                "2027-01-31T00:00:00,000000000+00:00"
+            })
+    void shouldReadTimesAsToolsWriteThem(String time) {
+        TokenFile file = TokenFile.parse("a:\n  tokens: [" + TokenFile.hash(FIRST) + "]\n  expires: " + time, "f")
+                .tokens()
+                .orElseThrow();
+        assertThat(file.find(FIRST).orElseThrow().expiresAtMs()).isEqualTo(ms("2027-01-31T00:00:00Z"));
+    }
 }

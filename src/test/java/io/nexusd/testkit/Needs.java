@@ -3,6 +3,7 @@ package io.nexusd.testkit;
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.jni.NativeLibrary;
 import io.netty.channel.epoll.Epoll;
+import io.netty.handler.ssl.OpenSsl;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -41,6 +42,7 @@ public enum Needs {
     NATS_SERVER("nats-server, Debian's package of that name", () -> succeeds("nats-server", "--version")),
     KCAT("kcat, Debian's package of that name", () -> succeeds("kcat", "-V")),
     OPENSSL("openssl", () -> succeeds("openssl", "version")),
+    BORINGSSL("Linux on x86-64 or ARM64, for the library of BoringSSL", OpenSsl::isAvailable),
     TMUX("tmux", () -> succeeds("tmux", "-V")),
     NATIVE_SOCKETS("Linux on x86-64, ARM64 or RISC-V, for datagram sockets with a path", Epoll::isAvailable),
     SYSTEMD(

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
  */
 class VertxInternalsTest {
     private static final Map<String, Set<String>> ADAPTERS = Map.of(
+            "io.nexusd.security.Pem",
+            Set.of("io.vertx.core.net.impl.pkcs1.PrivateKeyParser"),
             "io.nexusd.transport.EventLoops",
             Set.of(
                     "io.vertx.core.internal.ContextBuilder",

@@ -17,10 +17,9 @@ import io.nexusd.proto.sidecar.GetPeersResponse;
 import io.nexusd.proto.sidecar.GetTopicsRequest;
 import io.nexusd.proto.sidecar.GetTopicsResponse;
 import io.nexusd.security.BeaconKeys;
+import io.nexusd.security.CredentialFiles;
 import io.nexusd.transport.ClientOptions;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -98,14 +97,11 @@ final class Discover extends Subcommand {
 
     private static BeaconKeys keys(String file) {
         try {
-            return BeaconKeys.parse(Files.readString(Path.of(file)), BeaconVerification.REQUIRED);
+            return BeaconKeys.parse(CredentialFiles.text(file), BeaconVerification.REQUIRED);
         } catch (IllegalArgumentException e) {
             throw new CliException(CliException.USAGE, "--discovery-key-file: '" + file + "' " + e.getMessage());
         } catch (IOException e) {
-            throw new CliException(
-                    CliException.USAGE,
-                    "--discovery-key-file: '" + file + "' cannot be read ("
-                            + e.getClass().getSimpleName() + ")");
+            throw new CliException(CliException.USAGE, "--discovery-key-file: " + e.getMessage());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.nexusd.cli.render;
 
 import io.nexusd.cli.CliException;
+import io.nexusd.security.Secrets;
 import io.vertx.core.json.JsonObject;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -75,7 +76,7 @@ public final class Output {
     }
 
     public void object(JsonObject object) {
-        out.line(commonFields.copy().mergeIn(object).encode());
+        out.line(Text.safe(commonFields.copy().mergeIn(object).encode()));
     }
 
     public void line(String text) {
@@ -137,6 +138,6 @@ public final class Output {
     /** Prints a line to standard error, after the data printed so far. */
     public void note(String text) {
         tryFlush();
-        err.println(text);
+        err.println(Text.safe(Secrets.hidden(text)));
     }
 }

@@ -1,0 +1,87 @@
+package io.nexusd.security;
+
+import java.text.Normalizer;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Finds valid entries of access rules that probably match less than their author expects. Each warning is read after the entry. */
+final class RuleWarnings {
+    private static final Pattern FOREIGN_WILDCARD = Pattern.compile("\\*|(^|[./])>$");
+    private static final Pattern FOREIGN_PLACEHOLDER = Pattern.compile("(^|/)(%[uc]|\\$principal|<principal>)(/|$)");
+    private static final Pattern SEVERAL = Pattern.compile("[,;] | - |/[^/]*[,;][^/]*/");
+    private static final Pattern MISSPELLED_ROLE = Pattern.compile("(?i)(roles?|groups?) ?[:=].*");
+
+    private RuleWarnings() {}
+
+    static Optional<String> ofTopic(String filter) {
+        if (FOREIGN_WILDCARD.matcher(filter).find()) {
+            return Optional.of(
+                    "matches only a topic of exactly this name; write '+' for one level or '#' for all further levels, separated by '/'");
+        }
+        if (FOREIGN_PLACEHOLDER.matcher(filter).find()) {
+            return Optional.of("has no placeholder; write {principal} for the name of the caller");
+        }
+        if (filter.indexOf('\\') >= 0) {
+            return Optional.of("has a backslash; separate levels by '/'");
+        }
+        return SEVERAL.matcher(filter).find()
+                ? Optional.of("is one filter; write several as [\"a/b\", \"c/d\"]")
+                : ofName(filter);
+    }
+
+    static Optional<String> ofCaller(String text, boolean isQuoted) {
+        CallerPattern pattern = new CallerPattern(text);
+        if (pattern.isRole()) {
+            return pattern.role().contains("*")
+                    ? Optional.of("has a '*', which is no wildcard in roles; list the roles")
+                    : ofName(pattern.role());
+        }
+        if (MISSPELLED_ROLE.matcher(text).matches()) {
+            return Optional.of("names a principal; write role:NAME for a role");
+        }
+        if (text.equalsIgnoreCase(Caller.ANONYMOUS) && !text.equals(Caller.ANONYMOUS)) {
+            return Optional.of("names a principal; write anonymous for callers without a credential");
+        }
+        if (text.endsWith("#") || text.equals("+") || text.contains("**") || text.equals("system:serviceaccount:*")) {
+            return Optional.of(
+                    "does not match several parts of a name; write one '*' for each part, or \"*\" for all callers");
+        }
+        if (text.startsWith("CN=")) {
+            return Optional.of("does not match a certificate; write its common name alone");
+        }
+        return !isQuoted && text.contains(" ")
+                ? Optional.of("is one name; separate several by commas, or put this one in quotes")
+                : ofName(text);
+    }
+
+    static Optional<String> ofName(String text) {
+        if (text.isEmpty() || !text.equals(text.strip()) || text.contains(" /") || text.contains("/ ")) {
+            return Optional.of("is empty or has a blank at the edge of a name; remove it");
+        }
+        if ("\"'`".indexOf(text.charAt(text.length() - 1)) >= 0) {
+            return Optional.of("ends with a quote that is part of the name; write one pair of straight quotes");
+        }
+        if (!Normalizer.isNormalized(text, Normalizer.Form.NFC)) {
+            return Optional.of("has a letter and its accent as two characters; type the letter again");
+        }
+        return Lookalikes.in(text);
+    }
+
+    /** Whether a rule denies to {@code *} what one of the others allows to anonymous callers, whom {@code *} does not include. */
+    static boolean sparesAnonymous(AccessRule rule, List<AccessRule> anonymous) {
+        return !rule.allowing()
+                && rule.callers().contains(new CallerPattern("*"))
+                && rule.actions().stream()
+                        .anyMatch(action -> anonymous.stream()
+                                        .noneMatch(other -> !other.allowing()
+                                                && other.actions().contains(action)
+                                                && other.topics().containsAll(rule.topics()))
+                                && anonymous.stream()
+                                        .anyMatch(other -> other.allowing()
+                                                && other.actions().contains(action)
+                                                && (action == Action.ADMIN
+                                                        || other.topics().stream()
+                                                                .anyMatch(filter -> rule.denies(action, filter)))));
+    }
+}
