@@ -34,6 +34,7 @@ public final class CommandContext implements AutoCloseable {
     private int timeoutMs = DEFAULT_TIMEOUT_MS;
     private boolean mayConnect = true;
     private boolean quitting;
+    private String replyTopic = Request.DEFAULT_REPLY_TOPIC;
     private ClientOptions options = ClientOptions.PLAIN;
     private Function<Endpoint, ClientBuilder> clients = daemon -> NexusdClient.builder(daemon.toString());
     /** The connection for calls of the AdminService and other calls that the Java client does not have; null for none. */
@@ -76,7 +77,7 @@ public final class CommandContext implements AutoCloseable {
     private NexusdClient connectMessages(ClientBuilder builder) {
         checkMayConnect();
         closeMessages();
-        messages = builder.clientId("nexusd-cli").connect();
+        messages = builder.clientId("nexusd-cli").replyTopic(replyTopic).connect();
         try {
             messages.connected().toCompletableFuture().get(timeoutMs, TimeUnit.MILLISECONDS);
             return messages;
@@ -88,6 +89,14 @@ public final class CommandContext implements AutoCloseable {
             throw CliException.of(e, target.toString());
         } catch (InterruptedException e) {
             throw new CliException(CliException.FAILED, "interrupted");
+        }
+    }
+
+    /** Sets the topic below which the replies to later requests come. */
+    void replyTopic(String topic) {
+        if (!topic.equals(replyTopic)) {
+            replyTopic = topic;
+            closeMessages();
         }
     }
 

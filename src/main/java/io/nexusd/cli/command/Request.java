@@ -7,10 +7,13 @@ import io.nexusd.client.Message;
 import io.nexusd.client.NexusdException;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.ResponderFailedException;
+import io.nexusd.model.Topic;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -18,6 +21,11 @@ import picocli.CommandLine.Parameters;
 /** Publishes a request and shows the reply. */
 @Command(name = "REQUEST", aliases = "REQ", description = "Publishes a request and prints the first reply.")
 final class Request extends Subcommand {
+    static final String DEFAULT_REPLY_TOPIC = "replies";
+
+    /** The refusal of a daemon of any version names the principal, which a client cannot tell from its token. */
+    private static final Pattern DENIED_INBOX = Pattern.compile("'([^/+#$]+)' may not subscribe to ");
+
     @Parameters(index = "0", paramLabel = "topic", description = "The topic, without wildcards.")
     private String topic;
 
@@ -38,9 +46,33 @@ final class Request extends Subcommand {
     @Option(names = "--raw", description = "Write the unmodified payload only.")
     private boolean raw;
 
+    @Option(
+            names = "--reply-topic",
+            paramLabel = "TOPIC",
+            defaultValue = DEFAULT_REPLY_TOPIC,
+            description = "The topic below which the reply comes. Default: ${DEFAULT-VALUE}.")
+    private String replyTopic;
+
     @Override
     void run() {
         atLeast("--timeout", timeoutMs, 1);
+        Topic.problemWithTopic(replyTopic).ifPresent(problem -> {
+            throw new CliException(CliException.USAGE, "--reply-topic: " + problem);
+        });
+        try {
+            request(replyTopic);
+        } catch (CliException e) {
+            Matcher denied = DENIED_INBOX.matcher(e.getMessage());
+            if (e.exitCode() != CliException.DENIED || !denied.find()) {
+                throw e;
+            }
+            // Access rules usually give each principal a level of its own for replies.
+            request(replyTopic + "/" + denied.group(1));
+        }
+    }
+
+    private void request(String parentOfInbox) {
+        context().replyTopic(parentOfInbox);
         Message request = Message.of(topic, String.join(" ", payload).getBytes(StandardCharsets.UTF_8));
         Duration limit = Duration.ofMillis(timeoutMs);
         try {

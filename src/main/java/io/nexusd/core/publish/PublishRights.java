@@ -49,7 +49,7 @@ final class PublishRights {
     }
 
     /** Returns the reason to refuse a message on a valid topic; empty if it is allowed. There have to be access rules. */
-    Optional<PublishRefusal> problemWith(Caller caller, String topic, boolean retain) {
+    Optional<PublishRefusal> problemWith(Caller caller, String topic, boolean retain, Map<String, String> headers) {
         Access now = access.get();
         if (now != current) {
             current = now;
@@ -60,10 +60,14 @@ final class PublishRights {
             last = knownByCaller.computeIfAbsent(
                     caller, key -> new Known(key, now.rights(key).orElseThrow()));
         }
-        if (topic.equals(last.topic) && (last.retain || !retain)) {
+        boolean isKnown = topic.equals(last.topic) && (last.retain || !retain);
+        if (isKnown && headers.isEmpty()) {
             return Optional.empty();
         }
-        Optional<Refusal> refusal = Access.publishing(caller, last.rights, topic, retain);
+        Optional<Refusal> refusal = isKnown ? Optional.empty() : Access.publishing(caller, last.rights, topic, retain);
+        if (refusal.isEmpty()) {
+            refusal = Access.requesting(caller, last.rights, headers);
+        }
         if (refusal.isEmpty()) {
             last.topic = topic;
             last.retain = retain;

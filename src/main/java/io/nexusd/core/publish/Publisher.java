@@ -11,6 +11,7 @@ import io.nexusd.security.Caller;
 import io.nexusd.telemetry.Spans;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -49,9 +50,18 @@ public final class Publisher {
 
     /** Returns the reason to refuse a request; empty if it may be accepted. A denial is written to the audit log. */
     public Optional<PublishRefusal> refusal(Caller caller, Publication request) {
+        return refusal(caller, request, request.headers());
+    }
+
+    /** As {@link #refusal(Caller, Publication)}, for a dead letter. Its headers were judged by the rights of the first publisher. */
+    public Optional<PublishRefusal> refusalOfDeadLetter(Caller caller, Publication letter) {
+        return refusal(caller, letter, Map.of());
+    }
+
+    private Optional<PublishRefusal> refusal(Caller caller, Publication request, Map<String, String> ownHeaders) {
         Optional<PublishRefusal> problem = PublishLimits.problemWith(request, settings.get());
         return problem.isEmpty() && rights.areLimited()
-                ? rights.problemWith(caller, request.topic(), request.retain())
+                ? rights.problemWith(caller, request.topic(), request.retain(), ownHeaders)
                 : problem;
     }
 

@@ -103,7 +103,7 @@ final class DeadLetters {
         if (topic.isEmpty() || isReturned) {
             return false;
         }
-        return publisher.refusal(session.caller(), letter).isEmpty();
+        return publisher.refusalOfDeadLetter(session.caller(), letter).isEmpty();
     }
 
     private static Publication letter(Session session, QueuedMessage message, String topic, Redelivered reason) {

@@ -56,7 +56,8 @@ final class RestoreCalls {
         for (Message message : request.getMessagesList()) {
             Optional<GrpcStatusException> problem = problemWith(message, nowMs);
             if (problem.isEmpty() && rights.isPresent()) {
-                Optional<Refusal> refusal = Access.publishing(caller, rights.get(), message.getTopic(), true);
+                Optional<Refusal> refusal = Access.publishing(caller, rights.get(), message.getTopic(), true)
+                        .or(() -> Access.requesting(caller, rights.get(), message.getHeadersMap()));
                 refusal.ifPresent(refused -> audit.refused(caller, refused));
                 problem = refusal.map(GrpcStatusException::of);
             }
