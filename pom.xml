@@ -42,6 +42,7 @@
     <nimbus.version>10.10</nimbus.version>
     <jnats.version>2.26.2</jnats.version>
     <kafka.version>4.4.0</kafka.version>
+    <jose4j.version>0.9.6</jose4j.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <jmh.version>1.37</jmh.version>
     <jackson-annotations.version>2.22</jackson-annotations.version>
@@ -237,11 +238,11 @@
       <artifactId>slf4j-api</artifactId>
       <version>${slf4j.version}</version>
     </dependency>
-    <!-- For the JSON of the Java client, where an application has it; the daemon has not. -->
+    <!-- For the JSON of the Java client, where an application has it, and for Kafka's OAuth. The daemon does not have it. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <scope>provided</scope>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
@@ -318,6 +319,13 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
       <version>${kafka.version}</version>
+    </dependency>
+    <!-- The Kafka client needs it for OAuth, and does not declare it. -->
+    <dependency>
+      <groupId>org.bitbucket.b_c</groupId>
+      <artifactId>jose4j</artifactId>
+      <version>${jose4j.version}</version>
+      <scope>runtime</scope>
     </dependency>
     <!-- The models of the Kubernetes API, to which the manifests are held. -->
     <dependency>
@@ -600,9 +608,11 @@
             <configuration>
               <artifactSet>
                 <excludes combine.children="append">
+                  <exclude>com.fasterxml.jackson.core:jackson-databind</exclude>
                   <exclude>io.nats:*</exclude>
                   <exclude>org.bouncycastle:*</exclude>
                   <exclude>org.apache.kafka:*</exclude>
+                  <exclude>org.bitbucket.b_c:*</exclude>
                   <exclude>com.github.luben:*</exclude>
                   <exclude>at.yawk.lz4:*</exclude>
                   <exclude>org.xerial.snappy:*</exclude>
