@@ -72,7 +72,7 @@ final class BridgeDemo {
         Optional<String> version = LocalServer.version();
         if (version.isEmpty()) {
             err.println(
-                    "nexusd-bridge: the demo needs the program nats-server, which is not on the path. Install it with"
+                    "nexusd-bridge: the demo needs the program nats-server, which is not on the path or in /usr/sbin, or where NATS_SERVER says. Install it with"
                             + " 'apt install nats-server' or 'brew install nats-server', or from"
                             + " https://github.com/nats-io/nats-server/releases");
             return Main.FAILED;

@@ -35,7 +35,9 @@ class BridgeDemoIT {
     @Test
     void shouldShowThatMessagesSurviveTheEndOfAllNodes() {
         Needs.NATS_SERVER.require();
-        try (TestDaemon process = demo().start()) {
+        // As for users of Debian other than root.
+        String path = System.getenv("PATH").replace("/usr/sbin", "/usr/bin").replace(":/sbin", "");
+        try (TestDaemon process = demo().environment("PATH", path).start()) {
             assertThat(process.exitCode(PATIENCE))
                     .as(() -> String.join("\n", process.outputLines()))
                     .isZero();
@@ -48,8 +50,9 @@ class BridgeDemoIT {
 
     @Test
     void shouldExplainWhatToInstallWithoutAServer() {
-        try (TestDaemon process =
-                demo().environment("PATH", directory.toString()).start()) {
+        try (TestDaemon process = demo().environment(
+                        "NATS_SERVER", directory.resolve("missing").toString())
+                .start()) {
             assertThat(process.exitCode(PATIENCE)).isEqualTo(1);
             assertThat(process.logLines()).singleElement().asString().contains("apt install nats-server");
         }

@@ -5,6 +5,7 @@ import io.nats.client.JetStreamApiException;
 import io.nats.client.Nats;
 import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.StreamConfiguration;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
 
 /** A NATS server with JetStream on a free port of the loopback interface, for demonstrations. A process of its own, which ends with this one. */
 public final class LocalServer implements AutoCloseable {
-    private static final String PROGRAM = "nats-server";
+    private static final String PROGRAM = System.getenv().getOrDefault("NATS_SERVER", program("nats-server"));
     private static final Pattern ADDRESS = Pattern.compile("nats://([^\"]+)");
     private static final int START_SECONDS = 60;
     private static final int POLL_MS = 20;
@@ -54,7 +55,19 @@ public final class LocalServer implements AutoCloseable {
         address = awaitAddress();
     }
 
-    /** Returns the version of the program on the path, such as {@code v2.9.10}; empty if there is none. */
+    /** Debian installs the server in a folder that is on the path of root only. */
+    private static String program(String name) {
+        return Stream.concat(
+                        Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1)),
+                        Stream.of("/usr/local/sbin", "/usr/sbin"))
+                .map(folder -> new File(folder, name))
+                .filter(file -> file.isFile() && file.canExecute())
+                .map(File::getPath)
+                .findFirst()
+                .orElse(name);
+    }
+
+    /** Returns the version of the program, such as {@code v2.9.10}; empty if there is none. */
     public static Optional<String> version() {
         try {
             Process asked = new ProcessBuilder(PROGRAM, "--version")
