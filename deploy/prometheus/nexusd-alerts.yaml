@@ -142,7 +142,17 @@ groups:
           severity: warning
         annotations:
           summary: "The route {{ $labels.route }} of the bridge {{ $labels.instance }} has lost messages"
-          description: "The queue of the daemon was full (queue_full), the bridge was disconnected for too long (missed), or the daemon has no room for retained messages (no_room)."
+          description: "The queue of the daemon was full (queue_full), the bridge was disconnected for too long (missed), the engine removed unread records (removed), or the daemon does not take a retained message (no_room, refused)."
+      - alert: NexusdBridgeSourceGap
+        # A gap is often found at the start of a bridge, before the first scrape.
+        expr: >-
+          (increase(nexusd_bridge_gaps_total[10m]) > 0 or (nexusd_bridge_gaps_total > 0 unless nexusd_bridge_gaps_total offset 10m))
+          and on (instance, route) nexusd_bridge_route_info{direction="source"}
+        labels:
+          severity: warning
+        annotations:
+          summary: "The source {{ $labels.route }} of the bridge {{ $labels.instance }} has missed records"
+          description: "The engine removed records before they were read, or their topic or stream was deleted. The log of the bridge names them."
       - alert: NexusdBridgeDeadLetters
         expr: sum by (instance, route) (increase(nexusd_bridge_dead_lettered_total[10m])) > 0
         labels:

@@ -11,6 +11,7 @@ import io.nexusd.bridge.route.Dropped;
 import io.nexusd.bridge.route.Ledger.Balance;
 import io.nexusd.bridge.route.RouteStatus;
 import io.nexusd.bridge.route.RouteStatus.Phase;
+import io.nexusd.model.bridge.BridgeSettings.RouteSettings;
 import io.nexusd.telemetry.Meters;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,7 +26,7 @@ import java.util.stream.Collectors;
 final class BridgeMeters {
     private final MeterRegistry registry;
     private final Bridge bridge;
-    private final Map<String, List<Meter>> registered = new HashMap<>();
+    private final Map<RouteSettings, List<Meter>> registered = new HashMap<>();
 
     BridgeMeters(MeterRegistry registry, Bridge bridge) {
         this.registry = registry;
@@ -34,18 +35,19 @@ final class BridgeMeters {
 
     /** Registers the meters of new routes, and removes those of routes that have ended. */
     synchronized void refresh() {
-        Set<String> routes =
-                bridge.routes().stream().map(route -> route.settings().name()).collect(Collectors.toSet());
-        routes.forEach(route -> registered.computeIfAbsent(route, this::register));
+        Set<RouteSettings> routes =
+                bridge.routes().stream().map(RouteStatus::settings).collect(Collectors.toSet());
         registered.forEach((route, meters) -> {
             if (!routes.contains(route)) {
                 meters.forEach(registry::remove);
             }
         });
         registered.keySet().retainAll(routes);
+        routes.forEach(route -> registered.computeIfAbsent(route, this::register));
     }
 
-    private List<Meter> register(String route) {
+    private List<Meter> register(RouteSettings settings) {
+        String route = settings.name();
         List<Meter> meters = new ArrayList<>();
         Tags tags = Tags.of("route", route);
         meters.add(counter("matched", "Messages and records that a route was to carry", tags, route, Balance::matched));
@@ -84,6 +86,12 @@ final class BridgeMeters {
                 tags,
                 route,
                 status -> status.phase() == Phase.RUNNING ? 1 : 0));
+        meters.add(gauge(
+                "route.info",
+                "Always 1; the labels describe a route",
+                tags.and("direction", Meters.text(settings.direction()), "engine", settings.engine()),
+                route,
+                status -> 1));
         return meters;
     }
 

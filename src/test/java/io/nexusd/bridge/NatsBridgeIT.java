@@ -106,8 +106,8 @@ class NatsBridgeIT {
             assertThat(record.getHeaders().getFirst("unit")).isEqualTo("C");
             assertThat(record.getHeaders().getFirst("correlation-id")).isEqualTo("c-1");
             assertThat(record.getHeaders().getFirst("nexusd-topic")).isEqualTo("sensors/kitchen/temp");
-            assertThat(record.getHeaders().getFirst("nexusd-id"))
-                    .isEqualTo(record.getHeaders().getFirst("Nats-Msg-Id"));
+            assertThat(record.getHeaders().getFirst("Nats-Msg-Id"))
+                    .startsWith(record.getHeaders().getFirst("nexusd-id") + "@");
             io.nats.client.Message other = nats.records("PLANT").get(1);
             assertThat(other.getSubject()).isEqualTo("plant.küche");
             assertThat(other.getHeaders().getFirst("nexusd-topic*")).isEqualTo("UTF-8''sensors%2Fk%C3%BCche%2Ftemp");

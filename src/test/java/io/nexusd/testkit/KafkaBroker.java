@@ -2,6 +2,7 @@ package io.nexusd.testkit;
 
 import static org.awaitility.Awaitility.await;
 
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -9,13 +10,22 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.Signature;
+import java.security.interfaces.RSAPublicKey;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -36,36 +46,48 @@ public final class KafkaBroker implements AutoCloseable {
     public static final String USER = "bridge";
     public static final String PASSWORD = "with \"quotes\" and \\";
 
+    private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final String SETTINGS = """
             process.roles=broker,controller
-            node.id=1
-            controller.quorum.voters=1@127.0.0.1:%1$d
-            listeners=CONTROLLER://127.0.0.1:%1$d,PLAIN://127.0.0.1:%2$d,SECURE://127.0.0.1:%3$d
-            listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAIN:PLAINTEXT,SECURE:SASL_SSL
+            node.id=%6$d
+            controller.quorum.voters=%7$s
+            listeners=CONTROLLER://127.0.0.1:%1$d,PLAIN://127.0.0.1:%2$d,SECURE://127.0.0.1:%3$d,OAUTH://127.0.0.1:%9$d
+            listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAIN:PLAINTEXT,SECURE:SASL_SSL,OAUTH:SASL_PLAINTEXT
             controller.listener.names=CONTROLLER
             inter.broker.listener.name=PLAIN
             sasl.enabled.mechanisms=SCRAM-SHA-512
             listener.name.secure.scram-sha-512.sasl.jaas.config=\
               org.apache.kafka.common.security.scram.ScramLoginModule required;
             listener.name.secure.ssl.client.auth=required
+            listener.name.oauth.sasl.enabled.mechanisms=OAUTHBEARER
+            listener.name.oauth.oauthbearer.sasl.jaas.config=\
+              org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required;
+            listener.name.oauth.oauthbearer.sasl.server.callback.handler.class=\
+              org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler
+            sasl.oauthbearer.jwks.endpoint.url=file:%4$s/keys.json
+            sasl.oauthbearer.expected.audience=kafka
+            sasl.oauthbearer.expected.issuer=test
             ssl.keystore.type=PEM
             ssl.keystore.location=%4$s/identity.pem
             ssl.truststore.type=PEM
             ssl.truststore.location=%5$s
             log.dirs=%4$s/data
             auto.create.topics.enable=false
-            offsets.topic.replication.factor=1
+            offsets.topic.replication.factor=%8$d
             offsets.topic.num.partitions=1
             transaction.state.log.replication.factor=1
             transaction.state.log.min.isr=1
             group.initial.rebalance.delay.ms=0
+            initial.broker.registration.timeout.ms=300000
             """;
 
     private final Path directory;
     private final Path settings;
     private final int port = FreePort.tcp();
     private final int securePort = FreePort.tcp();
+    private final int oauthPort = FreePort.tcp();
+    private final KeyPair issuer;
     private Process process;
 
     /**
@@ -75,25 +97,66 @@ public final class KafkaBroker implements AutoCloseable {
      * @param certificates have those of a node named {@code kafka}
      */
     public KafkaBroker(Path directory, TestCertificates certificates) {
+        this(directory, certificates, 0, List.of(FreePort.tcp()));
+        start();
+    }
+
+    /** Starts a cluster. The id of a broker is its index. */
+    public static List<KafkaBroker> cluster(Path directory, TestCertificates certificates, int size) {
+        List<Integer> controllers = Stream.generate(FreePort::tcp).limit(size).toList();
+        List<KafkaBroker> brokers = IntStream.range(0, size)
+                .mapToObj(id -> new KafkaBroker(directory.resolve("kafka-" + id), certificates, id, controllers))
+                .toList();
+        brokers.forEach(KafkaBroker::launch);
+        try {
+            brokers.forEach(KafkaBroker::awaitReady);
+        } catch (RuntimeException e) {
+            brokers.forEach(KafkaBroker::close);
+            throw e;
+        }
+        return brokers;
+    }
+
+    private KafkaBroker(Path directory, TestCertificates certificates, int id, List<Integer> controllers) {
+        String voters = IntStream.range(0, controllers.size())
+                .mapToObj(i -> i + "@127.0.0.1:" + controllers.get(i))
+                .collect(Collectors.joining(","));
         this.directory = directory;
         settings = directory.resolve("server.properties");
         try {
             Files.createDirectories(directory);
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+            generator.initialize(2048);
+            issuer = generator.generateKeyPair();
+            String modulus = BASE64.encodeToString(
+                    ((RSAPublicKey) issuer.getPublic()).getModulus().toByteArray());
+            Files.writeString(
+                    directory.resolve("keys.json"),
+                    JsonObject.of("keys", List.of(Map.of("kty", "RSA", "kid", "1", "e", "AQAB", "n", modulus)))
+                            .encode());
             Files.writeString(
                     directory.resolve("identity.pem"),
                     Files.readString(certificates.key("kafka")) + Files.readString(certificates.certificate("kafka")));
             Files.writeString(
                     settings,
-                    SETTINGS.formatted(FreePort.tcp(), port, securePort, directory, certificates.authorities()));
+                    SETTINGS.formatted(
+                            controllers.get(id),
+                            port,
+                            securePort,
+                            directory,
+                            certificates.authorities(),
+                            id,
+                            voters,
+                            controllers.size(),
+                            oauthPort));
             String user = "SCRAM-SHA-512=[name=" + USER + ",password=\"" + PASSWORD + "\"]";
             run("kafka.tools.StorageTool", "format", "-t", "nexusd", "-c", settings.toString(), "--add-scram", user)
                     .waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException | GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
-        start();
     }
 
     private Process run(String main, String... arguments) {
@@ -101,6 +164,7 @@ public final class KafkaBroker implements AutoCloseable {
             List<String> command = new ArrayList<>(List.of(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                     "-Xmx256m",
+                    "-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=file:" + directory + "/keys.json",
                     "-XX:+UseSerialGC",
                     "-XX:TieredStopAtLevel=1",
                     "-cp",
@@ -119,7 +183,15 @@ public final class KafkaBroker implements AutoCloseable {
 
     /** Starts the broker again. */
     public void start() {
+        launch();
+        awaitReady();
+    }
+
+    private void launch() {
         process = run("kafka.Kafka", settings.toString());
+    }
+
+    private void awaitReady() {
         await("the Kafka broker, see " + directory.resolve("kafka.log"))
                 .atMost(LIMIT)
                 .ignoreExceptions()
@@ -152,6 +224,27 @@ public final class KafkaBroker implements AutoCloseable {
     /** The address for clients with a certificate and a password. */
     public String secureAddress() {
         return "127.0.0.1:" + securePort;
+    }
+
+    /** The address for clients with an OAuth token. */
+    public String oauthAddress() {
+        return "127.0.0.1:" + oauthPort;
+    }
+
+    /** Signs a token with RS256 and the key "1". */
+    public String signature(String signed) {
+        try {
+            Signature signature = Signature.getInstance("SHA256withRSA");
+            signature.initSign(issuer.getPrivate());
+            signature.update(signed.getBytes(StandardCharsets.US_ASCII));
+            return BASE64.encodeToString(signature.sign());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    public Admin admin() {
+        return Admin.create(Map.of("bootstrap.servers", address()));
     }
 
     private Map<String, Object> client() {

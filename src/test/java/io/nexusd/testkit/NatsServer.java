@@ -21,12 +21,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** A NATS server with JetStream on a free port of the loopback interface. Its streams survive {@link #kill} and {@link #start}. */
 public final class NatsServer implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
     private static final Duration READ_LIMIT = Duration.ofSeconds(20);
 
+    private final String program;
     private final Path directory;
     private final int port = FreePort.tcp();
     private final List<String> options;
@@ -39,16 +41,58 @@ public final class NatsServer implements AutoCloseable {
      * @param options further options of the program
      */
     public NatsServer(Path directory, String... options) {
+        this("nats-server", directory, List.of(options));
+        awaitReady();
+    }
+
+    private NatsServer(String program, Path directory, List<String> options) {
         Needs.NATS_SERVER.require();
+        this.program = program;
         this.directory = directory;
-        this.options = List.of(options);
-        start();
+        this.options = options;
+        launch();
+    }
+
+    /** Starts a single server or a cluster with the program that {@code -Dnexusd.nats} names, so that a second version is tested. */
+    public static List<NatsServer> ofOtherVersion(Path directory, int size) {
+        List<String> routes = Stream.generate(() -> "nats://127.0.0.1:" + FreePort.tcp())
+                .limit(size)
+                .toList();
+        List<NatsServer> servers = new ArrayList<>();
+        try {
+            for (int i = 0; i < size; i++) {
+                servers.add(new NatsServer(
+                        System.getProperty("nexusd.nats", "nats-server"),
+                        directory.resolve("nats-" + i),
+                        size == 1
+                                ? List.of()
+                                : List.of(
+                                        "--name",
+                                        String.valueOf(i),
+                                        "--cluster_name",
+                                        "test",
+                                        "--cluster",
+                                        routes.get(i),
+                                        "--routes",
+                                        String.join(",", routes))));
+            }
+            servers.forEach(NatsServer::awaitReady);
+        } catch (RuntimeException e) {
+            servers.forEach(NatsServer::close);
+            throw e;
+        }
+        return servers;
     }
 
     /** Starts the server again. */
     public void start() {
+        launch();
+        awaitReady();
+    }
+
+    private void launch() {
         List<String> command = new ArrayList<>(
-                List.of("nats-server", "-js", "-sd", directory.toString(), "-a", "127.0.0.1", "-p", "" + port));
+                List.of(program, "-js", "-sd", directory.toString(), "-a", "127.0.0.1", "-p", "" + port));
         command.addAll(options);
         try {
             process = new ProcessBuilder(command)
@@ -60,6 +104,9 @@ public final class NatsServer implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private void awaitReady() {
         await("the NATS server").atMost(START_LIMIT).ignoreExceptions().until(() -> {
             try (Connection connection = connect()) {
                 connection.jetStreamManagement().getAccountStatistics();

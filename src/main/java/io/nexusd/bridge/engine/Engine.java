@@ -2,7 +2,7 @@ package io.nexusd.bridge.engine;
 
 import io.nexusd.model.bridge.BridgeSettings.RouteSettings;
 
-/** A system that stores records, such as NATS JetStream. Every method connects, and may block for some seconds. Thread-safe. */
+/** A system that stores records, such as NATS JetStream. Every method connects, and may block for some seconds. Each route has an instance of its own, used by its thread. */
 public interface Engine {
     /** Opens a connection that writes records. */
     Sink openSink(RouteSettings route) throws EngineException;

@@ -3,7 +3,7 @@ package io.nexusd.bridge.engine;
 import java.util.Map;
 
 /**
- * A record of an engine. Its name, partition and offset identify it.
+ * A record of an engine.
  *
  * @param name the topic or subject
  * @param partition the partition or stream
@@ -11,6 +11,7 @@ import java.util.Map;
  * @param key empty for none
  * @param payload never changed
  * @param timestampMs the time of the record, in milliseconds since 1970
+ * @param epoch differs between records with the same position, as after their topic or stream was created again
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 public record InboundRecord(
@@ -20,8 +21,26 @@ public record InboundRecord(
         String key,
         byte[] payload,
         Map<String, String> headers,
-        long timestampMs) {
-    /** The text that identifies the record in its engine. */
+        long timestampMs,
+        String epoch) {
+    /** Creates a record whose position is never used again. */
+    public InboundRecord(
+            String name,
+            String partition,
+            long offset,
+            String key,
+            byte[] payload,
+            Map<String, String> headers,
+            long timestampMs) {
+        this(name, partition, offset, key, payload, headers, timestampMs, "");
+    }
+
+    /** The text by which a repeated delivery of the record is recognized. */
+    public String identity() {
+        return position() + "/" + epoch;
+    }
+
+    /** Where the record is in its engine. */
     public String position() {
         return name + "/" + partition + "/" + offset;
     }

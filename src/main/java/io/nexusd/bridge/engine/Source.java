@@ -21,6 +21,11 @@ public interface Source extends AutoCloseable {
      */
     void confirm(InboundRecord record);
 
+    /** Returns the gaps that were found since the last call. */
+    default List<Gap> takeGaps() {
+        return List.of();
+    }
+
     /** Commits what is confirmed, and closes the connection. */
     @Override
     void close();

@@ -5,6 +5,7 @@ import io.nexusd.model.Endpoint;
 import io.nexusd.model.bridge.BridgeSettings.EngineSettings;
 import io.nexusd.model.bridge.BridgeSettings.RouteSettings;
 import io.nexusd.model.bridge.BridgeSettings.SaslMechanism;
+import io.nexusd.model.bridge.BridgeSettings.Start;
 import io.nexusd.security.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,6 +56,7 @@ final class KafkaClients {
 
     KafkaClients(EngineSettings settings) {
         this.settings = settings;
+        OAuthLocations.allow(settings.options());
     }
 
     Admin admin() throws EngineException {
@@ -91,19 +93,28 @@ final class KafkaClients {
         client.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
         client.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
         client.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
-        // Where the engine has deleted records that were not read yet, the route continues with the oldest one.
-        client.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
-        client.put(ConsumerConfig.PARTITION_ASSIGNMENT_STRATEGY_CONFIG, CooperativeStickyAssignor.class.getName());
-        client.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, SESSION_TIMEOUT_MS);
-        client.put(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, HEARTBEAT_MS);
+        // With the newer protocol the brokers decide these, and the client refuses them.
+        if (!"consumer".equalsIgnoreCase(settings.options().get(ConsumerConfig.GROUP_PROTOCOL_CONFIG))) {
+            client.put(ConsumerConfig.PARTITION_ASSIGNMENT_STRATEGY_CONFIG, CooperativeStickyAssignor.class.getName());
+            client.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, SESSION_TIMEOUT_MS);
+            client.put(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, HEARTBEAT_MS);
+        }
         client.put(ConsumerConfig.METADATA_MAX_AGE_CONFIG, METADATA_MS);
         client.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, (int) Math.min(MAX_REQUEST_BYTES, route.windowBytes()));
         client.putAll(common("nexusd-bridge-" + route.name()));
+        // Otherwise the consumer would pass removed records without notice. See beginsAtEnd for the option.
+        client.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
         try {
             return new KafkaConsumer<>(client, new ByteArrayDeserializer(), new ByteArrayDeserializer());
         } catch (KafkaException e) {
             throw unavailable(e);
         }
+    }
+
+    /** Whether a new group of this route leaves out the existing records. */
+    boolean beginsAtEnd(RouteSettings route) {
+        return route.start() == Start.LATEST
+                || "latest".equalsIgnoreCase(settings.options().get(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG));
     }
 
     /** Describes a failure by its first cause, which names the reason. */

@@ -10,26 +10,17 @@ import io.nexusd.model.bridge.BridgeSettings.EngineSettings;
 import io.nexusd.model.bridge.BridgeSettings.RouteSettings;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeClusterOptions;
-import org.apache.kafka.clients.admin.DescribeConfigsOptions;
-import org.apache.kafka.clients.admin.DescribeTopicsOptions;
-import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InvalidTopicException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.utils.Utils;
 
 /** Kafka. Topics have to exist, unless the brokers create them for producers. */
 public final class KafkaEngine implements Engine {
-    private static final int ANSWER_WITHIN_MS = (int) KafkaClients.ANSWER_WITHIN.toMillis();
-
     private final KafkaClients clients;
+    /** Null until a source is opened. */
+    private KafkaStarts starts;
 
     public KafkaEngine(EngineSettings settings) {
         clients = new KafkaClients(settings);
@@ -38,19 +29,21 @@ public final class KafkaEngine implements Engine {
     @Override
     public Sink openSink(RouteSettings route) throws EngineException {
         // A producer connects with its first record only.
-        try (Admin admin = clients.admin()) {
-            answer(admin.describeCluster(new DescribeClusterOptions().timeoutMs(ANSWER_WITHIN_MS))
-                    .nodes());
-        } catch (ExecutionException e) {
+        try (KafkaAdmin admin = new KafkaAdmin(clients.admin())) {
+            admin.requireBrokers();
+        } catch (KafkaException e) {
             throw clients.unavailable(e);
         }
-        return new KafkaSink(clients.producer(route));
+        return new KafkaSink(clients.producer(route), route.deadLetter().isEmpty());
     }
 
     @Override
     public Source openSource(RouteSettings route) throws EngineException {
-        Consumer<byte[], byte[]> consumer = clients.consumer(route);
-        KafkaSource source = new KafkaSource(consumer, route, clients::unavailable);
+        if (starts == null) {
+            starts = new KafkaStarts(route, clients.beginsAtEnd(route));
+        }
+        KafkaAdmin admin = new KafkaAdmin(clients.admin());
+        KafkaSource source = new KafkaSource(consumer(route, admin), admin, starts, route, clients::unavailable);
         try {
             source.subscribe();
             return source;
@@ -62,73 +55,43 @@ public final class KafkaEngine implements Engine {
 
     @Override
     public Table openTable(RouteSettings route) throws EngineException {
-        requireCompaction(route.table());
-        Consumer<byte[], byte[]> consumer = clients.consumer(route);
+        KafkaAdmin admin = new KafkaAdmin(clients.admin());
+        KafkaTable table = new KafkaTable(consumer(route, admin), admin, route.table(), clients::unavailable);
         try {
-            return new KafkaTable(consumer, route.table(), clients::unavailable);
+            table.open();
+            return table;
         } catch (EngineException | RuntimeException e) {
-            consumer.close(CloseOptions.timeout(KafkaClients.ANSWER_WITHIN));
+            table.close();
             throw e;
         }
     }
 
-    /** Otherwise Kafka would delete the retained messages of topics that do not change. */
-    private void requireCompaction(String topic) throws EngineException {
-        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        try (Admin admin = clients.admin()) {
-            String policy = answer(admin.describeConfigs(
-                                    List.of(resource), new DescribeConfigsOptions().timeoutMs(ANSWER_WITHIN_MS))
-                            .values()
-                            .get(resource))
-                    .get(TopicConfig.CLEANUP_POLICY_CONFIG)
-                    .value();
-            if (!policy.contains(TopicConfig.CLEANUP_POLICY_COMPACT)) {
-                throw new EngineException("topic '" + topic + "' has cleanup.policy=" + policy
-                        + ", which deletes old retained messages; set it to compact");
-            }
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof UnknownTopicOrPartitionException) {
-                throw new EngineException(
-                        "topic '" + topic + "' does not exist; create it with cleanup.policy=compact", e);
-            }
-            if (!(e.getCause() instanceof AuthorizationException)) {
-                throw clients.unavailable(e);
-            }
+    private Consumer<byte[], byte[]> consumer(RouteSettings route, KafkaAdmin closedOnFailure) throws EngineException {
+        try {
+            return clients.consumer(route);
+        } catch (EngineException | RuntimeException e) {
+            closedOnFailure.close();
+            throw e;
         }
     }
 
     @Override
     public String placement(OutboundRecord record) throws EngineException {
-        String topic = record.target();
-        try (Admin admin = clients.admin()) {
-            int partitions = answer(admin.describeTopics(
-                                    List.of(topic), new DescribeTopicsOptions().timeoutMs(ANSWER_WITHIN_MS))
-                            .topicNameValues()
-                            .get(topic))
-                    .partitions()
-                    .size();
+        try (KafkaAdmin admin = new KafkaAdmin(clients.admin())) {
+            TopicDescription topic = admin.describe(List.of(record.target())).get(record.target());
+            if (topic == null) {
+                return "the topic does not exist";
+            }
+            int partitions = topic.partitions().size();
             if (record.key().isEmpty()) {
                 return "any of " + partitions + " partitions";
             }
             int hash = Utils.murmur2(record.key().getBytes(StandardCharsets.UTF_8));
             return "partition " + Utils.toPositive(hash) % partitions + " of " + partitions;
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof UnknownTopicOrPartitionException) {
-                return "the topic does not exist";
-            }
-            if (e.getCause() instanceof InvalidTopicException) {
-                return "the name of the topic is invalid";
-            }
+        } catch (InvalidTopicException e) {
+            return "the name of the topic is invalid";
+        } catch (KafkaException e) {
             throw clients.unavailable(e);
-        }
-    }
-
-    private static <T> T answer(KafkaFuture<T> future) throws EngineException, ExecutionException {
-        try {
-            return future.get();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new EngineException("interrupted", e);
         }
     }
 }

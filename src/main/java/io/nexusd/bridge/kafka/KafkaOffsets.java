@@ -4,6 +4,7 @@ import io.nexusd.bridge.mapping.ContiguousOffsets;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiFunction;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
@@ -12,17 +13,33 @@ import org.apache.kafka.common.TopicPartition;
 /** Commits the positions of a consumer, each up to the first record that is not processed. Used by the thread of the consumer. */
 final class KafkaOffsets {
     private final Consumer<?, ?> consumer;
+    private final BiFunction<TopicPartition, Long, OffsetAndMetadata> positionOf;
     private final Map<TopicPartition, ContiguousOffsets> partitions = new HashMap<>();
     private final Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
 
-    KafkaOffsets(Consumer<?, ?> consumer) {
+    /**
+     * Creates the offsets.
+     *
+     * @param positionOf adds the metadata to an offset of a partition
+     */
+    KafkaOffsets(Consumer<?, ?> consumer, BiFunction<TopicPartition, Long, OffsetAndMetadata> positionOf) {
         this.consumer = consumer;
+        this.positionOf = positionOf;
+    }
+
+    /** Lets the consumer read a partition from an offset. */
+    void begin(TopicPartition partition, long offset) {
+        consumer.seek(partition, offset);
+        partitions.put(partition, new ContiguousOffsets(offset));
     }
 
     void received(TopicPartition partition, long offset) {
-        partitions
-                .computeIfAbsent(partition, first -> new ContiguousOffsets(offset))
-                .received(offset);
+        partitions.get(partition).received(offset);
+    }
+
+    /** Passes offsets without records, such as the markers of transactions. Their removal is then no gap. */
+    void skipTo(TopicPartition partition, long offset) {
+        partitions.get(partition).skipTo(offset);
     }
 
     /** Notes a processed record. That of a partition which another consumer has got has no effect. */
@@ -68,7 +85,7 @@ final class KafkaOffsets {
     private Map<TopicPartition, OffsetAndMetadata> changed() {
         Map<TopicPartition, OffsetAndMetadata> positions = new HashMap<>();
         partitions.forEach((partition, offsets) -> {
-            OffsetAndMetadata position = new OffsetAndMetadata(offsets.position());
+            OffsetAndMetadata position = positionOf.apply(partition, offsets.position());
             if (!position.equals(committed.get(partition))) {
                 positions.put(partition, position);
             }

@@ -4,6 +4,7 @@ import io.nexusd.bridge.engine.EngineException;
 import io.nexusd.bridge.engine.OutboundRecord;
 import io.nexusd.bridge.engine.RefusedException;
 import io.nexusd.bridge.engine.Sink;
+import io.nexusd.bridge.mapping.RecordHeaders;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -29,13 +30,20 @@ final class KafkaSink implements Sink {
     private static final Pattern TOPIC = Pattern.compile("(?!\\.{1,2}$)[a-zA-Z0-9._-]{1,249}");
 
     private final Producer<byte[], byte[]> producer;
+    private final boolean endsAtRefusal;
     /** Why the producer has ended; null while it works. Written by the thread of the producer. */
     private final AtomicReference<EngineException> end = new AtomicReference<>();
 
     /** The last valid topic, null before the first record. */
     private String lastTopic;
 
-    KafkaSink(Producer<byte[], byte[]> producer) {
+    /**
+     * Creates a sink. It owns the producer.
+     *
+     * @param endsAtRefusal whether a refused record is written again later, so that none may pass it
+     */
+    KafkaSink(Producer<byte[], byte[]> producer, boolean endsAtRefusal) {
+        this.endsAtRefusal = endsAtRefusal;
         this.producer = producer;
     }
 
@@ -69,9 +77,10 @@ final class KafkaSink implements Sink {
 
     private static ProducerRecord<byte[], byte[]> message(OutboundRecord record) {
         byte[] key = record.key().isEmpty() ? null : record.key().getBytes(StandardCharsets.UTF_8);
-        ProducerRecord<byte[], byte[]> message =
-                new ProducerRecord<>(record.target(), null, record.timestampMs(), key, record.payload());
-        record.headers().forEach((name, value) -> message.headers().add(name, value.getBytes(StandardCharsets.UTF_8)));
+        ProducerRecord<byte[], byte[]> message = new ProducerRecord<>(
+                record.target(), null, record.timestampMs() < 0 ? null : record.timestampMs(), key, record.payload());
+        RecordHeaders.fields(record.headers())
+                .forEach(field -> message.headers().add(field.name(), field.bytes()));
         return message;
     }
 
@@ -83,6 +92,9 @@ final class KafkaSink implements Sink {
                 || failure instanceof InvalidRecordException
                 || failure instanceof InvalidTimestampException
                 || failure instanceof InvalidTopicException) {
+            if (endsAtRefusal && end.compareAndSet(null, new EngineException(text, failure))) {
+                close();
+            }
             return new RefusedException(text);
         }
         EngineException problem = new EngineException(text, failure);

@@ -1,13 +1,13 @@
 package io.nexusd.bridge.kafka;
 
 import io.nexusd.bridge.engine.EngineException;
+import io.nexusd.bridge.engine.Gap;
 import io.nexusd.bridge.engine.InboundRecord;
 import io.nexusd.bridge.engine.Source;
 import io.nexusd.bridge.mapping.BridgeHeaders;
+import io.nexusd.bridge.mapping.RecordHeaders;
 import io.nexusd.model.bridge.BridgeSettings.RouteSettings;
-import io.nexusd.model.bridge.BridgeSettings.Start;
 import io.nexusd.model.bridge.TopicRule;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,7 +15,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,22 +25,36 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RebalanceInProgressException;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
 
 /** Reads the partitions that the group of a route gives to this consumer. */
 final class KafkaSource implements Source {
     private static final long COMMIT_NS = TimeUnit.SECONDS.toNanos(1);
-    /** Without records for this time, the source asks whether the brokers are still there. */
+    /** Without records for this time, the source asks whether the brokers and topics are still there. */
     private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(5);
 
+    /** Records are passed on only if their topic had the expected id within this time. */
+    private static final long VERIFIED_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
     private final Consumer<byte[], byte[]> consumer;
+    private final KafkaCatalog catalog;
+    private final KafkaStarts starts;
+    /** The ids that the topics had when their partitions were assigned. */
+    private final Map<String, String> topicIds = new HashMap<>();
+
+    private final List<Gap> gaps = new ArrayList<>();
     private final RouteSettings route;
     private final Function<Throwable, EngineException> unavailable;
     private final KafkaOffsets offsets;
@@ -54,28 +68,36 @@ final class KafkaSource implements Source {
     private long answeredNs = System.nanoTime();
 
     /**
-     * Creates the source. It owns the consumer.
+     * Creates the source. It owns the consumer and the catalog.
      *
      * @param unavailable describes a failure of the consumer
      */
     KafkaSource(
-            Consumer<byte[], byte[]> consumer, RouteSettings route, Function<Throwable, EngineException> unavailable) {
+            Consumer<byte[], byte[]> consumer,
+            KafkaCatalog catalog,
+            KafkaStarts starts,
+            RouteSettings route,
+            Function<Throwable, EngineException> unavailable) {
         this.consumer = consumer;
         this.route = route;
         this.unavailable = unavailable;
-        offsets = new KafkaOffsets(consumer);
+        this.catalog = catalog;
+        this.starts = starts;
+        offsets = new KafkaOffsets(
+                consumer, (partition, offset) -> starts.position(offset, topicIds.get(partition.topic())));
     }
 
     /** Joins the group. Fails if there is no topic for the route. */
     void subscribe() throws EngineException {
         Pattern topics = topics(route);
         Map<String, List<PartitionInfo>> matching;
-        Map<TopicPartition, Long> starts;
         try {
             matching = new HashMap<>(consumer.listTopics(KafkaClients.ANSWER_WITHIN));
             matching.keySet().removeIf(topics.asMatchPredicate().negate());
             // Now, because the route is ready some seconds before the group assigns its partitions.
-            starts = route.start() == Start.LATEST ? endsOfNew(matching.values()) : Map.of();
+            if (starts.needsEnds()) {
+                beginAtEnds(matching);
+            }
         } catch (KafkaException e) {
             throw unavailable.apply(e);
         }
@@ -86,8 +108,8 @@ final class KafkaSource implements Source {
         consumer.subscribe(topics, new ConsumerRebalanceListener() {
             @Override
             public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
-                if (route.start() == Start.LATEST) {
-                    beginAt(starts, partitions);
+                if (!partitions.isEmpty()) {
+                    begin(partitions);
                 }
             }
 
@@ -119,32 +141,42 @@ final class KafkaSource implements Source {
         return Pattern.compile("(?!" + Pattern.quote(route.deadLetter()) + "$)(?:" + names + ")");
     }
 
-    /** The ends of the partitions that are new to the group. */
-    private Map<TopicPartition, Long> endsOfNew(Collection<List<PartitionInfo>> topics) {
-        List<TopicPartition> partitions = topics.stream()
+    /** Commits the ends of the partitions that are new to the group, so that a successor does not begin at later ones. */
+    private void beginAtEnds(Map<String, List<PartitionInfo>> topics) {
+        Set<TopicPartition> partitions = topics.values().stream()
                 .flatMap(List::stream)
                 .map(info -> new TopicPartition(info.topic(), info.partition()))
-                .toList();
-        return consumer.endOffsets(withoutPosition(partitions), KafkaClients.ANSWER_WITHIN);
-    }
-
-    private List<TopicPartition> withoutPosition(Collection<TopicPartition> partitions) {
-        Map<TopicPartition, OffsetAndMetadata> known = consumer.committed(new HashSet<>(partitions));
-        return partitions.stream()
-                .filter(partition -> known.get(partition) == null)
-                .toList();
-    }
-
-    /** Commits the start of partitions that are still new to the group, so that a successor does not begin at a later one. */
-    private void beginAt(Map<TopicPartition, Long> starts, Collection<TopicPartition> assigned) {
-        Map<TopicPartition, OffsetAndMetadata> positions = new HashMap<>();
-        for (TopicPartition partition : withoutPosition(assigned)) {
-            // A partition that was created after the start of the route has only later records.
-            long start = starts.getOrDefault(partition, 0L);
-            consumer.seek(partition, start);
-            positions.put(partition, new OffsetAndMetadata(start));
+                .collect(Collectors.toSet());
+        List<TopicPartition> fresh = starts.newToGroup(partitions, consumer.committed(partitions));
+        if (fresh.isEmpty() || catalog.hasLostPositions(route.group())) {
+            starts.beginAt(Map.of(), Map.of());
+            return;
         }
-        consumer.commitSync(positions);
+        Map<String, String> ids = catalog.ids(topics.keySet());
+        try {
+            consumer.commitSync(
+                    starts.beginAt(consumer.endOffsets(fresh, KafkaClients.ANSWER_WITHIN), ids),
+                    KafkaClients.ANSWER_WITHIN);
+        } catch (CommitFailedException | RebalanceInProgressException | UnknownMemberIdException e) {
+            // The group has members, and accepts the positions with the assignment.
+        }
+    }
+
+    private void begin(Collection<TopicPartition> assigned) {
+        catalog.ids(topicsOf(assigned)).forEach(topicIds::putIfAbsent);
+        Map<TopicPartition, OffsetAndMetadata> committed = consumer.committed(new HashSet<>(assigned));
+        List<TopicPartition> fresh = new ArrayList<>();
+        for (TopicPartition partition : assigned) {
+            starts.offset(partition, topicIds.get(partition.topic()), committed.get(partition))
+                    .ifPresentOrElse(offset -> offsets.begin(partition, offset), () -> fresh.add(partition));
+        }
+        consumer.beginningOffsets(fresh, KafkaClients.ANSWER_WITHIN).forEach(offsets::begin);
+        // Also without records: only a position shows later that some were removed.
+        offsets.commitNow();
+    }
+
+    private static Set<String> topicsOf(Collection<TopicPartition> partitions) {
+        return partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
     }
 
     @Override
@@ -161,12 +193,13 @@ final class KafkaSource implements Source {
         }
         List<InboundRecord> records = new ArrayList<>();
         while (records.size() < room && !waiting.isEmpty()) {
-            records.add(inbound(waiting.remove()));
+            ConsumerRecord<byte[], byte[]> record = waiting.remove();
+            records.add(inbound(record, topicIds.get(record.topic())));
         }
         return records;
     }
 
-    private void read(int limit, Duration wait) {
+    private void read(int limit, Duration wait) throws EngineException {
         long now = System.nanoTime();
         if (now - committedNs > COMMIT_NS) {
             committedNs = now;
@@ -179,50 +212,104 @@ final class KafkaSource implements Source {
         } else {
             consumer.resume(consumer.paused());
         }
-        ConsumerRecords<byte[], byte[]> records = consumer.poll(hasEnough || !waiting.isEmpty() ? Duration.ZERO : wait);
+        ConsumerRecords<byte[], byte[]> records;
+        try {
+            records = consumer.poll(hasEnough || !waiting.isEmpty() ? Duration.ZERO : wait);
+        } catch (OffsetOutOfRangeException e) {
+            verifyTopics();
+            recover(e);
+            return;
+        }
+        if (System.nanoTime() - answeredNs > (records.isEmpty() ? SILENCE_NS : VERIFIED_NS)) {
+            verifyTopics();
+        }
         for (ConsumerRecord<byte[], byte[]> record : records) {
             offsets.received(partition(record), record.offset());
             waiting.add(record);
         }
-        if (!records.isEmpty()) {
-            answeredNs = now;
-        } else if (now - answeredNs > SILENCE_NS) {
-            requireAnswer();
-            answeredNs = System.nanoTime();
-        }
+        records.nextOffsets().forEach((partition, next) -> offsets.skipTo(partition, next.offset()));
     }
 
-    /** A consumer does not report that it has lost its brokers. */
-    private void requireAnswer() {
-        Set<TopicPartition> assigned = consumer.assignment();
-        if (assigned.isEmpty()) {
+    /** A consumer reports neither that it has lost its brokers, nor that it continues at its old offset in a new topic of the same name. */
+    private void verifyTopics() throws EngineException {
+        if (topicIds.isEmpty()) {
             consumer.listTopics(KafkaClients.ANSWER_WITHIN);
         } else {
-            consumer.committed(Set.of(assigned.iterator().next()), KafkaClients.ANSWER_WITHIN);
+            Map<String, String> current = catalog.ids(topicIds.keySet());
+            List<String> deleted = topicIds.keySet().stream()
+                    .filter(topic -> !topicIds.get(topic).equals(current.get(topic)))
+                    .toList();
+            if (!deleted.isEmpty()) {
+                offsets.forget(consumer.assignment().stream()
+                        .filter(partition -> deleted.contains(partition.topic()))
+                        .toList());
+                deleted.forEach(topic -> gaps.add(new Gap(0, "topic '" + topic + "' was deleted")));
+                throw new EngineException("the topics " + deleted + " were deleted");
+            }
         }
+        answeredNs = System.nanoTime();
+    }
+
+    /** Continues in partitions that no longer have the offset of the consumer. */
+    private void recover(OffsetOutOfRangeException failure) {
+        Map<TopicPartition, OffsetAndMetadata> divergent =
+                failure instanceof LogTruncationException truncation ? truncation.divergentOffsets() : Map.of();
+        consumer.beginningOffsets(failure.partitions(), KafkaClients.ANSWER_WITHIN)
+                .forEach((partition, first) -> {
+                    long wanted = failure.offsetOutOfRangePartitions().get(partition);
+                    if (wanted < first) {
+                        gaps.add(new Gap(
+                                first - wanted,
+                                "partition " + partition + " has removed the unread offsets " + wanted + " to "
+                                        + (first - 1)));
+                        consumer.seek(partition, first);
+                        offsets.skipTo(partition, first);
+                    } else {
+                        gaps.add(new Gap(
+                                0, "partition " + partition + " has lost its last records before offset " + wanted));
+                        offsets.begin(
+                                partition,
+                                divergent.containsKey(partition)
+                                        ? divergent.get(partition).offset()
+                                        : first);
+                    }
+                });
+    }
+
+    @Override
+    public List<Gap> takeGaps() {
+        List<Gap> found = List.copyOf(gaps);
+        gaps.clear();
+        return found;
     }
 
     private static TopicPartition partition(ConsumerRecord<?, ?> record) {
         return new TopicPartition(record.topic(), record.partition());
     }
 
-    static InboundRecord inbound(ConsumerRecord<byte[], byte[]> record) {
-        Map<String, String> headers = new LinkedHashMap<>();
-        record.headers().forEach(header -> headers.put(header.key(), text(header.value())));
+    static InboundRecord inbound(ConsumerRecord<byte[], byte[]> record, String topicId) {
+        RecordHeaders all = new RecordHeaders();
+        record.headers()
+                .forEach(header -> all.add(header.key(), header.value() == null ? new byte[0] : header.value()));
+        Map<String, String> headers = all.toMap(RecordHeaders.Primary.LAST);
         InboundRecord inbound = new InboundRecord(
                 record.topic(),
                 String.valueOf(record.partition()),
                 record.offset(),
-                text(record.key()),
+                key(record.key()),
                 record.value() == null ? new byte[0] : record.value(),
                 headers,
-                record.timestamp());
+                record.timestamp(),
+                // A partition that has lost its end uses offsets again, under another leader.
+                topicId + "/" + record.leaderEpoch().orElse(0) + "/" + record.timestamp());
         headers.putIfAbsent(BridgeHeaders.ID, inbound.position());
         return inbound;
     }
 
-    private static String text(byte[] bytes) {
-        return bytes == null ? "" : new String(bytes, StandardCharsets.UTF_8);
+    private static String key(byte[] bytes) {
+        return bytes == null
+                ? ""
+                : RecordHeaders.text(bytes).orElseGet(() -> HexFormat.of().formatHex(bytes));
     }
 
     @Override
@@ -236,6 +323,7 @@ final class KafkaSource implements Source {
         try {
             offsets.commitNow();
         } finally {
+            catalog.close();
             consumer.close(CloseOptions.timeout(KafkaClients.ANSWER_WITHIN));
         }
     }

@@ -1,5 +1,10 @@
 package io.nexusd.bridge.mapping;
 
+import io.nexusd.bridge.engine.InboundRecord;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
 /** The headers that the bridge adds. */
 public final class BridgeHeaders {
     /** The id of the message. */
@@ -29,5 +34,32 @@ public final class BridgeHeaders {
     /** The name of the message or record that could not be delivered. */
     public static final String DEAD_LETTER_TOPIC = "nexusd-dead-letter-topic";
 
+    /** Precedes the name of a publisher's header that the record of a retained message needs for itself. */
+    private static final String KEPT = "nexusd-kept-";
+
+    private static final Set<String> OF_TABLES =
+            Set.of(ID, TOPIC, SOURCE, TIME, EXPIRES, VIA, CONTENT_TYPE, CORRELATION_ID);
+
     private BridgeHeaders() {}
+
+    /** Returns the value of {@link #RECORD}. */
+    public static String record(InboundRecord record) {
+        return record.name() + " " + record.partition() + " " + record.offset();
+    }
+
+    /** Returns a copy of the headers of a retained message in which none has a meaning for a table. */
+    public static Map<String, String> protect(Map<String, String> headers) {
+        Map<String, String> renamed = new LinkedHashMap<>();
+        headers.forEach((name, value) ->
+                renamed.put(OF_TABLES.contains(name) || name.startsWith(KEPT) ? KEPT + name : name, value));
+        return renamed;
+    }
+
+    /** The reverse of {@link #protect}. */
+    static Map<String, String> unprotect(Map<String, String> headers) {
+        Map<String, String> original = new LinkedHashMap<>();
+        headers.forEach(
+                (name, value) -> original.put(name.startsWith(KEPT) ? name.substring(KEPT.length()) : name, value));
+        return original;
+    }
 }

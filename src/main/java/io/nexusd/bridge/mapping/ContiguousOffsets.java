@@ -34,6 +34,11 @@ public final class ContiguousOffsets {
         next = offset + 1;
     }
 
+    /** Notes that there are no further records before an offset. */
+    public void skipTo(long offset) {
+        next = Math.max(next, offset);
+    }
+
     /** Notes a processed record. A record that was not received, or is processed already, has no effect. */
     public void processed(long offset) {
         open.remove(offset);

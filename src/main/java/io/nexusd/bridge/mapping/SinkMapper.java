@@ -33,6 +33,7 @@ public final class SinkMapper {
     private final Identity bridge;
     private final RouteSettings route;
     private final String routeName;
+    private final boolean isBucket;
     /** The way of a message that comes from the mesh itself. */
     private final String firstVia;
     /** The rules of the last topics. */
@@ -41,6 +42,7 @@ public final class SinkMapper {
     public SinkMapper(Identity bridge, RouteSettings route) {
         this.bridge = bridge;
         this.route = route;
+        isBucket = route.direction() == Direction.RETAINED && route.table().startsWith(Subjects.BUCKETS);
         routeName = bridge.name() + "/" + route.name();
         firstVia = Via.NONE.writtenBy(bridge.cluster(), bridge.name()).toString();
     }
@@ -73,7 +75,8 @@ public final class SinkMapper {
     private Decision<OutboundRecord> forward(MeshMessage message, NameTemplate to, List<String> wildcards, Via via) {
         String key = route.key().keyOf(message.topic(), message.source(), message.correlationId(), message.headers());
         try {
-            String target = to.fill(new NameTemplate.Parts(wildcards, message.topic(), key, message.headers()));
+            String target = to.fill(new NameTemplate.Parts(
+                    wildcards, message.topic(), isBucket ? Subjects.keyOf(key) : key, message.headers()));
             boolean isClearing = route.direction() == Direction.RETAINED && message.payload().length == 0;
             return new Forward<>(new OutboundRecord(
                     target,

@@ -29,7 +29,9 @@ public final class SourceMapper {
     /** Decides about a record. */
     public Decision<Message> map(InboundRecord record) {
         Via via = Via.of(record.headers().get(BridgeHeaders.VIA));
-        if (via.hops() > route.maxHops() || via.hasPassed(bridge.cluster())) {
+        if (via.hops() > route.maxHops()
+                || via.hasPassed(bridge.cluster())
+                || record.name().equals(route.deadLetter())) {
             return new Skip<>(Skipped.LOOP);
         }
         for (TopicRule rule : route.topics()) {
@@ -55,14 +57,14 @@ public final class SourceMapper {
             return new Reject<>(problem.get());
         }
         Map<String, String> headers = new LinkedHashMap<>(record.headers());
-        String contentType = headers.remove(BridgeHeaders.CONTENT_TYPE);
-        String correlationId = headers.remove(BridgeHeaders.CORRELATION_ID);
+        String contentType = RecordHeaders.take(headers, BridgeHeaders.CONTENT_TYPE);
+        String correlationId = RecordHeaders.take(headers, BridgeHeaders.CORRELATION_ID);
         headers.put(BridgeHeaders.VIA, via.readBy(bridge.name()).toString());
-        headers.put(BridgeHeaders.RECORD, record.name() + " " + record.partition() + " " + record.offset());
+        headers.put(BridgeHeaders.RECORD, BridgeHeaders.record(record));
         headers.putIfAbsent(BridgeHeaders.TIME, String.valueOf(record.timestampMs()));
         return new Forward<>(Message.of(topic, record.payload())
-                .contentType(contentType == null ? "" : contentType)
-                .correlationId(correlationId == null ? "" : correlationId)
+                .contentType(contentType)
+                .correlationId(correlationId)
                 .headers(headers));
     }
 }

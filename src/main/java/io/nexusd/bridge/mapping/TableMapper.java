@@ -17,6 +17,8 @@ import java.util.Map;
  * version. Immutable.
  */
 public final class TableMapper {
+    private static final int MAX_ID_CHARS = 512;
+
     private final RouteSettings route;
 
     public TableMapper(RouteSettings route) {
@@ -40,21 +42,22 @@ public final class TableMapper {
             return new Skip<>(Skipped.FILTER);
         }
         Map<String, String> headers = new LinkedHashMap<>(record.headers());
-        long publishedMs = number(headers.remove(BridgeHeaders.TIME), record.timestampMs());
+        // A record without a time is older than all others.
+        long publishedMs = Math.max(1, number(headers.remove(BridgeHeaders.TIME), record.timestampMs()));
         long expiresMs = number(headers.remove(BridgeHeaders.EXPIRES), Long.MAX_VALUE);
-        if (expiresMs <= nowMs) {
+        if (expiresMs <= Math.max(nowMs, publishedMs)) {
             return new Skip<>(Skipped.EXPIRED);
         }
         String id = headers.remove(BridgeHeaders.ID);
         String source = headers.remove(BridgeHeaders.SOURCE);
-        String contentType = headers.remove(BridgeHeaders.CONTENT_TYPE);
-        String correlationId = headers.remove(BridgeHeaders.CORRELATION_ID);
+        String contentType = RecordHeaders.take(headers, BridgeHeaders.CONTENT_TYPE);
+        String correlationId = RecordHeaders.take(headers, BridgeHeaders.CORRELATION_ID);
         headers.remove(BridgeHeaders.TOPIC);
         headers.remove(BridgeHeaders.VIA);
         Message message = Message.of(topic, record.payload())
-                .contentType(contentType == null ? "" : contentType)
-                .correlationId(correlationId == null ? "" : correlationId)
-                .headers(headers);
+                .contentType(contentType)
+                .correlationId(correlationId)
+                .headers(BridgeHeaders.unprotect(headers));
         return new Forward<>(new RetainedMessage(
                 expiresMs == Long.MAX_VALUE
                         ? message
@@ -62,8 +65,14 @@ public final class TableMapper {
                 new RetainedVersion(
                         publishedMs,
                         source == null ? "" : source,
-                        id == null ? record.position() : id,
+                        id == null ? idOf(record) : id,
                         record.payload().length == 0)));
+    }
+
+    /** The position, without the beginning of a name that is too long for an id. */
+    private static String idOf(InboundRecord record) {
+        String position = record.position();
+        return position.substring(Math.max(0, position.length() - MAX_ID_CHARS));
     }
 
     private static long number(String text, long otherwise) {

@@ -8,89 +8,198 @@ import io.nats.client.api.PublishAck;
 import io.nats.client.impl.Headers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
- * Publishes records to JetStream, and matches the answers of the server by a number in their subject. The client library can do this too, but
- * parses each answer completely, which takes more time than to write the record.
+ * Publishes records to JetStream in order, and matches the answers of the server by a number in their subject. The client library can do this
+ * too, but parses each answer completely, which takes more time than to write the record.
+ *
+ * <p>The server treats each record on its own. To keep a record from passing one that was not stored, the writer sends nothing after a failure,
+ * and waits while the fate of a record is in doubt. Called by the threads of the route and of the connection.
  */
 final class JetStreamWriter {
+    /** A replicated stream knows the id of a record from an attempt that it has not stored. */
+    static final class SpentIdException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        SpentIdException() {
+            super("the stream knows the id of the record, but has not stored it");
+        }
+    }
+
+    private static final class Write {
+        private final CompletableFuture<Void> stored = new CompletableFuture<>();
+        private String subject;
+        private Headers headers;
+        private byte[] payload;
+        private boolean isDoubtful;
+        private long sentNs;
+
+        private int bytes() {
+            return subject.length() + headers.serializedLength() + payload.length;
+        }
+    }
+
     private static final int DECIMAL = 10;
+    /** In a cluster, a later answer can mean that the leader is gone. Its successor must not get the next records first. */
+    private static final long LATE_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    /** Records for a leader that is gone are never answered. */
+    private static final int SILENCE_S = 5;
 
     private final Connection connection;
+    private final boolean isClustered;
+    private final Predicate<Exception> isFinal;
     /** What the subjects of the answers have before the number. */
     private final String inbox;
-    /** By number. Filled by the thread that writes, emptied by those of the connection; has as many entries as the route has records in flight. */
-    private final Map<Long, CompletableFuture<Void>> unanswered = new ConcurrentHashMap<>();
+    /** The window of the route limits this queue and the next. */
+    private final Deque<Write> unsent = new ArrayDeque<>();
+    /** By number, the oldest first. */
+    private final Map<Long, Write> unanswered = new LinkedHashMap<>();
 
     private long written;
+    private long openBytes;
+    private long answeredNs;
+    private boolean isInDoubt;
+    /** Why nothing more is sent; null while the writer works. */
+    private IOException end;
 
-    JetStreamWriter(Connection connection) {
+    /**
+     * Creates a writer.
+     *
+     * @param isFinal whether no record may follow one with this failure
+     */
+    JetStreamWriter(Connection connection, Predicate<Exception> isFinal) {
         this.connection = connection;
+        this.isFinal = isFinal;
+        isClustered = connection.getServerInfo().getCluster() != null;
         inbox = connection.createInbox() + ".";
         connection.addConnectionListener((changed, event) -> {
             if (event == Events.DISCONNECTED || event == Events.CLOSED) {
-                onDisconnected();
+                abandon("the connection to the NATS server was lost");
             }
         });
         connection.createDispatcher(this::onAnswer).subscribe(inbox + "*");
+        if (isClustered) {
+            watch();
+        }
     }
 
     /**
      * Writes a record.
      *
+     * @param isDoubtful whether the next record has to wait for the answer to this one
      * @return completes on a thread of the connection when the record is stored; fails with a {@link JetStreamApiException} if the stream refuses
-     *     the record, and with an {@link IOException} if the connection has ended, or there is no stream
+     *     the record, and with an {@link IOException} if the writer has ended, or there is no stream
      */
-    CompletionStage<Void> write(String subject, Headers headers, byte[] payload) {
-        Long number = written++;
-        CompletableFuture<Void> stored = new CompletableFuture<>();
-        unanswered.put(number, stored);
-        try {
-            connection.publish(subject, inbox + number, headers, payload);
-        } catch (IllegalStateException e) {
-            unanswered.remove(number);
-            stored.completeExceptionally(new IOException(e.getMessage(), e));
+    synchronized CompletionStage<Void> write(String subject, Headers headers, byte[] payload, boolean isDoubtful) {
+        if (end != null) {
+            return CompletableFuture.failedFuture(end);
         }
-        return stored;
+        Write write = new Write();
+        write.subject = subject;
+        write.headers = headers;
+        write.payload = payload;
+        write.isDoubtful = isDoubtful;
+        unsent.add(write);
+        openBytes += write.bytes();
+        send();
+        return write.stored;
     }
 
-    private void onAnswer(Message answer) {
-        String subject = answer.getSubject();
-        CompletableFuture<Void> stored =
-                unanswered.remove(Long.parseLong(subject, inbox.length(), subject.length(), DECIMAL));
-        if (stored == null) {
+    /** The number of records without an answer. */
+    synchronized int openRecords() {
+        return unsent.size() + unanswered.size();
+    }
+
+    /** Their size. */
+    synchronized long openBytes() {
+        return openBytes;
+    }
+
+    private void send() {
+        if (unsent.isEmpty()) {
             return;
         }
+        long now = System.nanoTime();
+        if (unanswered.isEmpty()) {
+            answeredNs = now;
+        } else if (isClustered && now - unanswered.values().iterator().next().sentNs > LATE_NS) {
+            return;
+        }
+        while (!isInDoubt && !unsent.isEmpty()) {
+            Write write = unsent.remove();
+            long number = written++;
+            write.sentNs = now;
+            isInDoubt = write.isDoubtful;
+            unanswered.put(number, write);
+            try {
+                connection.publish(write.subject, inbox + number, write.headers, write.payload);
+            } catch (IllegalStateException | IllegalArgumentException e) {
+                abandon(e.getMessage());
+            }
+        }
+    }
+
+    private synchronized void onAnswer(Message answer) {
+        String subject = answer.getSubject();
+        Write write = unanswered.remove(Long.parseLong(subject, inbox.length(), subject.length(), DECIMAL));
+        if (write == null) {
+            return;
+        }
+        answeredNs = System.nanoTime();
+        openBytes -= write.bytes();
+        isInDoubt &= !write.isDoubtful;
         try {
             check(answer);
-            stored.complete(null);
+            write.stored.complete(null);
         } catch (IOException | JetStreamApiException e) {
-            stored.completeExceptionally(e);
+            write.stored.completeExceptionally(e);
+            if (isFinal.test(e)) {
+                stop(e.getMessage());
+            }
         }
+        send();
     }
 
     private static void check(Message answer) throws IOException, JetStreamApiException {
         if (answer.isStatusMessage()) {
-            throw new IOException(
-                    "no stream has this subject (" + answer.getStatus().getMessageWithCode() + ")");
+            throw new IOException("no stream has this subject, or it has no leader ("
+                    + answer.getStatus().getMessageWithCode() + ")");
         }
         String text = new String(answer.getData(), StandardCharsets.ISO_8859_1);
         if (!text.startsWith("{\"stream\":\"") || text.contains("\"error\"")) {
             PublishAck unused = new PublishAck(answer);
+        } else if (text.contains("\"seq\":0,")) {
+            throw new SpentIdException();
         }
     }
 
-    private void onDisconnected() {
-        IOException failure = new IOException("the connection to the NATS server was lost");
-        unanswered.keySet().forEach(number -> {
-            CompletableFuture<Void> stored = unanswered.remove(number);
-            if (stored != null) {
-                stored.completeExceptionally(failure);
-            }
-        });
+    private synchronized void watch() {
+        if (!unanswered.isEmpty() && System.nanoTime() - answeredNs > TimeUnit.SECONDS.toNanos(SILENCE_S)) {
+            abandon("the stream has not answered for " + SILENCE_S + " seconds");
+        } else if (end == null) {
+            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(this::watch);
+        }
+    }
+
+    private void stop(String reason) {
+        if (end == null) {
+            end = new IOException(reason);
+        }
+        unsent.forEach(write -> write.stored.completeExceptionally(end));
+        unsent.clear();
+    }
+
+    private synchronized void abandon(String reason) {
+        stop(reason);
+        unanswered.values().forEach(write -> write.stored.completeExceptionally(end));
+        unanswered.clear();
     }
 }

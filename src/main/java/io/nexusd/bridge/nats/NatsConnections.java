@@ -17,6 +17,9 @@ import java.util.Properties;
 
 /** Opens connections to NATS servers. Files are read for each connection. */
 final class NatsConnections {
+    /** The line that delivers a record is longer than the one that published it, for which the default of the library is made. */
+    static final int MAX_LINE_BYTES = 128 << 10;
+
     private static final Duration CONNECT_WITHIN = Duration.ofSeconds(5);
     /** A connection without an answer ends after two of them. */
     private static final Duration PING_INTERVAL = Duration.ofSeconds(5);
@@ -33,8 +36,17 @@ final class NatsConnections {
      * @param name appears in the tools of the server
      */
     Connection open(String name) throws EngineException {
+        return open(name, false);
+    }
+
+    /** As {@link #open(String)}, for a connection that receives stored records. */
+    Connection openForReading(String name) throws EngineException {
+        return open(name, true);
+    }
+
+    private Connection open(String name, boolean isReading) throws EngineException {
         try {
-            return Nats.connect(options(name));
+            return Nats.connect(options(name, isReading));
         } catch (IOException | IllegalStateException | GeneralSecurityException e) {
             throw new EngineException("cannot connect to " + settings.servers() + " (" + e.getMessage() + ")", e);
         } catch (InterruptedException e) {
@@ -43,7 +55,7 @@ final class NatsConnections {
         }
     }
 
-    private Options options(String name) throws IOException, GeneralSecurityException {
+    private Options options(String name, boolean isReading) throws IOException, GeneralSecurityException {
         Options.Builder options = new Options.Builder()
                 .servers(settings.servers().stream().map(this::url).toArray(String[]::new))
                 .connectionName(name)
@@ -70,6 +82,9 @@ final class NatsConnections {
             Properties properties = new Properties();
             properties.putAll(settings.options());
             options.properties(properties);
+        }
+        if (isReading) {
+            options.dataPortType(OpaqueHeadersPort.class.getName()).maxControlLine(MAX_LINE_BYTES);
         }
         return options.build();
     }

@@ -16,6 +16,8 @@ import java.util.List;
 /** NATS JetStream. Streams have to exist; the subject of a record selects its stream. */
 public final class NatsEngine implements Engine {
     private final NatsConnections connections;
+    private final NatsConsumers.Memory memory = new NatsConsumers.Memory();
+    private final RecordIds ids = new RecordIds();
 
     public NatsEngine(EngineSettings settings) {
         connections = new NatsConnections(settings);
@@ -23,25 +25,28 @@ public final class NatsEngine implements Engine {
 
     @Override
     public Sink openSink(RouteSettings route) throws EngineException {
-        return new NatsSink(connections.open("nexusd-bridge " + route.name()));
+        return new NatsSink(
+                connections.open("nexusd-bridge " + route.name()),
+                ids,
+                route.deadLetter().isEmpty());
     }
 
     @Override
     public Source openSource(RouteSettings route) throws EngineException {
-        Connection connection = connections.open("nexusd-bridge " + route.name());
+        Connection connection = connections.openForReading("nexusd-bridge " + route.name());
         try {
-            return new NatsSource(connection, NatsConsumers.open(connection, route), route);
-        } catch (IOException | JetStreamApiException | EngineException e) {
+            return new NatsSource(connection, NatsConsumers.open(connection, route, memory), route);
+        } catch (IOException | JetStreamApiException | EngineException | RuntimeException e) {
             throw closed(connection, e);
         }
     }
 
     @Override
     public Table openTable(RouteSettings route) throws EngineException {
-        Connection connection = connections.open("nexusd-bridge " + route.name());
+        Connection connection = connections.openForReading("nexusd-bridge " + route.name());
         try {
             return new NatsTable(connection, route);
-        } catch (IOException | JetStreamApiException | EngineException e) {
+        } catch (IOException | JetStreamApiException | EngineException | RuntimeException e) {
             throw closed(connection, e);
         }
     }

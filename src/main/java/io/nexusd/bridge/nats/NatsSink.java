@@ -8,53 +8,81 @@ import io.nexusd.bridge.engine.OutboundRecord;
 import io.nexusd.bridge.engine.RefusedException;
 import io.nexusd.bridge.engine.Sink;
 import io.nexusd.bridge.mapping.BridgeHeaders;
-import java.util.Map;
+import io.nexusd.bridge.mapping.RecordHeaders;
+import io.nexusd.bridge.mapping.Subjects;
+import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 
-/** Publishes records to JetStream. The server recognizes a record that it already has by the id of its message. */
+/** Publishes records to JetStream. The server recognizes a record that it already has by its id. */
 final class NatsSink implements Sink {
     /** Errors of the server that concern the record: it, or its headers, are larger than the stream allows. */
     private static final Set<Integer> REFUSALS = Set.of(10054, 10097);
 
     private static final byte[] NOTHING = {};
-    private static final char DELETE = 127;
+    /** The server ends a connection with a line of more than 4096 bytes, which also has the subject of the answer. */
+    private static final int MAX_SUBJECT_BYTES = 4000;
+    /** Subjects on which a record would be a command to the server. */
+    private static final Pattern COMMANDS = Pattern.compile("\\$(SYS|JS\\.ACK|JS(\\.[^.]+)?\\.API)\\.(?!\\$KV\\.)");
 
     private final Connection connection;
+    private final RecordIds ids;
+    private final boolean endsAtRefusal;
     private final JetStreamWriter writer;
+    private final StreamRoom room;
+    private boolean hasRefused;
 
-    NatsSink(Connection connection) {
+    /**
+     * Creates a sink. It owns the connection.
+     *
+     * @param endsAtRefusal whether a refused record is written again later, so that none may pass it
+     */
+    NatsSink(Connection connection, RecordIds ids, boolean endsAtRefusal) {
         this.connection = connection;
-        writer = new JetStreamWriter(connection);
+        this.ids = ids;
+        this.endsAtRefusal = endsAtRefusal;
+        writer = new JetStreamWriter(connection, failure -> endsAtRefusal || !isRefusal(failure));
+        room = new StreamRoom(connection, writer);
     }
 
     @Override
     public CompletionStage<?> write(OutboundRecord record) {
+        if (hasRefused && endsAtRefusal) {
+            return CompletableFuture.failedFuture(new EngineException("an earlier record was refused"));
+        }
         byte[] payload = record.payload() == null ? NOTHING : record.payload();
-        NatsHeaders headers;
+        NatsHeaders headers = headers(record);
+        int size = payload.length + headers.serializedLength();
         try {
-            headers = headers(record);
-            check(record.target(), payload.length + headers.serializedLength());
+            check(record.target(), size);
         } catch (RefusedException e) {
+            hasRefused = true;
             return CompletableFuture.failedFuture(e);
         }
-        return writer.write(record.target(), headers, payload).exceptionally(failure -> {
+        boolean isDoubtful = !room.take(record.target(), size);
+        return writer.write(record.target(), headers, payload, isDoubtful).exceptionally(failure -> {
+            if (failure instanceof JetStreamWriter.SpentIdException || failure instanceof JetStreamApiException) {
+                // A replicated stream can keep the id of a record that it has not stored, and would leave out the next
+                // attempt.
+                ids.renew(record);
+            }
             throw new CompletionException(translated(record, failure));
         });
     }
 
-    private static NatsHeaders headers(OutboundRecord record) throws RefusedException {
+    private NatsHeaders headers(OutboundRecord record) {
         NatsHeaders headers = new NatsHeaders();
-        for (Map.Entry<String, String> header : record.headers().entrySet()) {
-            headers.append(header.getKey(), header.getValue());
+        for (RecordHeaders.Field field : RecordHeaders.fields(record.headers())) {
+            headers.appendData(field.textName(), field.value());
         }
         if (!record.key().isEmpty()) {
             headers.append(BridgeHeaders.KEY, record.key());
         }
-        if (!record.target().startsWith(NatsTable.BUCKETS)) {
-            headers.append(NatsJetStreamConstants.MSG_ID_HDR, record.id());
+        if (!record.target().startsWith(Subjects.BUCKETS)) {
+            headers.append(NatsJetStreamConstants.MSG_ID_HDR, ids.of(record));
         } else if (record.payload() == null) {
             headers.append(NatsTable.OPERATION, NatsTable.DELETE);
         }
@@ -62,7 +90,15 @@ final class NatsSink implements Sink {
     }
 
     private void check(String subject, int size) throws RefusedException {
-        if (!isSubject(subject)) {
+        if (subject.length() > MAX_SUBJECT_BYTES / 3
+                && subject.getBytes(StandardCharsets.UTF_8).length > MAX_SUBJECT_BYTES) {
+            throw new RefusedException("the subject has more than " + MAX_SUBJECT_BYTES + " bytes; use a shorter one");
+        }
+        if (subject.startsWith("$") && COMMANDS.matcher(subject).lookingAt()) {
+            throw new RefusedException(
+                    "'" + subject + "' is a command to the NATS server; use the subject of a stream");
+        }
+        if (!Subjects.isValid(subject)) {
             throw new RefusedException("'" + subject
                     + "' is not a subject of NATS; its levels may not be empty or have whitespace, '*' or '>'");
         }
@@ -72,17 +108,8 @@ final class NatsSink implements Sink {
         }
     }
 
-    /** Whether each level has characters, and none that separates or is a wildcard. */
-    private static boolean isSubject(String subject) {
-        char previous = '.';
-        for (int i = 0; i < subject.length(); i++) {
-            char c = subject.charAt(i);
-            if (c <= ' ' || c == DELETE || c == '*' || c == '>' || (c == '.' && previous == '.')) {
-                return false;
-            }
-            previous = c;
-        }
-        return previous != '.';
+    private static boolean isRefusal(Throwable failure) {
+        return failure instanceof JetStreamApiException refusal && REFUSALS.contains(refusal.getApiErrorCode());
     }
 
     private static EngineException translated(OutboundRecord record, Throwable failure) {
@@ -90,7 +117,7 @@ final class NatsSink implements Sink {
         while (cause.getCause() != null && !(cause instanceof JetStreamApiException)) {
             cause = cause.getCause();
         }
-        if (cause instanceof JetStreamApiException refusal && REFUSALS.contains(refusal.getApiErrorCode())) {
+        if (cause instanceof JetStreamApiException refusal && isRefusal(refusal)) {
             return new RefusedException("the stream refuses the record: " + refusal.getErrorDescription());
         }
         return new EngineException("subject '" + record.target() + "': " + cause.getMessage(), cause);

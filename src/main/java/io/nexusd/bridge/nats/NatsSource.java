@@ -1,21 +1,21 @@
 package io.nexusd.bridge.nats;
 
 import io.nats.client.Connection;
-import io.nats.client.ConsumeOptions;
-import io.nats.client.ConsumerContext;
-import io.nats.client.IterableConsumer;
 import io.nats.client.JetStreamApiException;
-import io.nats.client.JetStreamStatusCheckedException;
+import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
 import io.nats.client.impl.NatsJetStreamMetaData;
 import io.nexusd.bridge.engine.EngineException;
+import io.nexusd.bridge.engine.Gap;
 import io.nexusd.bridge.engine.InboundRecord;
 import io.nexusd.bridge.engine.Source;
-import io.nexusd.bridge.mapping.BridgeHeaders;
 import io.nexusd.model.bridge.BridgeSettings.RouteSettings;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,24 +23,27 @@ import java.util.concurrent.TimeoutException;
 
 /** Reads the records of a JetStream consumer. Each record is acknowledged on its own. */
 final class NatsSource implements Source {
-    private static final int MAX_BATCH = 500;
-    private static final int MIN_BATCH = 10;
-    private static final long NEXT_MS = 1;
+    private static final Duration SHORTEST_WAIT = Duration.ofMillis(1);
+    private static final Duration CLOSE_WITHIN = Duration.ofSeconds(1);
     /** Well before the server delivers a record again. */
     private static final long TOUCH_NS = NatsConsumers.ACK_WAIT.toNanos() / 3;
 
     private final Connection connection;
-    private final IterableConsumer consumer;
+    private final StreamPosition position;
+    private final NatsPulls pulls;
+    /** Records of the last request that the caller had no room for. */
+    private final Deque<Message> waiting = new ArrayDeque<>();
     /** The records that are not confirmed, by offset. */
     private final Map<Long, Message> unconfirmed = new LinkedHashMap<>();
 
     private long touchedNs = System.nanoTime();
 
-    NatsSource(Connection connection, ConsumerContext context, RouteSettings route)
-            throws IOException, JetStreamApiException {
+    NatsSource(Connection connection, StreamPosition position, RouteSettings route)
+            throws IOException, JetStreamApiException, EngineException {
         this.connection = connection;
-        int batch = Math.max(MIN_BATCH, Math.min(MAX_BATCH, route.windowMessages()));
-        consumer = context.iterate(ConsumeOptions.builder().batchSize(batch).build());
+        this.position = position;
+        position.check(false);
+        pulls = new NatsPulls(connection, position.consumer(), route.windowBytes());
     }
 
     @Override
@@ -49,42 +52,65 @@ final class NatsSource implements Source {
             throw new EngineException("the connection to the NATS server was lost");
         }
         touch();
-        List<InboundRecord> records = new ArrayList<>();
+        long endNs = System.nanoTime() + wait.toNanos();
         try {
-            long waitMs = Math.max(NEXT_MS, wait.toMillis());
-            while (records.size() < limit) {
-                Message message = consumer.nextMessage(records.isEmpty() ? waitMs : NEXT_MS);
-                if (message == null) {
-                    break;
-                }
-                records.add(record(message));
-            }
-        } catch (JetStreamStatusCheckedException | IllegalStateException e) {
-            throw new EngineException("the consumer has ended: " + e.getMessage(), e);
+            do {
+                receive(limit, endNs);
+            } while (waiting.isEmpty() && limit > 0 && System.nanoTime() - endNs < 0);
+        } catch (IOException | JetStreamApiException | IllegalStateException e) {
+            throw new EngineException("the consumer is not available: " + e.getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new EngineException("interrupted", e);
         }
+        List<InboundRecord> records = new ArrayList<>();
+        while (records.size() < limit && !waiting.isEmpty()) {
+            records.add(inbound(waiting.remove()));
+        }
         return records;
     }
 
-    private InboundRecord record(Message message) {
-        unconfirmed.put(message.metaData().streamSequence(), message);
-        return inbound(message);
+    private void receive(int limit, long endNs)
+            throws IOException, JetStreamApiException, EngineException, InterruptedException {
+        Duration wait = null;
+        if (limit > 0 && waiting.isEmpty()) {
+            if (!pulls.isOpen()) {
+                position.check(pulls.wasIdle());
+                pulls.request(limit);
+            }
+            wait = Duration.ofNanos(
+                    Math.max(SHORTEST_WAIT.toNanos(), Math.min(NatsPulls.EXPIRY.toNanos(), endNs - System.nanoTime())));
+        }
+        for (Message message = pulls.next(wait); message != null; message = pulls.next(null)) {
+            position.received(message.metaData());
+            unconfirmed.put(message.metaData().streamSequence(), message);
+            waiting.add(message);
+        }
     }
 
-    static InboundRecord inbound(Message message) {
-        NatsJetStreamMetaData position = message.metaData();
-        Map<String, String> headers = NatsHeaders.of(message.getHeaders());
-        String key = headers.remove(BridgeHeaders.KEY);
+    private static InboundRecord inbound(Message message) {
+        NatsHeaders.Parsed headers = NatsHeaders.parse(OpaqueHeadersPort.headersOf(message));
+        return inbound(message, headers.key(), message.getData(), headers.data());
+    }
+
+    static InboundRecord inbound(Message message, String key, byte[] payload, Map<String, String> headers) {
+        NatsJetStreamMetaData stored = message.metaData();
+        Instant time = stored.timestamp().toInstant();
+        // The server sets the time, so it differs when a sequence is used again.
         return new InboundRecord(
                 message.getSubject(),
-                position.getStream(),
-                position.streamSequence(),
-                key == null ? "" : key,
-                message.getData(),
+                stored.getStream(),
+                stored.streamSequence(),
+                key,
+                payload,
                 headers,
-                position.timestamp().toInstant().toEpochMilli());
+                time.toEpochMilli(),
+                time.getEpochSecond() + "." + time.getNano());
+    }
+
+    @Override
+    public List<Gap> takeGaps() {
+        return position.takeGaps();
     }
 
     /** Reports to the server that the records are being processed, while the mesh is not available. */
@@ -106,9 +132,11 @@ final class NatsSource implements Source {
     @Override
     public void close() {
         try {
-            consumer.stop();
-            connection.flush(Duration.ofSeconds(1));
-        } catch (TimeoutException | IllegalStateException e) {
+            pulls.stop();
+            connection.flush(CLOSE_WITHIN);
+            position.close(connection.jetStreamManagement(
+                    JetStreamOptions.builder().requestTimeout(CLOSE_WITHIN).build()));
+        } catch (TimeoutException | IOException | JetStreamApiException | IllegalStateException e) {
             // What was not acknowledged comes again.
             return;
         } catch (InterruptedException e) {

@@ -9,5 +9,9 @@ public enum Dropped {
     /** The route has ended before the message was confirmed. The next one, or another bridge of the group, gets it again. */
     RETURNED,
     /** The daemon has no room for a retained message, see {@code retained.max-messages} and {@code retained.max-bytes}. */
-    NO_ROOM
+    NO_ROOM,
+    /** The engine removed the record before a source had read it. */
+    REMOVED,
+    /** The daemon refuses a record of a table, which stays there. */
+    REFUSED
 }

@@ -32,6 +32,7 @@ final class EngineDeadLetters implements DeadLetters<InboundRecord>, AutoCloseab
     @Override
     public CompletionStage<?> write(InboundRecord refused, String reason) {
         Map<String, String> headers = new LinkedHashMap<>(refused.headers());
+        headers.put(BridgeHeaders.RECORD, BridgeHeaders.record(refused));
         headers.put(BridgeHeaders.DEAD_LETTER_ROUTE, route);
         headers.put(BridgeHeaders.DEAD_LETTER_TOPIC, refused.name());
         headers.put(BridgeHeaders.DEAD_LETTER_REASON, reason);
@@ -44,7 +45,7 @@ final class EngineDeadLetters implements DeadLetters<InboundRecord>, AutoCloseab
                     refused.key(),
                     refused.payload(),
                     headers,
-                    "dead-letter " + route + " " + refused.position(),
+                    "dead-letter " + route + " " + refused.identity(),
                     refused.timestampMs()));
         } catch (EngineException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);

@@ -2,6 +2,7 @@ package io.nexusd.bridge.route;
 
 import io.nexusd.bridge.engine.Engine;
 import io.nexusd.bridge.engine.EngineException;
+import io.nexusd.bridge.engine.Gap;
 import io.nexusd.bridge.engine.InboundRecord;
 import io.nexusd.bridge.engine.Source;
 import io.nexusd.bridge.mapping.Decision;
@@ -63,10 +64,10 @@ final class RecordReader {
     private final Optional<EngineDeadLetters> deadLetters;
     private final Ledger ledger;
     private final RouteHealth health;
-    /** By position, in the order of reading. */
+    /** By identity, in the order of reading. */
     private final Map<String, Pending> inFlight = new LinkedHashMap<>();
 
-    /** The positions of the last records with an outcome. A new connection reads some of them again. */
+    /** The identities of the last records with an outcome. A new connection reads some of them again. */
     private final Set<String> done;
     /** Filled by the event loop of the client. */
     private final BlockingQueue<Outcome> outcomes = new LinkedBlockingQueue<>();
@@ -109,7 +110,11 @@ final class RecordReader {
                 if (blocking.isEmpty()) {
                     health.running();
                 }
-                read(source);
+                try {
+                    read(source);
+                } finally {
+                    countGaps(source);
+                }
             } catch (EngineException | RuntimeException e) {
                 health.interrupted(e.getMessage() == null ? e.toString() : e.getMessage());
                 waitForOutcomes(null, Duration.ofMillis(backoff.nextMs()));
@@ -134,6 +139,7 @@ final class RecordReader {
         while (!isOver()) {
             settle(source);
             retry();
+            countGaps(source);
             int room = room();
             if (room == 0) {
                 waitForOutcomes(source, POLL);
@@ -143,6 +149,14 @@ final class RecordReader {
             for (InboundRecord record : source.poll(room, POLL)) {
                 accept(source, record);
             }
+        }
+    }
+
+    private void countGaps(Source source) {
+        for (Gap gap : source.takeGaps()) {
+            ledger.gap();
+            ledger.lost(Dropped.REMOVED, gap.records());
+            health.lost(gap.cause());
         }
     }
 
@@ -158,15 +172,15 @@ final class RecordReader {
     }
 
     private void accept(Source source, InboundRecord record) {
-        String position = record.position();
-        Pending known = inFlight.get(position);
+        String identity = record.identity();
+        Pending known = inFlight.get(identity);
         if (known != null) {
             ledger.repeated();
             known.record = record;
             known.readBy = source;
             return;
         }
-        if (done.contains(position)) {
+        if (done.contains(identity)) {
             ledger.repeated();
             source.confirm(record);
             return;
@@ -179,7 +193,7 @@ final class RecordReader {
             return;
         }
         Pending pending = new Pending(accepted++, record, source);
-        inFlight.put(position, pending);
+        inFlight.put(identity, pending);
         bytes += record.payload().length;
         ledger.inFlight(inFlight.size());
         carry(pending, decision);
@@ -194,7 +208,13 @@ final class RecordReader {
     }
 
     private void publish(Pending pending, Message message) {
-        publisher.apply(message).whenComplete((receipt, failure) -> outcomes.add(new Outcome(pending, failure, false)));
+        try {
+            publisher
+                    .apply(message)
+                    .whenComplete((receipt, failure) -> outcomes.add(new Outcome(pending, failure, false)));
+        } catch (RuntimeException e) {
+            outcomes.add(new Outcome(pending, e, false));
+        }
     }
 
     private void refused(Pending pending, String reason) {
@@ -252,12 +272,12 @@ final class RecordReader {
     }
 
     private void finish(Source source, Pending pending) {
-        String position = pending.record.position();
+        String identity = pending.record.identity();
         backoff.reset();
-        inFlight.remove(position);
+        inFlight.remove(identity);
         bytes -= pending.record.payload().length;
         ledger.inFlight(inFlight.size());
-        done.add(position);
+        done.add(identity);
         if (blocking.remove(pending) && blocking.isEmpty()) {
             health.running();
         }

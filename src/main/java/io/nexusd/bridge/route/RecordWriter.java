@@ -89,7 +89,7 @@ final class RecordWriter {
             return;
         }
         if (blockedBy != null) {
-            write(blockedBy);
+            writable().forEach(this::write);
         } else {
             if (inFlight.isEmpty()) {
                 health.running();
@@ -173,6 +173,14 @@ final class RecordWriter {
         return pending;
     }
 
+    /** What a blocked route writes: the messages before the refused one, and that one when they are stored. */
+    private List<PendingMessage> writable() {
+        List<PendingMessage> earlier = inFlight.values().stream()
+                .takeWhile(pending -> pending != blockedBy)
+                .toList();
+        return earlier.isEmpty() ? List.of(blockedBy) : earlier;
+    }
+
     private void writeAll() {
         List.copyOf(inFlight.values()).forEach(this::write);
     }
@@ -225,7 +233,7 @@ final class RecordWriter {
 
     /** The first record that the engine has to answer, or null. */
     private PendingMessage firstWritten() {
-        return (blockedBy == null ? inFlight.values() : List.of(blockedBy))
+        return (blockedBy == null ? inFlight.values() : writable())
                 .stream()
                         .filter(pending -> pending.record != null && !pending.isDeadLetter)
                         .findFirst()
@@ -284,6 +292,7 @@ final class RecordWriter {
 
     private void finish(PendingMessage pending) {
         backoff.reset();
+        boolean wasBeforeBlock = blockedBy != null && first() == pending;
         inFlight.remove(pending.message.id());
         ledger.inFlight(inFlight.size());
         done.add(pending.message.id());
@@ -292,11 +301,17 @@ final class RecordWriter {
         if (pending == blockedBy) {
             blockedBy = null;
             writeAll();
+        } else if (wasBeforeBlock && first() == blockedBy) {
+            write(blockedBy);
         }
         if (blockedBy == null) {
             health.running();
         }
         closeIfIdle();
+    }
+
+    private PendingMessage first() {
+        return inFlight.values().iterator().next();
     }
 
     private void closeSink() {

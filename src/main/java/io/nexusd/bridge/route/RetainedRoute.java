@@ -15,7 +15,6 @@ import io.nexusd.client.SubscriptionEvent;
 import io.nexusd.model.bridge.BridgeSettings;
 import io.nexusd.model.bridge.BridgeSettings.RouteSettings;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
@@ -123,7 +122,7 @@ public final class RetainedRoute implements Route, TableReader.Listener {
             ledger.matched();
             ledger.skipped(Skipped.FILTER);
         } else {
-            Map<String, String> headers = new HashMap<>(received.headers());
+            Map<String, String> headers = BridgeHeaders.protect(received.headers());
             if (received.ttlMs() > 0) {
                 headers.put(
                         BridgeHeaders.EXPIRES,

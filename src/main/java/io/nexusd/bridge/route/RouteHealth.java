@@ -1,6 +1,8 @@
 package io.nexusd.bridge.route;
 
 import io.nexusd.bridge.route.RouteStatus.Phase;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,13 +15,18 @@ final class RouteHealth {
 
     private final String route;
     private volatile State state = new State(Phase.CONNECTING, "is not connected yet");
+    private volatile Optional<String> hazard = Optional.empty();
+    private long quietUntilNs = System.nanoTime();
 
     RouteHealth(String route) {
         this.route = route;
     }
 
     State state() {
-        return state;
+        State current = state;
+        return current.phase() == Phase.RUNNING
+                ? hazard.map(problem -> new State(Phase.UNSAFE, problem)).orElse(current)
+                : current;
     }
 
     /** Called for every confirmation. */
@@ -39,6 +46,22 @@ final class RouteHealth {
         if (change(Phase.BLOCKED, problem)) {
             LOG.error("route blocked route={} problem=\"{}\"", route, problem);
         }
+    }
+
+    /** Logs a loss after which the route continues, at most one in a second. */
+    void lost(String cause) {
+        if (System.nanoTime() - quietUntilNs >= 0) {
+            quietUntilNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
+            LOG.warn("route has missed records route={} cause=\"{}\"", route, cause);
+        }
+    }
+
+    /** Sets the reason for which the engine will delete records of a running route, if there is one. */
+    void hazard(Optional<String> found) {
+        if (found.isPresent() && !found.equals(hazard)) {
+            LOG.warn("route unsafe route={} problem=\"{}\"", route, found.get());
+        }
+        hazard = found;
     }
 
     void closed() {

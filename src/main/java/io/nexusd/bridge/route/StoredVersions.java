@@ -37,6 +37,12 @@ final class StoredVersions {
         return isNewer;
     }
 
+    /** Forgets the version of a topic, so that its next message is written. */
+    void forget(String topic) {
+        current.remove(topic);
+        next.remove(topic);
+    }
+
     private static boolean add(Map<String, Stored> versions, String topic, Stored added) {
         Stored known = versions.get(topic);
         // Which of two versions of one millisecond is the newer one is left to the daemon.

@@ -62,6 +62,8 @@ final class TableReader {
     private final Backoff backoff = new Backoff();
     /** Records that were read and not restored. */
     private final Deque<InboundRecord> waiting = new ArrayDeque<>();
+    /** The parts of a batch that the daemon has refused. They are halved until the record at fault is alone. */
+    private final Deque<List<RetainedMessage>> suspects = new ArrayDeque<>();
     /** Null without a connection. */
     private Table table;
 
@@ -100,6 +102,7 @@ final class TableReader {
         run++;
         disconnect();
         waiting.clear();
+        suspects.clear();
         versions.restart();
         loading = true;
         connection = -1;
@@ -133,16 +136,17 @@ final class TableReader {
             }
             if (waiting.isEmpty()) {
                 waiting.addAll(table.poll());
+                health.hazard(table.hazard());
             }
             boolean isIdle = waiting.isEmpty();
-            List<RetainedMessage> batch = nextBatch();
+            List<RetainedMessage> batch = suspects.isEmpty() ? nextBatch() : suspects.pop();
             if (!batch.isEmpty()) {
                 restorer.restore(batch)
                         .whenComplete(
                                 (found, failure) -> thread.execute(() -> onRestored(started, batch, found, failure)));
                 return;
             }
-            if (loading && table.isLoaded()) {
+            if (loading && waiting.isEmpty() && table.isLoaded()) {
                 loading = false;
                 noteConnection();
                 backoff.reset();
@@ -183,7 +187,14 @@ final class TableReader {
             return;
         }
         if (failure != null) {
-            failed(failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure);
+            Throwable cause =
+                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+            if (cause instanceof NexusdException refusal && refusal.reason() == NexusdException.Reason.REJECTED) {
+                refused(batch, refusal.getMessage());
+                step(started);
+            } else {
+                failed(cause);
+            }
             return;
         }
         noteConnection();
@@ -191,6 +202,18 @@ final class TableReader {
             account(batch.get(i), found.get(i));
         }
         step(started);
+    }
+
+    private void refused(List<RetainedMessage> batch, String reason) {
+        if (batch.size() > 1) {
+            suspects.push(batch.subList(batch.size() / 2, batch.size()));
+            suspects.push(batch.subList(0, batch.size() / 2));
+        } else {
+            String topic = batch.get(0).message().topic();
+            versions.forget(topic);
+            ledger.lost(Dropped.REFUSED, 1);
+            health.lost("the daemon refuses the record of '" + topic + "': " + reason);
+        }
     }
 
     private void account(RetainedMessage stored, RetainedVersion found) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KafkaSinkTest {
     private final MockProducer<byte[], byte[]> producer =
             new MockProducer<>(false, null, new ByteArraySerializer(), new ByteArraySerializer());
-    private final KafkaSink sink = new KafkaSink(producer);
+    private final KafkaSink sink = new KafkaSink(producer, false);
 
     private CompletionStage<?> write(String topic) {
         return sink.write(new OutboundRecord(topic, "key", new byte[1], Map.of("nexusd-id", "1"), "1", 5));

@@ -13,6 +13,7 @@ import io.nexusd.model.bridge.RecordKey;
 import io.nexusd.model.bridge.TopicRule;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -53,8 +54,27 @@ class KafkaSourceTest {
         consumer.updatePartitions("a.x", List.of(new PartitionInfo("a.x", FIRST.partition(), null, null, null)));
         consumer.updateBeginningOffsets(Map.of(FIRST, 0L, SECOND, 0L));
         consumer.updateEndOffsets(Map.of(FIRST, 7L, SECOND, 7L));
+        RouteSettings route = route(start, "", "a.*");
+        KafkaCatalog catalog = new KafkaCatalog() {
+            @Override
+            public Map<String, String> ids(Collection<String> topics) {
+                return Map.of("a.x", "id");
+            }
+
+            @Override
+            public boolean hasLostPositions(String group) {
+                return false;
+            }
+
+            @Override
+            public void close() {}
+        };
         KafkaSource source = new KafkaSource(
-                consumer, route(start, "", "a.*"), failure -> new EngineException(failure.getMessage(), failure));
+                consumer,
+                catalog,
+                new KafkaStarts(route, start == Start.LATEST),
+                route,
+                failure -> new EngineException(failure.getMessage(), failure));
         source.subscribe();
         // The mock assigns known partitions at once and without notice, unlike a group.
         consumer.rebalance(List.of());

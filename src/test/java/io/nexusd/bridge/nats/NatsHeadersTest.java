@@ -1,12 +1,11 @@
 package io.nexusd.bridge.nats;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nats.client.impl.Headers;
 import io.nats.client.support.IncomingHeadersProcessor;
-import io.nexusd.bridge.engine.RefusedException;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,6 +18,10 @@ class NatsHeadersTest {
         byte[] encoded = headers.getSerialized();
         assertThat(encoded).hasSize(headers.serializedLength());
         return new IncomingHeadersProcessor(encoded).getHeaders();
+    }
+
+    private Map<String, String> data() {
+        return NatsHeaders.parse(read().getSerialized()).data();
     }
 
     @Test
@@ -40,7 +43,7 @@ class NatsHeadersTest {
         headers.append("unit", value);
         headers.append("next", "1");
 
-        assertThat(NatsHeaders.of(read())).containsEntry("unit", value).containsEntry("next", "1");
+        assertThat(data()).containsEntry("unit", value).containsEntry("next", "1");
     }
 
     @Test
@@ -65,22 +68,38 @@ class NatsHeadersTest {
         headers.append("Nats-Msg-Id", "1");
         headers.append("unit", "C");
 
-        assertThat(NatsHeaders.of(read())).containsOnlyKeys("unit");
-        assertThat(NatsHeaders.of(null)).isEmpty();
+        assertThat(data()).containsOnlyKeys("unit");
+        assertThat(NatsHeaders.parse(new byte[0]).data()).isEmpty();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "two words", "a:b", "größe", "a\n"})
-    void shouldRefuseNamesThatNatsDoesNotAllow(String name) {
-        assertThatThrownBy(() -> headers.append(name, "1"))
-                .isInstanceOf(RefusedException.class)
-                .hasMessageContaining("'" + name + "'");
+    @ValueSource(
+            strings = {
+                "",
+                "two words",
+                "a:b",
+                "größe",
+                "a\n",
+                "Nats-Rollup",
+                "X-Nats-Rollup",
+                "KV-Operation",
+                "nexusd-key",
+                "a*",
+                "nexusd-header-a"
+            })
+    void shouldKeepEveryNameAsData(String name) {
+        headers.appendData(name, "UTF-8''Nats-Rollup: all");
+
+        assertThat(headers.getSerialized()).asString().doesNotContain("Nats-", "KV-Operation");
+        assertThat(data()).containsOnly(Map.entry(name, "UTF-8''Nats-Rollup: all"));
     }
 
     @Test
     void shouldLeaveValuesOfOtherClientsAsTheyAre() {
         Headers foreign = new Headers().put("a*", "UTF-8''%zz").put("b*", "plain");
 
-        assertThat(NatsHeaders.of(foreign)).containsEntry("a", "%zz").containsEntry("b*", "plain");
+        assertThat(NatsHeaders.parse(foreign.getSerialized()).data())
+                .containsEntry("a", "%zz")
+                .containsEntry("b*", "plain");
     }
 }
