@@ -421,18 +421,18 @@
       </plugin>
 
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
           <parameters>true</parameters>
-          <showWarnings>true</showWarnings>
+          <showWarnings>false</showWarnings>
           <compilerArgs>
             <arg>-XDcompilePolicy=simple</arg>
             <!-- The JVM would generate classes for joined texts during each start. -->
             <arg>-XDstringConcat=inline</arg>
             <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.*</arg>
+            <!-- Errors in every file. scripts/nexusd-lint checks new files for warnings. -->
+            <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/target/generated-sources/.*</arg>
             <arg>-Xdoclint:all,-missing</arg>
             <arg>-Xdoclint/package:-io.nexusd.proto.*</arg>
           </compilerArgs>
@@ -447,6 +447,24 @@
       </plugin>
 
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <version>3.6.0</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>clients/java/testkit/src/main/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
+      <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>3.11.0</version>
@@ -455,6 +473,7 @@
             <includes>
               <include>src/main/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
+              <include>clients/java/*/src/**/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>2.94.0</version>
@@ -473,7 +492,6 @@
       </plugin>
 
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
@@ -484,7 +502,6 @@
         </configuration>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
@@ -532,17 +549,18 @@
       </plugin>
 
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <version>3.4.2</version>
+        <configuration>
+          <!-- Otherwise a second build would shade the jar that the first one has shaded. -->
+          <forceCreation>true</forceCreation>
+        </configuration>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
         <version>3.3.1</version>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <version>3.6.2</version>
         <configuration>
@@ -559,6 +577,21 @@
           </artifactSet>
           <transformers>
             <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+              <resource>META-INF/LICENSE</resource>
+            </transformer>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+              <resource>META-INF/LICENSE.txt</resource>
+            </transformer>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+              <resource>META-INF/NOTICE</resource>
+            </transformer>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+              <resource>META-INF/NOTICE.txt</resource>
+            </transformer>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+              <resource>META-INF/io.netty.versions.properties</resource>
+            </transformer>
           </transformers>
           <filters>
             <filter>
@@ -571,6 +604,29 @@
                 <exclude>META-INF/INDEX.LIST</exclude>
                 <exclude>module-info.class</exclude>
                 <exclude>META-INF/versions/*/module-info.class</exclude>
+                <exclude>**/MANIFEST.MF</exclude>
+                <exclude>META-INF/maven/org.jctools/**</exclude>
+              </excludes>
+            </filter>
+            <!-- Files that another variant of the same library brings too. Of Netty: ARM and RISC-V, then macOS and Windows. -->
+            <filter>
+              <artifact>io.netty:*:*:linux-*r*64</artifact>
+              <includes>
+                <include>META-INF/native/*</include>
+              </includes>
+            </filter>
+            <filter>
+              <artifact>io.netty:*:*:*o*-*64</artifact>
+              <includes>
+                <include>META-INF/native/*</include>
+              </includes>
+            </filter>
+            <filter>
+              <artifact>tools.jackson.core:jackson-core</artifact>
+              <excludes>
+                <exclude>META-INF/FastDoubleParser-LICENSE</exclude>
+                <exclude>META-INF/FastDoubleParser-NOTICE</exclude>
+                <exclude>META-INF/thirdparty-LICENSE</exclude>
               </excludes>
             </filter>
           </filters>
@@ -645,10 +701,7 @@
         </executions>
       </plugin>
 
-      <!-- The classes of the daemon and of the command line client, archived for bin/nexusd and bin/nexusd-cli, and for the daemons
-           of tests, to start fast. Where one cannot be made the build continues, and the program starts without it. -->
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.1.0</version>
         <dependencies>
@@ -661,33 +714,18 @@
         </dependencies>
         <executions>
           <execution>
-            <id>kafka-broker</id>
+            <id>prepare-tests</id>
             <phase>process-test-classes</phase>
             <goals>
               <goal>run</goal>
             </goals>
             <configuration>
               <target>
-                <pathconvert property="kafka.classpath" refid="maven.plugin.classpath"/>
-                <echo file="${project.build.directory}/kafka.classpath" message="${kafka.classpath}"/>
+                <ant antfile="src/build/build.xml" target="prepare-tests" inheritRefs="true"/>
               </target>
             </configuration>
           </execution>
           <execution>
-            <id>forget-left-out-tests</id>
-            <phase>process-test-classes</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <delete dir="${project.build.directory}/left-out"/>
-                <mkdir dir="${project.build.directory}/left-out"/>
-              </target>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- With the machine's npm, into the folder console of the jar. Where it cannot be built, the daemon goes without. -->
             <id>build-console</id>
             <phase>prepare-package</phase>
             <goals>
@@ -695,31 +733,7 @@
             </goals>
             <configuration>
               <target>
-                <exec executable="sh" failonerror="false" failifexecutionfails="false" timeout="600000">
-                  <arg value="${project.basedir}/src/main/console/build.sh"/>
-                  <arg value="${project.build.outputDirectory}/console"/>
-                  <arg value="${project.build.directory}/console"/>
-                </exec>
-              </target>
-            </configuration>
-          </execution>
-          <execution>
-            <id>list-left-out-tests</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target xmlns:if="ant:if">
-                <loadresource property="left.out" quiet="true">
-                  <concat>
-                    <sort>
-                      <fileset dir="${project.build.directory}/left-out" includes="*.txt"/>
-                    </sort>
-                  </concat>
-                </loadresource>
-                <echo if:set="left.out">Tests that were left out, because this machine lacks what they need:
-${left.out}To run all of them, as root on Debian 12: .ci/run. It installs what they need and fails if one is left out.</echo>
+                <ant antfile="src/build/build.xml" target="build-console" inheritRefs="true"/>
               </target>
             </configuration>
           </execution>
@@ -730,21 +744,20 @@ ${left.out}To run all of them, as root on Debian 12: .ci/run. It installs what t
               <goal>run</goal>
             </goals>
             <configuration>
-              <target unless="archives.skip">
-                <parallel>
-                  <exec executable="sh" failonerror="false" failifexecutionfails="false" timeout="120000">
-                    <env key="PATH" path="${java.home}/bin:${env.PATH}"/>
-                    <env key="NEXUSD_JAR" value="${project.build.directory}/nexusd.jar"/>
-                    <arg value="${project.basedir}/bin/nexusd-archive"/>
-                    <arg value="daemon"/>
-                  </exec>
-                  <exec executable="sh" failonerror="false" failifexecutionfails="false" timeout="120000">
-                    <env key="PATH" path="${java.home}/bin:${env.PATH}"/>
-                    <env key="NEXUSD_JAR" value="${project.build.directory}/nexusd.jar"/>
-                    <arg value="${project.basedir}/bin/nexusd-archive"/>
-                    <arg value="cli"/>
-                  </exec>
-                </parallel>
+              <target>
+                <ant antfile="src/build/build.xml" target="archive-classes" inheritRefs="true"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <id>list-left-out-tests</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <ant antfile="src/build/build.xml" target="list-left-out-tests" inheritRefs="true"/>
               </target>
             </configuration>
           </execution>
@@ -755,86 +768,6 @@ ${left.out}To run all of them, as root on Debian 12: .ci/run. It installs what t
 
   <profiles>
     <profile>
-      <!-- An image without a Docker daemon, see docs/kubernetes.md: -Dimage=REGISTRY/NAME:TAG pushes with jib:build, or
-           jib:buildTar writes target/jib-image.tar. The fat jar takes the place of jib's own layers. -->
-      <id>image</id>
-      <properties>
-        <image>nexusd:${project.version}</image>
-        <image.java.options>-XX:MaxRAMPercentage=45 -XX:MaxDirectMemorySize=64m -XX:MaxMetaspaceSize=80m -XX:ReservedCodeCacheSize=48m -Xss512k -XX:+UseSerialGC -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError</image.java.options>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>com.google.cloud.tools</groupId>
-            <artifactId>jib-maven-plugin</artifactId>
-            <version>3.4.6</version>
-            <dependencies>
-              <dependency>
-                <groupId>com.google.cloud.tools</groupId>
-                <artifactId>jib-layer-filter-extension-maven</artifactId>
-                <version>0.3.0</version>
-              </dependency>
-            </dependencies>
-            <configuration>
-              <from>
-                <image>eclipse-temurin:17-jre-jammy</image>
-              </from>
-              <to>
-                <image>${image}</image>
-              </to>
-              <container>
-                <entrypoint>/app/nexusd</entrypoint>
-                <workingDirectory>/app</workingDirectory>
-                <user>65532:65532</user>
-                <ports>
-                  <port>5670/udp</port>
-                  <port>5671</port>
-                  <port>5672</port>
-                  <port>9090</port>
-                </ports>
-                <environment>
-                  <NEXUSD_APP_BIND>0.0.0.0</NEXUSD_APP_BIND>
-                  <NEXUSD_JAVA_OPTS>${image.java.options}</NEXUSD_JAVA_OPTS>
-                </environment>
-              </container>
-              <extraDirectories>
-                <paths>
-                  <path>
-                    <from>bin</from>
-                    <into>/app</into>
-                    <includes>nexusd,nexusd-cli,nexusd-bridge</includes>
-                  </path>
-                  <path>
-                    <from>target</from>
-                    <into>/app</into>
-                    <includes>nexusd.jar,nexusd-bridge.jar</includes>
-                  </path>
-                </paths>
-                <permissions>
-                  <permission>
-                    <file>/app/nexusd*</file>
-                    <mode>755</mode>
-                  </permission>
-                </permissions>
-              </extraDirectories>
-              <pluginExtensions>
-                <pluginExtension>
-                  <implementation>com.google.cloud.tools.jib.maven.extension.layerfilter.JibLayerFilterExtension</implementation>
-                  <configuration implementation="com.google.cloud.tools.jib.maven.extension.layerfilter.Configuration">
-                    <filters>
-                      <filter>
-                        <glob>/app/{libs,classes,resources}/**</glob>
-                      </filter>
-                    </filters>
-                  </configuration>
-                </pluginExtension>
-              </pluginExtensions>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
       <!-- target/nexusd_VERSION_all.deb, see docs/debian.md. -->
       <id>deb</id>
       <properties>
@@ -843,7 +776,6 @@ ${left.out}To run all of them, as root on Debian 12: .ci/run. It installs what t
       <build>
         <plugins>
           <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-antrun-plugin</artifactId>
             <executions>
               <execution>
@@ -854,33 +786,19 @@ ${left.out}To run all of them, as root on Debian 12: .ci/run. It installs what t
                 </goals>
                 <configuration>
                   <target>
-                    <delete dir="${deb.directory}"/>
-                    <java classname="io.nexusd.deb.CommandPages" classpathref="maven.test.classpath" fork="true" failonerror="true">
-                      <arg value="write"/>
-                      <arg value="${deb.directory}"/>
-                      <arg value="${project.version}"/>
-                    </java>
+                    <ant antfile="src/build/build.xml" target="write-command-pages" inheritRefs="true"/>
                   </target>
                 </configuration>
               </execution>
               <execution>
-                <id>prepare-deb</id>
+                <id>stage-deb</id>
                 <phase>package</phase>
                 <goals>
                   <goal>run</goal>
                 </goals>
                 <configuration>
                   <target>
-                    <copy file="CHANGELOG.md" tofile="${deb.directory}/changelog"/>
-                    <java classname="io.nexusd.deb.CommandPages" classpathref="maven.test.classpath" fork="true" failonerror="true">
-                      <arg value="compress"/>
-                      <arg value="${deb.directory}/man"/>
-                      <arg value="${deb.directory}/changelog"/>
-                    </java>
-                    <unzip src="${project.build.directory}/nexusd.jar" dest="${deb.directory}/native">
-                      <patternset includes="META-INF/native/*.so"/>
-                      <mapper type="flatten"/>
-                    </unzip>
+                    <ant antfile="src/build/build.xml" target="stage-deb" inheritRefs="true"/>
                   </target>
                 </configuration>
               </execution>
@@ -925,36 +843,18 @@ ${left.out}To run all of them, as root on Debian 12: .ci/run. It installs what t
                   <verbose>false</verbose>
                   <dataSet>
                     <data>
-                      <type>file</type>
-                      <src>${project.build.directory}/nexusd.jar</src>
-                      <dst>/usr/lib/nexusd/nexusd.jar</dst>
+                      <type>directory</type>
+                      <src>${deb.directory}/root</src>
+                      <excludes>etc/**,usr/lib/nexusd/nexusd,usr/lib/nexusd/nexusd-*</excludes>
                       <mapper>
                         <type>perm</type>
                         <filemode>644</filemode>
                       </mapper>
                     </data>
                     <data>
-                      <type>file</type>
-                      <src>${project.basedir}/bin/nexusd</src>
-                      <dst>/usr/lib/nexusd/nexusd</dst>
-                      <mapper>
-                        <type>perm</type>
-                        <filemode>755</filemode>
-                      </mapper>
-                    </data>
-                    <data>
-                      <type>file</type>
-                      <src>${project.basedir}/bin/nexusd-cli</src>
-                      <dst>/usr/lib/nexusd/nexusd-cli</dst>
-                      <mapper>
-                        <type>perm</type>
-                        <filemode>755</filemode>
-                      </mapper>
-                    </data>
-                    <data>
-                      <type>file</type>
-                      <src>${project.basedir}/bin/nexusd-archive</src>
-                      <dst>/usr/lib/nexusd/nexusd-archive</dst>
+                      <type>directory</type>
+                      <src>${deb.directory}/root</src>
+                      <includes>usr/lib/nexusd/nexusd,usr/lib/nexusd/nexusd-*</includes>
                       <mapper>
                         <type>perm</type>
                         <filemode>755</filemode>
@@ -962,10 +862,11 @@ ${left.out}To run all of them, as root on Debian 12: .ci/run. It installs what t
                     </data>
                     <data>
                       <type>directory</type>
-                      <src>${deb.directory}/native</src>
+                      <src>${deb.directory}/root</src>
+                      <includes>etc/*/*</includes>
+                      <conffile>true</conffile>
                       <mapper>
                         <type>perm</type>
-                        <prefix>/usr/lib/nexusd/native</prefix>
                         <filemode>644</filemode>
                       </mapper>
                     </data>
@@ -973,96 +874,11 @@ ${left.out}To run all of them, as root on Debian 12: .ci/run. It installs what t
                       <type>link</type>
                       <linkName>/usr/bin/nexusd</linkName>
                       <linkTarget>../lib/nexusd/nexusd</linkTarget>
-                      <symlink>true</symlink>
                     </data>
                     <data>
                       <type>link</type>
                       <linkName>/usr/bin/nexusd-cli</linkName>
                       <linkTarget>../lib/nexusd/nexusd-cli</linkTarget>
-                      <symlink>true</symlink>
-                    </data>
-                    <data>
-                      <type>file</type>
-                      <src>${project.basedir}/conf/nexusd.yaml</src>
-                      <dst>/etc/nexusd/nexusd.yaml</dst>
-                      <conffile>true</conffile>
-                      <mapper>
-                        <type>perm</type>
-                        <filemode>644</filemode>
-                      </mapper>
-                    </data>
-                    <data>
-                      <type>file</type>
-                      <src>${project.basedir}/deploy/debian/nexusd.default</src>
-                      <dst>/etc/default/nexusd</dst>
-                      <conffile>true</conffile>
-                      <mapper>
-                        <type>perm</type>
-                        <filemode>644</filemode>
-                      </mapper>
-                    </data>
-                    <data>
-                      <type>file</type>
-                      <src>${project.basedir}/deploy/debian/nexusd.service</src>
-                      <dst>/usr/lib/systemd/system/nexusd.service</dst>
-                      <mapper>
-                        <type>perm</type>
-                        <filemode>644</filemode>
-                      </mapper>
-                    </data>
-                    <data>
-                      <type>directory</type>
-                      <src>${deb.directory}/bash</src>
-                      <mapper>
-                        <type>perm</type>
-                        <prefix>/usr/share/bash-completion/completions</prefix>
-                        <filemode>644</filemode>
-                      </mapper>
-                    </data>
-                    <data>
-                      <type>directory</type>
-                      <src>${deb.directory}/zsh</src>
-                      <mapper>
-                        <type>perm</type>
-                        <prefix>/usr/share/zsh/vendor-completions</prefix>
-                        <filemode>644</filemode>
-                      </mapper>
-                    </data>
-                    <data>
-                      <type>directory</type>
-                      <src>${deb.directory}/man</src>
-                      <mapper>
-                        <type>perm</type>
-                        <prefix>/usr/share/man/man1</prefix>
-                        <filemode>644</filemode>
-                      </mapper>
-                    </data>
-                    <data>
-                      <type>file</type>
-                      <src>${project.basedir}/deploy/debian/copyright</src>
-                      <dst>/usr/share/doc/nexusd/copyright</dst>
-                      <mapper>
-                        <type>perm</type>
-                        <filemode>644</filemode>
-                      </mapper>
-                    </data>
-                    <data>
-                      <type>file</type>
-                      <src>${project.basedir}/README.md</src>
-                      <dst>/usr/share/doc/nexusd/README.md</dst>
-                      <mapper>
-                        <type>perm</type>
-                        <filemode>644</filemode>
-                      </mapper>
-                    </data>
-                    <data>
-                      <type>file</type>
-                      <src>${deb.directory}/changelog.gz</src>
-                      <dst>/usr/share/doc/nexusd/changelog.gz</dst>
-                      <mapper>
-                        <type>perm</type>
-                        <filemode>644</filemode>
-                      </mapper>
                     </data>
                   </dataSet>
                 </configuration>
@@ -1082,7 +898,6 @@ ${left.out}To run all of them, as root on Debian 12: .ci/run. It installs what t
       <build>
         <plugins>
           <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
             <version>3.3.1</version>
             <executions>
@@ -1094,7 +909,6 @@ ${left.out}To run all of them, as root on Debian 12: .ci/run. It installs what t
             </executions>
           </plugin>
           <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
             <version>3.11.2</version>
             <executions>
@@ -1116,47 +930,19 @@ ${left.out}To run all of them, as root on Debian 12: .ci/run. It installs what t
               </execution>
             </executions>
           </plugin>
-          <!-- The goal by a script: with offline Maven would leave it out, although it needs no network. -->
           <plugin>
-            <groupId>org.codehaus.gmavenplus</groupId>
-            <artifactId>gmavenplus-plugin</artifactId>
-            <version>4.3.1</version>
-            <dependencies>
-              <dependency>
-                <groupId>org.apache.groovy</groupId>
-                <artifactId>groovy</artifactId>
-                <version>5.0.8</version>
-              </dependency>
-              <dependency>
-                <groupId>org.twdata.maven</groupId>
-                <artifactId>mojo-executor</artifactId>
-                <version>2.4.1</version>
-              </dependency>
-            </dependencies>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
             <executions>
               <execution>
-                <id>bill-of-materials</id>
-                <phase>package</phase>
                 <goals>
-                  <goal>execute</goal>
+                  <goal>makeBom</goal>
                 </goals>
                 <configuration>
-                  <includeClasspath>PLUGIN_ONLY</includeClasspath>
-                  <scripts>
-                    <script><![CDATA[
-                      import static org.twdata.maven.mojoexecutor.MojoExecutor.*
-                      executeMojo(
-                        plugin('org.cyclonedx', 'cyclonedx-maven-plugin', '2.9.3'),
-                        'makeBom',
-                        configuration(
-                          element('outputName', 'nexusd-sbom'),
-                          element('outputFormat', 'all'),
-                          element('includeTestScope', 'false'),
-                          element('includeBomSerialNumber', 'false'),
-                          element('skipAttach', 'true')),
-                        executionEnvironment(project, session, session.lookup('org.apache.maven.plugin.BuildPluginManager')))
-                    ]]></script>
-                  </scripts>
+                  <outputName>nexusd-sbom</outputName>
+                  <includeBomSerialNumber>false</includeBomSerialNumber>
+                  <skipAttach>true</skipAttach>
                 </configuration>
               </execution>
             </executions>
@@ -1170,7 +956,6 @@ ${left.out}To run all of them, as root on Debian 12: .ci/run. It installs what t
       <build>
         <plugins>
           <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <annotationProcessorPaths combine.children="append">

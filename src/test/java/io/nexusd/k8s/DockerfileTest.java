@@ -17,12 +17,11 @@ import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 
-/** Checks the Dockerfile and the Maven profile of the image. */
+/** Checks the Dockerfile. */
 class DockerfileTest {
     @Test
     void shouldAcceptApplicationsFromOutsideTheContainer() throws IOException {
         assertThat(Dockerfile.environment()).containsEntry("NEXUSD_APP_BIND", "0.0.0.0");
-        assertThat(Files.readString(Path.of("pom.xml"))).contains("<NEXUSD_APP_BIND>0.0.0.0</NEXUSD_APP_BIND>");
     }
 
     @Test

@@ -245,11 +245,9 @@ class KustomizationTest {
     }
 
     @Test
-    void shouldSetTheSameJvmOptionsInTheImages() throws IOException {
+    void shouldSetTheSameJvmOptionsInTheImage() throws IOException {
         String options = environment(container(BASE), "NEXUSD_JAVA_OPTS");
         assertThat(Files.readString(Path.of("Dockerfile"))).contains("NEXUSD_JAVA_OPTS=\"" + options + "\"");
-        assertThat(Files.readString(Path.of("pom.xml")))
-                .contains("<image.java.options>" + options + "</image.java.options>");
     }
 
     @Test

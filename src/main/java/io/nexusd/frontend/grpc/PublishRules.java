@@ -6,7 +6,7 @@ import io.nexusd.transport.grpc.GrpcStatusException;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.Optional;
 
-/** What the SidecarService adds to the rules of the {@link Publisher}: statuses, and the wait for receipts. */
+/** What the SidecarService adds to the rules of the {@code Publisher}: statuses, and the wait for receipts. */
 final class PublishRules {
     /** The longest time for which a publisher can wait for receipts. */
     static final int MAX_WAIT_MS = 600_000;

@@ -1,0 +1,90 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- The steps of the build that handle files and run programs. pom.xml calls each target in its phase. -->
+<project xmlns:if="ant:if">
+  <property name="out" location="${project.build.directory}"/>
+
+  <target name="prepare-tests">
+    <pathconvert property="kafka.classpath" refid="maven.plugin.classpath"/>
+    <echo file="${out}/kafka.classpath" message="${kafka.classpath}"/>
+    <delete dir="${out}/left-out"/>
+    <mkdir dir="${out}/left-out"/>
+  </target>
+
+  <!-- With the machine's npm, into the folder console of the jar. Where it cannot be built, the daemon goes without. -->
+  <target name="build-console">
+    <exec executable="sh" failifexecutionfails="false" timeout="600000">
+      <arg file="src/main/console/build.sh"/>
+      <arg file="${out}/classes/console"/>
+      <arg file="${out}/console"/>
+    </exec>
+  </target>
+
+  <!-- For a fast start. Where an archive cannot be made, the build continues and the program starts without it. -->
+  <target name="archive-classes" unless="archives.skip">
+    <macrodef name="archive">
+      <attribute name="program"/>
+      <sequential>
+        <exec executable="sh" failifexecutionfails="false" timeout="120000" output="${out}/archive-@{program}.log">
+          <env key="PATH" path="${java.home}/bin:${env.PATH}"/>
+          <env key="NEXUSD_JAR" file="${out}/nexusd.jar"/>
+          <arg file="bin/nexusd-archive"/>
+          <arg value="@{program}"/>
+        </exec>
+      </sequential>
+    </macrodef>
+    <property environment="env"/>
+    <echo level="info">Training the class archives, see ${out}/archive-*.log</echo>
+    <parallel>
+      <archive program="daemon"/>
+      <archive program="cli"/>
+    </parallel>
+  </target>
+
+  <target name="list-left-out-tests">
+    <loadresource property="left.out" quiet="true">
+      <concat>
+        <sort>
+          <fileset dir="${out}/left-out" includes="*.txt"/>
+        </sort>
+      </concat>
+    </loadresource>
+    <echo if:set="left.out">Tests that were left out, because this machine lacks what they need:
+${left.out}To run all of them, as root on Debian 12: .ci/run. It installs what they need, except for a Kubernetes cluster.</echo>
+  </target>
+
+  <target name="write-command-pages">
+    <delete dir="${out}/deb"/>
+    <java classname="io.nexusd.deb.CommandPages" classpathref="maven.test.classpath" fork="true" failonerror="true">
+      <arg value="write"/>
+      <arg file="${out}/deb"/>
+      <arg value="${project.version}"/>
+    </java>
+  </target>
+
+  <!-- The files of the Debian package at their installed paths. Modes and links are in pom.xml. -->
+  <target name="stage-deb">
+    <property name="root" location="${out}/deb/root"/>
+    <copy file="conf/nexusd.yaml" todir="${root}/etc/nexusd"/>
+    <copy file="deploy/debian/nexusd.default" tofile="${root}/etc/default/nexusd"/>
+    <copy file="deploy/debian/nexusd.service" todir="${root}/usr/lib/systemd/system"/>
+    <copy todir="${root}/usr/lib/nexusd">
+      <fileset file="${out}/nexusd.jar"/>
+      <fileset dir="bin" includes="nexusd,nexusd-cli,nexusd-archive"/>
+    </copy>
+    <unzip src="${out}/nexusd.jar" dest="${root}/usr/lib/nexusd/native">
+      <patternset includes="META-INF/native/*.so"/>
+      <mapper type="flatten"/>
+    </unzip>
+    <move file="${out}/deb/bash" tofile="${root}/usr/share/bash-completion/completions"/>
+    <move file="${out}/deb/zsh" tofile="${root}/usr/share/zsh/vendor-completions"/>
+    <move file="${out}/deb/man" tofile="${root}/usr/share/man/man1"/>
+    <copy file="deploy/debian/copyright" todir="${root}/usr/share/doc/nexusd"/>
+    <copy file="README.md" todir="${root}/usr/share/doc/nexusd"/>
+    <copy file="CHANGELOG.md" tofile="${root}/usr/share/doc/nexusd/changelog"/>
+    <java classname="io.nexusd.deb.CommandPages" classpathref="maven.test.classpath" fork="true" failonerror="true">
+      <arg value="compress"/>
+      <arg file="${root}/usr/share/man/man1"/>
+      <arg file="${root}/usr/share/doc/nexusd/changelog"/>
+    </java>
+  </target>
+</project>
