@@ -138,7 +138,7 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage("io.nexusd.proto..", "com.google.protobuf..");
 
-    /** Applications get the client without the daemon, see client/pom.xml. */
+    /** Applications get the client without the daemon, see clients/java/client/pom.xml. */
     @ArchTest
     static final ArchRule CLIENT_NEEDS_NO_PART_OF_THE_DAEMON = classes()
             .that()
@@ -153,6 +153,7 @@ class ArchitectureTest {
                     "io.nexusd.transport..",
                     "io.nexusd.proto.sidecar..",
                     "com.fasterxml.jackson.databind..",
+                    "tools.jackson.databind..",
                     "com.google.protobuf..",
                     "io.vertx..",
                     "org.slf4j..",

@@ -32,9 +32,24 @@ public interface Codec<T> {
                 bytes -> new String(bytes, StandardCharsets.UTF_8));
     }
 
-    /** Converts objects of a class to JSON. Requires {@code com.fasterxml.jackson.core:jackson-databind} on the class path. */
+    /** Converts objects of a class to JSON. Requires {@code jackson-databind} of Jackson 2 or 3 on the class path. */
     static <T> Codec<T> json(Class<T> type) {
-        return new JsonCodec<>(type);
+        if (isPresent("com.fasterxml.jackson.databind.ObjectMapper")) {
+            return new JsonCodec<>(type);
+        }
+        if (isPresent("tools.jackson.databind.ObjectMapper")) {
+            return Jackson3Codec.of(type);
+        }
+        throw new IllegalStateException("Codec.json needs Jackson; add jackson-databind, or use Codec.of");
+    }
+
+    private static boolean isPresent(String className) {
+        try {
+            Class.forName(className, false, Codec.class.getClassLoader());
+            return true;
+        } catch (ClassNotFoundException e) {
+            return false;
+        }
     }
 
     /**

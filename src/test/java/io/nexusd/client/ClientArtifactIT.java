@@ -1,115 +1,168 @@
 package io.nexusd.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.nexusd.certs.CertificateAuthority;
+import io.nexusd.certs.PemPair;
+import io.nexusd.testkit.Baseline;
+import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.Needs;
+import io.nexusd.testkit.Program;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.jar.JarFile;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * The published artifacts of the Java client and its testkit, and a project that knows nothing else of NexusD. They get a version of their own,
- * because Maven keeps a copy of each version that it has seen.
- */
+/** The published Java artifacts, in projects that know nothing else of NexusD. */
 @ExtendWith(ShowLogs.class)
 class ClientArtifactIT {
-    private static final Path CLIENT_POM = Path.of("client", "pom.xml").toAbsolutePath();
-    private static final Path TESTKIT_POM = Path.of("testkit", "pom.xml").toAbsolutePath();
+    private static final Path CLIENT_POM = Path.of("clients", "java", "pom.xml");
     private static final Path EXAMPLE = Path.of("src", "test", "resources", "client-example");
     private static final String EXAMPLE_SOURCE = "src/main/java/example/Orders.java";
     private static final String EXAMPLE_TEST = "src/test/java/example/OrdersTest.java";
-    private static final Path BOTH = Path.of("clients", "java", "pom.xml").toAbsolutePath();
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-    private static final int LIMIT_MINUTES = 5;
-
-    @TempDir
-    private static Path directory;
-
-    private static String published;
-    private static Path artifact;
+    private static StagedArtifacts artifacts;
 
     @BeforeAll
-    static void publish() throws Exception {
-        published = version() + "-" + System.currentTimeMillis();
-        copyWithVersion(CLIENT_POM, directory.resolve("client/pom.xml"));
-        copyWithVersion(TESTKIT_POM, directory.resolve("testkit/pom.xml"));
-        Path both = directory.resolve("clients/java/pom.xml");
-        Files.createDirectories(both.getParent());
-        maven(
-                Files.copy(BOTH, both),
-                "deploy",
-                "-pl",
-                "../../client,../../testkit",
-                "-Dmaven.install.skip=true",
-                "-Dsources=" + Path.of("src", "main").toAbsolutePath(),
-                "-Ddaemon=" + Path.of("").toAbsolutePath(),
-                "-DaltDeploymentRepository=staging::" + staging());
-        artifact = directory.resolve("staging/io/nexusd/nexusd-client/" + published);
+    static void publish(@TempDir Path directory) throws IOException {
+        artifacts = new StagedArtifacts(directory, version());
+    }
+
+    @AfterAll
+    static void forget() {
+        if (artifacts != null) {
+            artifacts.close();
+        }
     }
 
     @Test
     void shouldPublishJarSourcesDocumentationAndPom() throws IOException {
-        String name = "nexusd-client-" + published;
         for (String file : List.of(".jar", "-sources.jar", "-javadoc.jar", ".pom")) {
-            assertThat(artifact.resolve(name + file)).isNotEmptyFile();
+            assertThat(artifacts.file("client", file)).isNotEmptyFile();
         }
-        List<String> classes = entries(artifact.resolve(name + ".jar"), ".class");
+        List<String> classes = entries(artifacts.file("client", ".jar"), ".class").stream()
+                .map(entry -> entry.replace("shaded/proto/", "proto/"))
+                .filter(entry -> !entry.startsWith("io/nexusd/shaded/"))
+                .toList();
         assertThat(classes)
                 .contains("io/nexusd/client/NexusdClient")
                 .allMatch(entry -> entry.matches("io/nexusd/(client|codec|model|security|transport|proto/sidecar)/.*"))
                 .noneMatch(entry -> entry.matches(".*/(ConnectionGuard|ServerCall|Access|HttpServers)"));
-        assertThat(entries(artifact.resolve(name + "-sources.jar"), ".java"))
+        assertThat(entries(artifacts.file("client", "-sources.jar"), ".java"))
                 .containsExactlyInAnyOrderElementsOf(
                         classes.stream().filter(entry -> !entry.contains("$")).toList());
     }
 
     @Test
-    void shouldServeAProjectThatHasNothingElse() throws Exception {
-        Path project = directory.resolve("orders");
-        copyExample(project);
-        maven(
-                project.resolve("pom.xml"),
-                "test",
-                "dependency:build-classpath",
-                "-DincludeScope=runtime",
-                "-Dstaging=" + staging(),
-                "-Dmdep.outputFile=" + project.resolve("classpath"));
-        String classpath = Files.readString(project.resolve("classpath"));
-        Path copy = Path.of(classpath.substring(0, classpath.indexOf(':')));
-        assertThat(copy).hasSameBinaryContentAs(artifact.resolve("nexusd-client-" + published + ".jar"));
-        try (TestDaemon daemon = TestDaemon.onLoopback("client-example").start().awaitReady()) {
-            String output = run(
-                    project,
-                    List.of(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-cp",
-                            project.resolve("target/classes") + ":" + classpath,
-                            "example.Orders",
-                            "127.0.0.1:" + daemon.appPort()));
-            assertThat(output).contains("receivers: 1", "orders/1: hello", "orders/2: again");
-        } finally {
-            deleteDirectory(copy.getParent());
-            deleteDirectory(copy.getParent()
-                    .getParent()
-                    .resolveSibling("nexusd-testkit")
-                    .resolve(published));
+    void shouldKeepTheApiOfTheLastRelease() {
+        Baseline.assertApiIsKept("nexusd.jar", artifacts.file("client", ".jar"), "io.nexusd.client");
+        Baseline.assertApiIsKept("nexusd-testkit.jar", artifacts.file("testkit", ".jar"), "io.nexusd.junit");
+    }
+
+    @Test
+    void shouldServeAProjectThatHasNothingElse() throws IOException {
+        var project = artifacts.build("client-example", "test", UnaryOperator.identity());
+
+        assertThat(project.jars()).hasSize(2).anyMatch(jar -> jar.contains("slf4j-api"));
+        try (TestDaemon daemon = TestDaemon.onLoopback("client-example").start().awaitReady();
+                Program orders = project.start("example.Orders", "127.0.0.1:" + daemon.appPort())) {
+            assertThat(orders.awaitSuccess()).contains("receivers: 1", "orders/1: hello", "orders/2: again");
         }
-        assertThat(project.resolve("target/surefire-reports/TEST-example.OrdersTest.xml"))
+        assertThat(project.home().resolve("target/surefire-reports/TEST-example.OrdersTest.xml"))
                 .content()
                 .contains("tests=\"1\"", "failures=\"0\"");
+    }
+
+    @Test
+    void shouldWorkBesideGrpcJava() throws IOException {
+        Needs.TIME.require();
+        var project = artifacts.build("grpc-example", "compile", UnaryOperator.identity());
+
+        assertThat(project.jars().toString()).contains("protobuf-java-3.", "netty-common-4.1.");
+        try (TestDaemon daemon = TestDaemon.onLoopback("grpc-example").start().awaitReady();
+                Program beside = project.start("example.Beside", "127.0.0.1:" + daemon.appPort())) {
+            assertThat(beside.awaitSuccess()).contains("status: SERVING", "received apple");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"3.5.16", "4.2.0"})
+    void shouldWorkInSpringBoot(String bootVersion, @TempDir Path certs) throws IOException {
+        Needs.TIME.require();
+        var project = artifacts.build("spring-example", "compile", text -> text.replace("3.5.16", bootVersion));
+        CertificateAuthority authority = CertificateAuthority.create("default", Duration.ofDays(1));
+        PemPair pair = authority.node("shop", List.of("localhost"), Duration.ofDays(1));
+        Path ca = Files.writeString(certs.resolve("ca.crt"), authority.certificatePem());
+        int port = FreePort.tcp();
+
+        try (TestDaemon daemon = TestDaemon.onLoopback("spring-example")
+                        .environment("NEXUSD_APP_TLS_MODE", "required")
+                        .environment(
+                                "NEXUSD_TLS_CERT",
+                                Files.writeString(certs.resolve("tls.crt"), pair.certificate())
+                                        .toString())
+                        .environment(
+                                "NEXUSD_TLS_KEY",
+                                Files.writeString(certs.resolve("tls.key"), pair.key())
+                                        .toString())
+                        .start()
+                        .awaitReady()
+                        .withTls(ca, "localhost");
+                Program shop = project.start(
+                        "example.Shop",
+                        "--nexusd.address=localhost:" + daemon.appPort(),
+                        "--nexusd.tls.ca=" + ca,
+                        "--server.address=127.0.0.1",
+                        "--server.port=" + port,
+                        "--spring.jackson.property-naming-strategy=SNAKE_CASE",
+                        "--management.endpoints.web.exposure.include=health,metrics",
+                        "--management.endpoint.health.show-details=always")) {
+            assertThat(shop.awaitLines("started ", 1)).containsExactly("Order[orderId=1, apples=2]");
+            daemon.client().publish("orders/7", "{\"order_id\": 7, \"apples\": 3}");
+            daemon.client().publish("carts", "[{\"order_id\": 8, \"apples\": 5}]");
+            daemon.client().publish("carts", "no JSON");
+
+            assertThat(new JsonObject(shop.awaitLines("invoices ", 1).get(0)))
+                    .isEqualTo(JsonObject.of("order_id", 7, "cents", 120));
+            assertThat(shop.awaitLines("carts ", 1)).containsExactly("5");
+            assertThat(shop.awaitLines("dead ", 1)).containsExactly("no JSON");
+            assertThat(actuator(port, "health/nexusd")).contains("UP");
+            assertThat(actuator(port, "metrics/nexusd.client.published")).contains("\"value\":1.0");
+
+            daemon.freeze();
+            await().until(() -> actuator(port, "health/nexusd").contains("DOWN"));
+            daemon.thaw();
+            await().until(() -> actuator(port, "health/nexusd").contains("UP"));
+        }
+    }
+
+    private static String actuator(int port, String path) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/actuator/" + path))
+                .build();
+        return HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                .join()
+                .body();
     }
 
     @Test
@@ -117,6 +170,9 @@ class ClientArtifactIT {
         assertThat(Files.readString(Path.of("docs/client.md")))
                 .contains("```java\n" + Files.readString(EXAMPLE.resolve(EXAMPLE_SOURCE)) + "```")
                 .contains("```java\n" + Files.readString(EXAMPLE.resolve(EXAMPLE_TEST)) + "```")
+                .contains("<version>" + version() + "</version>");
+        assertThat(Files.readString(Path.of("docs/spring.md")))
+                .contains(Files.readString(EXAMPLE.resolveSibling("spring-example/src/main/java/example/Billing.java")))
                 .contains("<version>" + version() + "</version>");
         assertThat(Files.readString(EXAMPLE.resolve("pom.xml"))).contains("<version>" + version() + "</version>");
     }
@@ -129,9 +185,6 @@ class ClientArtifactIT {
             String property = "<" + library + "\\.version>(.*?)<";
             assertThat(first(Files.readString(CLIENT_POM), property)).isEqualTo(first(daemon, property));
         }
-        String testkit = Files.readString(TESTKIT_POM);
-        assertThat(first(testkit, "\n  <version>(.*?)</version>")).isEqualTo(version());
-        assertThat(first(testkit, "<junit\\.version>(.*?)<")).isEqualTo(first(daemon, "<junit\\.version>(.*?)<"));
     }
 
     private static String version() throws IOException {
@@ -144,10 +197,6 @@ class ClientArtifactIT {
         return matcher.group(1);
     }
 
-    private static String staging() {
-        return directory.resolve("staging").toUri().toString();
-    }
-
     private static List<String> entries(Path jar, String suffix) throws IOException {
         try (JarFile file = new JarFile(jar.toFile())) {
             return file.stream()
@@ -156,50 +205,5 @@ class ClientArtifactIT {
                     .map(name -> name.substring(0, name.length() - suffix.length()))
                     .toList();
         }
-    }
-
-    private static void copyExample(Path target) throws IOException {
-        copyWithVersion(EXAMPLE.resolve("pom.xml"), target.resolve("pom.xml"));
-        for (String file : List.of(EXAMPLE_SOURCE, EXAMPLE_TEST)) {
-            Path source = target.resolve(file);
-            Files.createDirectories(source.getParent());
-            Files.copy(EXAMPLE.resolve(file), source);
-        }
-    }
-
-    private static void copyWithVersion(Path pom, Path target) throws IOException {
-        Files.createDirectories(target.getParent());
-        Files.writeString(
-                target,
-                Files.readString(pom).replaceAll("<version>" + Pattern.quote(version()), "<version>" + published));
-    }
-
-    private static void deleteDirectory(Path unused) throws IOException {
-        try (Stream<Path> files = Files.list(unused)) {
-            for (Path file : files.toList()) {
-                Files.delete(file);
-            }
-        }
-        Files.delete(unused);
-    }
-
-    private static void maven(Path pom, String... arguments) throws Exception {
-        List<String> command = new ArrayList<>(List.of("mvn", "-B", "-ntp", "-q", "-f", pom.toString()));
-        command.addAll(List.of(arguments));
-        run(directory, command);
-    }
-
-    private static String run(Path workingDirectory, List<String> command) throws Exception {
-        Path output = Files.createTempFile(directory, "run", ".out");
-        Process process = new ProcessBuilder(command)
-                .directory(workingDirectory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        boolean ended = process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES);
-        process.destroyForcibly();
-        String text = Files.readString(output);
-        assertThat(ended && process.waitFor() == 0).as("%s%n%s", command, text).isTrue();
-        return text;
     }
 }

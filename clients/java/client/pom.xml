@@ -1,42 +1,27 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The Java client as an artifact of its own, made from the sources of the daemon's module: the package io.nexusd.client and the classes
-     that it needs. See docs/client.md for its use and docs/adr/0060-the-java-client-is-a-selection-of-classes.md for the reasons.
-     mvn -f client/pom.xml deploy -DaltDeploymentRepository=staging::file:/PATH writes it to a folder. -->
-<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+<!-- The package io.nexusd.client of the daemon's sources, with the classes that it needs. See docs/client.md for its use and
+     docs/adr/0060-the-java-client-is-a-selection-of-classes.md for the reasons. -->
+<project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-
-  <groupId>io.nexusd</groupId>
+  <parent>
+    <groupId>io.nexusd</groupId>
+    <artifactId>nexusd-clients</artifactId>
+    <version>0.2.0</version>
+  </parent>
   <artifactId>nexusd-client</artifactId>
-  <!-- Version and dependencies are those of the daemon; ClientArtifactIT compares them. -->
-  <version>0.2.0</version>
-  <packaging>jar</packaging>
   <name>NexusD client</name>
   <description>Publishes and subscribes at a NexusD daemon.</description>
-  <licenses>
-    <license>
-      <name>Apache-2.0</name>
-      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
-    </license>
-  </licenses>
-
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
-    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2026-12-01T00:00:00Z</project.build.outputTimestamp>
-    <sources>${project.basedir}/../src/main</sources>
-    <vertx.version>5.0.7</vertx.version>
-    <netty.version>4.2.18.Final</netty.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <jackson.version>2.18.2</jackson.version>
+    <module.name>io.nexusd.client</module.name>
+    <sources>${daemon}/src/main</sources>
   </properties>
-
   <dependencies>
+    <!-- Applications get none of the optional ones: the jar contains what it needs of them, in packages of its own. -->
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>
       <version>${vertx.version}</version>
+      <optional>true</optional>
       <exclusions>
         <!-- The version that the client is tested with is newer. -->
         <exclusion>
@@ -49,6 +34,7 @@
       <groupId>io.vertx</groupId>
       <artifactId>vertx-grpc-common</artifactId>
       <version>${vertx.version}</version>
+      <optional>true</optional>
       <exclusions>
         <!-- Not used. -->
         <exclusion>
@@ -69,21 +55,25 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http2</artifactId>
       <version>${netty.version}</version>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler-proxy</artifactId>
       <version>${netty.version}</version>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-resolver-dns</artifactId>
       <version>${netty.version}</version>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
       <version>${protobuf.version}</version>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -97,11 +87,15 @@
       <version>${jackson.version}</version>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson3.version}</version>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
-
   <build>
     <sourceDirectory>${sources}/java</sourceDirectory>
-    <resources/>
     <plugins>
       <plugin>
         <groupId>io.github.ascopes</groupId>
@@ -125,25 +119,20 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.16.0</version>
         <configuration>
           <!-- The compiler finds the other classes that are needed, and compiles these alone. -->
           <includes>
             <include>io/nexusd/client/**</include>
           </includes>
           <proc>none</proc>
-          <parameters>true</parameters>
           <compilerArgs>
             <arg>-implicit:class</arg>
           </compilerArgs>
         </configuration>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
         <executions>
           <execution>
             <id>select-sources</id>
@@ -171,22 +160,8 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <version>3.4.2</version>
         <executions>
-          <execution>
-            <id>default-jar</id>
-            <configuration>
-              <archive>
-                <manifestEntries>
-                  <Automatic-Module-Name>io.nexusd.client</Automatic-Module-Name>
-                  <Implementation-Title>NexusD client</Implementation-Title>
-                  <Implementation-Version>${project.version}</Implementation-Version>
-                </manifestEntries>
-              </archive>
-            </configuration>
-          </execution>
           <execution>
             <id>sources</id>
             <phase>package</phase>
@@ -201,7 +176,6 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
         <version>3.11.2</version>
         <executions>
@@ -225,24 +199,80 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-deploy-plugin</artifactId>
-        <version>3.1.4</version>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-install-plugin</artifactId>
-        <version>3.1.4</version>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-resources-plugin</artifactId>
-        <version>3.3.1</version>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <artifactId>maven-shade-plugin</artifactId>
+        <version>3.6.2</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <artifactSet>
+                <includes>
+                  <include>io.vertx:*</include>
+                  <include>io.netty:*</include>
+                  <include>com.google.protobuf:*</include>
+                  <include>com.fasterxml.jackson.core:jackson-core</include>
+                </includes>
+              </artifactSet>
+              <relocations>
+                <relocation>
+                  <pattern>io.vertx</pattern>
+                  <shadedPattern>io.nexusd.shaded.io.vertx</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.netty</pattern>
+                  <shadedPattern>io.nexusd.shaded.io.netty</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>com.google.protobuf</pattern>
+                  <shadedPattern>io.nexusd.shaded.com.google.protobuf</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>com.fasterxml.jackson.core</pattern>
+                  <shadedPattern>io.nexusd.shaded.com.fasterxml.jackson.core</shadedPattern>
+                </relocation>
+                <!-- An application may generate the same classes for a gRPC client of its own. -->
+                <relocation>
+                  <pattern>io.nexusd.proto</pattern>
+                  <shadedPattern>io.nexusd.shaded.proto</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>META-INF/vertx/</pattern>
+                  <shadedPattern>META-INF/nexusd/vertx/</shadedPattern>
+                </relocation>
+              </relocations>
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
+                  <manifestEntries>
+                    <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
+                    <Implementation-Version>${project.version}</Implementation-Version>
+                  </manifestEntries>
+                </transformer>
+              </transformers>
+              <filters>
+                <filter>
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <exclude>module-info.class</exclude>
+                    <exclude>META-INF/INDEX.LIST</exclude>
+                    <exclude>META-INF/versions/**</exclude>
+                    <exclude>META-INF/native-image/**</exclude>
+                    <exclude>META-INF/io.netty.versions.properties</exclude>
+                    <exclude>META-INF/services/reactor.*</exclude>
+                    <exclude>META-INF/MANIFEST.MF</exclude>
+                    <exclude>google/**</exclude>
+                    <exclude>vertx-default-jul-logging.properties</exclude>
+                    <!-- Vert.x would combine the application's jackson-databind with the relocated jackson-core. -->
+                    <exclude>io/vertx/core/json/jackson/DatabindCodec*</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

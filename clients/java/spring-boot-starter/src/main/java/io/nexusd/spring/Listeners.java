@@ -1,0 +1,115 @@
+package io.nexusd.spring;
+
+import io.nexusd.client.NexusdClient;
+import io.nexusd.client.Subscribe;
+import io.nexusd.client.Subscription;
+import io.nexusd.client.SubscriptionEvent;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+
+/** The subscriptions of all {@link NexusdListener}s. They begin after all other beans have started, and end before those stop. */
+final class Listeners implements SmartLifecycle {
+    private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
+
+    private final NexusdClient client;
+    private final ConfigurableApplicationContext context;
+    private final Payloads payloads;
+    private final List<Subscription> subscriptions = new ArrayList<>();
+    private final Map<String, String> failureByListener = new ConcurrentHashMap<>();
+    private volatile boolean isRunning;
+
+    Listeners(NexusdClient client, ConfigurableApplicationContext context) {
+        this.client = client;
+        this.context = context;
+        payloads = new Payloads(context);
+    }
+
+    @Override
+    public synchronized void start() {
+        failureByListener.clear();
+        for (ListenerMethod listener : find()) {
+            try {
+                Subscribe options = listener.options(context.getEnvironment()::resolveRequiredPlaceholders);
+                subscriptions.add(client.subscribe(options.onEvent(event -> report(listener, event)), listener));
+            } catch (RuntimeException e) {
+                stop();
+                throw new IllegalStateException(
+                        "@NexusdListener " + listener.name() + " cannot subscribe: " + e.getMessage(), e);
+            }
+        }
+        isRunning = true;
+    }
+
+    private List<ListenerMethod> find() {
+        ConfigurableListableBeanFactory beans = context.getBeanFactory();
+        List<ListenerMethod> found = new ArrayList<>();
+        for (String name : beans.getBeanNamesForType(Object.class)) {
+            Class<?> type = AutoProxyUtils.determineTargetClass(beans, name);
+            // Spring's own classes may refer to libraries that are absent.
+            if (type == null
+                    || type.getName().startsWith("org.springframework.")
+                    || ScopedProxyUtils.isScopedTarget(name)) {
+                continue;
+            }
+            MethodIntrospector.selectMethods(
+                            type,
+                            (Method method) -> AnnotatedElementUtils.findMergedAnnotation(method, NexusdListener.class))
+                    .forEach((method, annotation) ->
+                            found.add(new ListenerMethod(beans.getBean(name), method, annotation, payloads)));
+        }
+        return found;
+    }
+
+    private void report(ListenerMethod listener, SubscriptionEvent event) {
+        if (event instanceof SubscriptionEvent.Ended ended) {
+            failureByListener.put(listener.name(), ended.failure().getMessage());
+            LOG.error("listener ended listener={}", listener.name(), ended.failure());
+        } else if (event instanceof SubscriptionEvent.Gap || event instanceof SubscriptionEvent.Dropped) {
+            LOG.warn("messages lost listener={} event={}", listener.name(), event);
+        }
+        context.publishEvent(event);
+    }
+
+    /** The listeners whose subscriptions cannot continue, with the reasons. */
+    Map<String, String> failures() {
+        return Map.copyOf(failureByListener);
+    }
+
+    @Override
+    public void stop() {
+        close().toCompletableFuture().join();
+    }
+
+    @Override
+    public void stop(Runnable onStopped) {
+        close().whenComplete((done, failure) -> onStopped.run());
+    }
+
+    private synchronized CompletionStage<Void> close() {
+        isRunning = false;
+        CompletableFuture<?>[] closing = subscriptions.stream()
+                .map(each -> each.closeAsync().toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new);
+        subscriptions.clear();
+        return CompletableFuture.allOf(closing);
+    }
+
+    @Override
+    public boolean isRunning() {
+        return isRunning;
+    }
+}

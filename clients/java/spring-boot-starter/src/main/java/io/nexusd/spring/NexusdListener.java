@@ -1,0 +1,35 @@
+package io.nexusd.spring;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Subscribes a method of a singleton bean while the application runs. The method returns {@code void}. It may take a {@link
+ * io.nexusd.client.ReceivedMessage}, and the payload as a {@code String}, a {@code byte[]} or any type that is read from JSON. Texts in
+ * this annotation may contain property placeholders.
+ */
+@Documented
+@Target(ElementType.METHOD)
+@Retention(RetentionPolicy.RUNTIME)
+public @interface NexusdListener {
+    /** The topic filters. */
+    String[] value();
+
+    /** The group whose members share the messages; empty if every listener gets all. */
+    String group() default "";
+
+    /** Whether the retained messages come first. */
+    boolean retained() default false;
+
+    /** Whether a message is delivered again until the method returns without an exception. */
+    boolean acknowledged() default false;
+
+    /** The deliveries after which an acknowledged listener gives a message up; 0 for the default of the daemon. */
+    int maxDeliveries() default 0;
+
+    /** The topic of messages that were given up after {@link #maxDeliveries}. */
+    String deadLetterTopic() default "";
+}

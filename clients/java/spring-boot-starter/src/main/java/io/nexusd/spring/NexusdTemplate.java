@@ -1,0 +1,42 @@
+package io.nexusd.spring;
+
+import io.nexusd.client.Codec;
+import io.nexusd.client.Message;
+import io.nexusd.client.NexusdClient;
+import io.nexusd.client.Receipt;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+
+/** Publishes objects: a {@code String} or {@code byte[]} as it is, and anything else as JSON. Thread-safe. */
+public final class NexusdTemplate {
+    private final NexusdClient client;
+    private final Payloads payloads;
+
+    NexusdTemplate(NexusdClient client, Payloads payloads) {
+        this.client = client;
+        this.payloads = payloads;
+    }
+
+    /** Waits until the daemon has accepted the message. */
+    public Receipt publish(String topic, Object payload) {
+        return client.publish(message(topic, payload));
+    }
+
+    /** Publishes as {@link NexusdClient#publishAsync} does. */
+    public CompletionStage<Receipt> publishAsync(String topic, Object payload) {
+        return client.publishAsync(message(topic, payload));
+    }
+
+    /** Returns a message for the client, to which headers and options can be added. */
+    public Message message(String topic, Object payload) {
+        Codec<Object> codec =
+                payloads.codec(Objects.requireNonNull(payload, "payload").getClass());
+        byte[] bytes;
+        try {
+            bytes = codec.encode(payload);
+        } catch (Exception e) {
+            throw new IllegalArgumentException(payload.getClass() + " cannot be written as JSON: " + e.getMessage(), e);
+        }
+        return Message.of(topic, bytes).contentType(codec.contentType());
+    }
+}
