@@ -13,33 +13,63 @@ export interface SettlementListener {
 }
 
 /**
- * The acknowledgements of one stream of a subscription. Those of one turn of the event loop leave together. They go to the daemon that has
+ * The reports about the deliveries of one stream. Those of one turn of the event loop leave together. They go to the daemon that has
  * delivered the messages; when its connection is lost, so are they, and it delivers the messages again.
  */
 export class Acknowledgements implements Acknowledger {
   #stream: AcknowledgeStream | undefined;
-  #processed: Message[] = [];
-  /** Rejected messages by the time before their next delivery. */
-  #rejected = new Map<number, Message[]>();
-  #isScheduled = false;
+  #processed: Int64[] = [];
+  #released: Int64[] = [];
+  #limits: { concurrency: number; prefetch: number } | undefined;
+  /** Rejections and extensions, each of which has its own time. */
+  #timed: object[] = [];
+  #hasUnsent = false;
   #isClosed = false;
   #unanswered = 0;
   #onAnswered: (() => void)[] = [];
 
+  /**
+   * Opens the call at once, since the connection may take no calls when the first report is due.
+   *
+   * @param onBroken is called when the call ends by itself, so that reports may be lost
+   */
   constructor(
-    private readonly link: Link,
+    link: Link,
     private readonly subscriptionId: string,
     private readonly listener: SettlementListener,
-  ) {}
+    private readonly onBroken: () => void,
+  ) {
+    link.call(acknowledge).then(
+      (stream) => this.#onOpened(stream),
+      () => this.#onEnded(),
+    );
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
 
   settle(message: Message, isProcessed: boolean, delayMs: number): void {
     if (isProcessed) {
-      this.#processed.push(message);
+      this.#processed.push(message.deliveryId);
       this.listener.onProcessed(message);
     } else {
-      const sameDelay = this.#rejected.get(delayMs) ?? [];
-      this.#rejected.set(delayMs, [...sameDelay, message]);
+      this.#timed.push({ rejected: [message.deliveryId], redeliveryDelayMs: fromNumber(delayMs) });
     }
+    this.#schedule();
+  }
+
+  extend(message: Message, limitMs: number): void {
+    if (!this.#isClosed) {
+      this.#timed.push({ extended: [message.deliveryId], extensionMs: fromNumber(limitMs) });
+      this.#schedule();
+    }
+  }
+
+  /** States how many deliveries the application takes, and returns unstarted ones in the same request, so that they do not come back. */
+  limit(concurrency: number, prefetch: number, released: readonly Message[]): void {
+    this.#limits = { concurrency, prefetch };
+    released.forEach((message) => this.#released.push(message.deliveryId));
     this.#schedule();
   }
 
@@ -48,58 +78,52 @@ export class Acknowledgements implements Acknowledger {
     return this.#isDone ? Promise.resolve() : new Promise((resolve) => this.#onAnswered.push(resolve));
   }
 
-  /** Ends the stream. Later acknowledgements have no effect. */
+  /** Ends the call. Later reports have no effect. */
   close(): void {
     this.#isClosed = true;
     this.#stream?.end();
-    this.#onEnded();
+    this.#stream = undefined;
+    this.#proceedIfDone();
   }
 
   get #isDone(): boolean {
-    return this.#isClosed || (!this.#isScheduled && this.#unanswered === 0);
+    return this.#isClosed || (!this.#hasUnsent && this.#unanswered === 0);
   }
 
   #schedule(): void {
-    if (!this.#isScheduled && !this.#isClosed) {
-      this.#isScheduled = true;
-      queueMicrotask(() => void this.#send());
+    if (!this.#hasUnsent) {
+      this.#hasUnsent = true;
+      // After the pending promises, before which nothing would reach the socket anyway.
+      process.nextTick(() => this.#send());
     }
   }
 
-  async #send(): Promise<void> {
-    try {
-      this.#stream ??= await this.#open();
-    } catch {
-      // The connection is lost, so the daemon delivers the messages again.
-      this.close();
+  #send(): void {
+    if (this.#stream === undefined) {
       return;
     }
-    this.#isScheduled = false;
-    if (this.#isClosed) {
-      return;
+    this.#hasUnsent = false;
+    if (this.#processed.length > 0 || this.#limits !== undefined) {
+      this.#write({ deliveryIds: this.#processed.splice(0), released: this.#released.splice(0), ...this.#limits });
+      this.#limits = undefined;
     }
-    if (this.#processed.length > 0) {
-      this.#write({ deliveryIds: idsOf(this.#processed.splice(0)) });
-    }
-    for (const [delayMs, messages] of this.#rejected) {
-      this.#write({ rejected: idsOf(messages), redeliveryDelayMs: fromNumber(delayMs) });
-    }
-    this.#rejected.clear();
-  }
-
-  async #open(): Promise<AcknowledgeStream> {
-    const stream = await this.link.call(acknowledge);
-    stream.on('data', (response: sidecar.AckResponse) => this.#onAnswer(response));
-    stream.on('status', () => this.#onEnded());
-    if (this.#isClosed) {
-      stream.end();
-    }
-    return stream;
+    this.#timed.splice(0).forEach((request) => this.#write(request));
   }
 
   #write(request: object): void {
     this.#unanswered++;
     this.#stream?.write({ subscriptionId: this.subscriptionId, ...request } as sidecar.IAckRequest);
+  }
+
+  #onOpened(stream: AcknowledgeStream): void {
+    stream.on('data', (response: sidecar.AckResponse) => this.#onAnswer(response));
+    stream.on('status', () => this.#onEnded());
+    if (this.#isClosed) {
+      stream.end();
+    } else {
+      this.#stream = stream;
+      this.#send();
+    }
   }
 
   #onAnswer(response: sidecar.AckResponse): void {
@@ -111,9 +135,10 @@ export class Acknowledgements implements Acknowledger {
   }
 
   #onEnded(): void {
-    this.#stream = undefined;
-    this.#unanswered = 0;
-    this.#proceedIfDone();
+    if (!this.#isClosed) {
+      this.close();
+      this.onBroken();
+    }
   }
 
   #proceedIfDone(): void {
@@ -121,8 +146,4 @@ export class Acknowledgements implements Acknowledger {
       this.#onAnswered.splice(0).forEach((proceed) => proceed());
     }
   }
-}
-
-function idsOf(messages: readonly Message[]): Int64[] {
-  return messages.map((message) => message.deliveryId);
 }

@@ -30,3 +30,12 @@ const OUTAGE_PER_WAIT = 8;
 export function limitsAfter(outageMs: number, { initialMs, maxMs }: Backoff): Backoff {
   return { initialMs, maxMs: Math.min(maxMs, Math.max(initialMs, outageMs / OUTAGE_PER_WAIT)) };
 }
+
+/** The four waits between five deliveries take at least 1.5 s. */
+const RETRIES: Backoff = { initialMs: 200, maxMs: 30_000 };
+
+/** Returns the wait after a failed handler: a random one in the upper half of a limit that doubles with each delivery. */
+export function retryDelayMs(deliveries: number, random: () => number = Math.random): number {
+  const limitMs = Math.min(RETRIES.maxMs, RETRIES.initialMs * 2 ** Math.max(0, deliveries - 1));
+  return Math.round((limitMs * (1 + random())) / 2);
+}

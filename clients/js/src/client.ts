@@ -1,12 +1,16 @@
 import { EventEmitter } from 'node:events';
-import { setTimeout as sleep } from 'node:timers/promises';
+import * as checks from './checks.js';
 import { Connector } from './connector.js';
 import { Credentials, type TlsOptions } from './credentials.js';
 import { NexusdError } from './errors.js';
-import { type Payload, type PublishOptions, type PublishReceipt, type PublishStatistics, toRequest } from './publish.js';
+import type { Message } from './message.js';
+import { JSON_TYPE, toJson, toRequest } from './publish.js';
+import type { Payload, PublishOptions, PublishReceipt, PublishStatistics } from './publish.js';
 import { Publisher } from './publisher.js';
+import { type JsonResponder, type RequestOptions, Requests, type Responder, replying } from './requests.js';
 import type { SubscribeOptions } from './subscribe.js';
-import { Subscription } from './subscription.js';
+import { type CloseOptions, type Handler, LAST_CALL_MS, Subscription, deadlineOf } from './subscription.js';
+import { after, endsBy } from './timers.js';
 import { emitOrWarn } from './warnings.js';
 
 export interface ClientOptions {
@@ -29,7 +33,33 @@ export interface ClientOptions {
   readonly maxBackoffMs?: number;
   /** The longest wait for one connection; by default 5 s. */
   readonly connectTimeoutMs?: number;
+  /** The longest wait until a message is sent, a subscription begins or a reply comes; by default 30 s. `Infinity` for no limit. */
+  readonly timeoutMs?: number;
+  /** The topic below which replies to requests come; by default `replies`. */
+  readonly replyTopic?: string;
 }
+
+const file = checks.rule('the path of a file', (value) => typeof value === 'string' || value instanceof URL);
+const checkTls = checks.options<TlsOptions>({ caFile: file, certFile: file, keyFile: file, serverName: checks.text });
+const checkOptions = checks.options<ClientOptions>({
+  addresses: checks.textList,
+  tls: (name, value) => value === true || checkTls(name, value),
+  token: checks.text,
+  tokenFile: file,
+  maxOutboxMessages: checks.number(1, Infinity),
+  maxOutboxBytes: checks.number(1, Infinity),
+  whenOutboxFull: checks.oneOf('fail', 'drop-oldest'),
+  initialBackoffMs: checks.number(0),
+  maxBackoffMs: checks.limit,
+  connectTimeoutMs: checks.number(1, Infinity),
+  timeoutMs: checks.number(1, Infinity),
+  replyTopic: checks.text,
+});
+
+/** The longest wait of the first request until all nodes know where its reply goes. */
+const REPLY_INTEREST_MS = 2000;
+
+type Filters = string | readonly string[];
 
 /** A connection was lost, or could not be made. The client tries again. */
 export interface Disconnection {
@@ -52,6 +82,10 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
   readonly #credentials: Credentials;
   readonly #publisher: Publisher;
   readonly #subscriptions = new Set<Subscription>();
+  readonly #requests: Requests;
+  readonly #timeoutMs: number;
+  /** While it is closing, running handlers may still publish. */
+  #closed: Promise<void> | undefined;
   #isClosed = false;
   #isWarned = false;
 
@@ -59,6 +93,8 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
   constructor(target: string | ClientOptions) {
     super();
     const options = typeof target === 'string' ? { addresses: [target] } : target;
+    checkOptions('the options of the client', options);
+    checks.textList('addresses', options.addresses);
     if (options.addresses.length === 0) {
       throw new RangeError('addresses is empty; name at least one daemon as host:port');
     }
@@ -80,6 +116,15 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
       maxBytes: options.maxOutboxBytes ?? 32 * 1024 * 1024,
       whenFull: options.whenOutboxFull ?? 'fail',
     });
+    this.#timeoutMs = options.timeoutMs ?? 30_000;
+    this.#requests = new Requests(
+      this.#connector,
+      this.#publisher,
+      // Not among the others, since handlers still make requests while those are closing.
+      (topic) => this.#open([topic], { awaitInterestMs: REPLY_INTEREST_MS }, new Set()),
+      options.replyTopic ?? 'replies',
+      this.#timeoutMs,
+    );
   }
 
   /** The number of published messages by what became of them. */
@@ -92,10 +137,41 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
    * published without awaiting each; they are sent in batches.
    */
   publish(topic: string, payload: Payload, options: PublishOptions = {}): Promise<PublishReceipt> {
-    if (this.#isClosed) {
-      return Promise.reject(closed());
-    }
-    return this.#publisher.publish(toRequest(topic, payload, options), options.resend ?? false);
+    return this.#publish(topic, payload, options);
+  }
+
+  /** Publishes a value as JSON, which `message.json()` reads. */
+  async publishJson(topic: string, value: unknown, options: PublishOptions = {}): Promise<PublishReceipt> {
+    return this.#publish(topic, toJson(value), options, JSON_TYPE);
+  }
+
+  /** Publishes a request, and returns the first reply. */
+  async request(topic: string, payload: Payload, options: RequestOptions = {}): Promise<Message> {
+    this.#checkOpen();
+    return this.#requests.send(topic, payload, options);
+  }
+
+  /** Publishes a value as a request in JSON, and returns the value of the first reply. */
+  async requestJson<Reply = unknown>(topic: string, value: unknown, options: RequestOptions = {}): Promise<Reply> {
+    this.#checkOpen();
+    return (await this.#requests.send(topic, toJson(value), options, JSON_TYPE)).json() as Reply;
+  }
+
+  /** Answers requests. With `group`, each request is answered by one member. An error of the responder fails the request. */
+  async respond(filters: Filters, responder: Responder, options: SubscribeOptions = {}): Promise<Subscription> {
+    checks.callable('the responder', responder);
+    return this.#respond(filters, responder, options, '');
+  }
+
+  /** As {@link respond}, with values in JSON. */
+  async respondJson<Value = unknown>(
+    filters: Filters,
+    responder: JsonResponder<Value>,
+    options: SubscribeOptions = {},
+  ): Promise<Subscription> {
+    checks.callable('the responder', responder);
+    const encoding: Responder = async (request) => toJson((await responder(request.json() as Value, request)) ?? null);
+    return this.#respond(filters, encoding, options, JSON_TYPE);
   }
 
   /** Returns when the outbox has room for another message. */
@@ -105,39 +181,112 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
 
   /**
    * Subscribes to topics. In a filter, `+` stands for one level and a final `#` for the rest. Returns when the daemon knows the
-   * subscription, so that it gets whatever is published there from then on.
+   * subscription, so that it gets whatever is published there from then on. A handler is called for each message; its errors become
+   * `failure` events.
    */
-  async subscribe(filters: string | readonly string[], options: SubscribeOptions = {}): Promise<Subscription> {
-    if (this.#isClosed) {
+  subscribe(filters: Filters, handler: Handler, options?: SubscribeOptions): Promise<Subscription>;
+  subscribe(filters: Filters, options?: SubscribeOptions, handler?: Handler): Promise<Subscription>;
+  async subscribe(filters: Filters, second?: unknown, third?: unknown): Promise<Subscription> {
+    const [handler, options = {}] = typeof second === 'function' ? [second, third] : [third, second];
+    if (handler !== undefined) {
+      checks.callable('the handler', handler);
+    }
+    if (this.#closed !== undefined) {
       throw closed();
     }
     const list = typeof filters === 'string' ? [filters] : filters;
-    return new Promise((resolve, reject) => {
-      const subscription = new Subscription(this.#connector, this.#credentials.canChange, list, options, {
-        onOpened: () => resolve(subscription),
-        onEnded: (error) => {
-          this.#subscriptions.delete(subscription);
-          reject(error ?? closed());
-        },
-      });
-      this.#subscriptions.add(subscription);
-    });
+    const subscription = await this.#open(list, options as SubscribeOptions, this.#subscriptions);
+    if (handler !== undefined) {
+      subscription.serve(handler as Handler, false);
+    }
+    return subscription;
   }
 
   /**
-   * Ends all subscriptions, waits for the answers to published messages, and closes the connection.
-   *
-   * @param options.timeoutMs the longest wait; messages that are not answered then fail
+   * Ends all subscriptions, lets running jobs and responders finish, waits for the answers to published messages, and closes the
+   * connection. Messages that are not answered in time fail. Called by a handler, or during a step of a loop, it does not wait for that
+   * subscription, and the connection is closed after its work.
    */
-  async close(options: { readonly timeoutMs?: number } = {}): Promise<void> {
+  async close(options: CloseOptions = {}): Promise<void> {
+    const deadlineMs = deadlineOf(options);
+    const others = [...this.#subscriptions].filter((subscription) => !subscription.mayWaitForCaller);
+    const mayWaitForCaller = others.length < this.#subscriptions.size;
+    if (this.#closed === undefined) {
+      this.#closed = this.#close(deadlineMs);
+    } else if (options.timeoutMs !== undefined) {
+      // A later call may shorten the wait.
+      this.#closed = endsBy(deadlineMs, this.#closed).then(() => this.#disconnect());
+    }
+    if (mayWaitForCaller) {
+      const ended = others.map((subscription) => subscription.closeBy(deadlineMs));
+      await endsBy(deadlineMs, Promise.all([...ended, this.#publisher.answered()]));
+    } else {
+      await this.#closed;
+    }
+  }
+
+  async #close(deadlineMs: number): Promise<void> {
+    const subscriptions = [...this.#subscriptions];
+    this.#isClosed = !subscriptions.some((subscription) => subscription.hasWorkers);
+    const ended = subscriptions.map((subscription) => subscription.closeBy(deadlineMs));
+    await endsBy(deadlineMs + LAST_CALL_MS, Promise.all(ended));
     this.#isClosed = true;
-    const timeout = new AbortController();
-    const timedOut = sleep(options.timeoutMs ?? 5000, undefined, { signal: timeout.signal }).catch(() => {});
-    const ended = [...this.#subscriptions].map((subscription) => subscription.close());
-    await Promise.race([Promise.all([...ended, this.#publisher.answered()]), timedOut]);
-    timeout.abort();
+    await endsBy(deadlineMs, Promise.all([this.#requests.close(deadlineMs), this.#publisher.answered()]));
+    this.#disconnect();
+  }
+
+  #disconnect(): void {
+    this.#isClosed = true;
     this.#publisher.close(closed());
     this.#connector.close();
+  }
+
+  #checkOpen(): void {
+    if (this.#isClosed) {
+      throw closed();
+    }
+  }
+
+  #publish(topic: string, payload: Payload, options: PublishOptions, defaultType?: string): Promise<PublishReceipt> {
+    try {
+      this.#checkOpen();
+      const request = toRequest(topic, payload, options);
+      if (defaultType !== undefined) {
+        request.contentType ??= defaultType;
+      }
+      return this.#publisher.publish(request, options.resend ?? false, this.#timeoutMs);
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  async #respond(filters: Filters, responder: Responder, options: SubscribeOptions, type: string): Promise<Subscription> {
+    const subscription = await this.subscribe(filters, options);
+    subscription.serve(replying(responder, type, this.publish.bind(this)), true);
+    return subscription;
+  }
+
+  /** Begins a subscription, which is in the set until it has ended and its handlers have finished. */
+  #open(filters: readonly string[], options: SubscribeOptions, open: Set<Subscription>): Promise<Subscription> {
+    return new Promise((resolve, reject) => {
+      const subscription = new Subscription(this.#connector, this.#credentials.canChange, filters, options, {
+        onOpened: () => {
+          clearTimeout(timer);
+          resolve(subscription);
+        },
+        onEnded: (error) => {
+          clearTimeout(timer);
+          reject(error ?? closed());
+          void subscription.closeBy(deadlineOf({})).then(() => open.delete(subscription));
+        },
+      });
+      const limitMs = this.#timeoutMs + (options.awaitInterestMs ?? 0);
+      const timer = after(limitMs, () => {
+        reject(this.#connector.unavailable(`the subscription did not begin within ${limitMs} ms`));
+        void subscription.close();
+      });
+      open.add(subscription);
+    });
   }
 
   #onConnected(address: string): void {

@@ -16,12 +16,15 @@ export interface ConnectorOptions {
   readonly connectTimeoutMs: number;
 }
 
-/** The connection of a client. It dials the addresses of its list in turn, for ever, until a daemon answers. */
+/** The connection of a client. It dials the addresses of its list in turn, until a daemon answers or no call waits. */
 export class Connector {
   readonly #aborted = new AbortController();
   #link: Promise<Link> | undefined;
   #established: Link | undefined;
+  /** Those of the callers that wait for a connection. */
+  #needs: (() => boolean)[] = [];
   #next = 0;
+  #lastFailure = '';
   #failures = 0;
   #firstFailureMs = 0;
 
@@ -31,8 +34,22 @@ export class Connector {
     private readonly listener: ConnectionListener,
   ) {}
 
-  /** Returns the connection, as soon as there is one. Fails only when the client is closed. */
-  link(): Promise<Link> {
+  get isConnected(): boolean {
+    return this.#established !== undefined;
+  }
+
+  /** Returns the error for something that did not happen in time, with the state of the connection. */
+  unavailable(what: string): NexusdError {
+    const address = this.#established?.address ?? this.options.addresses[0];
+    const why = this.#failures > 0 ? this.#lastFailure : `the daemon at ${address} does not answer`;
+    return new NexusdError('UNAVAILABLE', `${what}; ${why}`);
+  }
+
+  /** Returns the connection, as soon as there is one. Fails when the client is closed, or when no caller needs it any more. */
+  link(isNeeded: () => boolean): Promise<Link> {
+    if (this.#established === undefined) {
+      this.#needs.push(isNeeded);
+    }
     this.#link ??= this.#dial();
     return this.#link;
   }
@@ -55,10 +72,9 @@ export class Connector {
     this.#failed(link.address, reason);
   }
 
-  /** Ends dialing. Open calls are not disturbed. */
+  /** Ends dialing, and all connections with their calls. */
   close(): void {
     this.#aborted.abort();
-    this.#established?.retire();
   }
 
   async #dial(): Promise<Link> {
@@ -74,7 +90,7 @@ export class Connector {
       }
       const address = addresses[this.#next % addresses.length] as string;
       try {
-        const link = await Link.open(address, this.credentials, connectTimeoutMs);
+        const link = await Link.open(address, this.credentials, connectTimeoutMs, this.#aborted.signal);
         if (!this.#aborted.signal.aborted) {
           return this.#establish(link);
         }
@@ -82,11 +98,18 @@ export class Connector {
       } catch (reason) {
         this.#failed(address, reason as Error);
       }
+      // Dialing would keep the process alive after its last call has failed.
+      this.#needs = this.#needs.filter((isNeeded) => isNeeded());
+      if (this.#needs.length === 0) {
+        this.#link = undefined;
+        throw this.unavailable('no call waits any more');
+      }
     }
   }
 
   #establish(link: Link): Link {
     this.#established = link;
+    this.#needs = [];
     link.onLost(() => this.retire(link, new NexusdError('UNAVAILABLE', 'the connection was closed')));
     this.listener.onConnected(link.address);
     return link;
@@ -94,6 +117,7 @@ export class Connector {
 
   #failed(address: string, reason: Error): void {
     this.#next++;
+    this.#lastFailure = `no connection to ${address}: ${reason.message}`;
     if (this.#failures++ === 0) {
       this.#firstFailureMs = performance.now();
     }

@@ -1,3 +1,4 @@
+import { inspect } from 'node:util';
 import { status, type StatusObject } from '@grpc/grpc-js';
 
 /**
@@ -7,8 +8,17 @@ import { status, type StatusObject } from '@grpc/grpc-js';
  * - `UNANSWERED`: the connection broke before the daemon answered. The message may have been published or not.
  * - `OUTBOX_FULL`: as many messages as allowed already wait for an answer, or this one was dropped for a newer one.
  * - `CLOSED`: the client was closed.
+ * - `NO_RESPONDERS`, `NO_REPLY`, `RESPONDER_FAILED`: nobody receives a request, nobody has answered it in time, or its responder has failed.
  */
-export type ErrorCode = keyof typeof status | 'REFUSED' | 'UNANSWERED' | 'OUTBOX_FULL' | 'CLOSED';
+export type ErrorCode =
+  | keyof typeof status
+  | 'REFUSED'
+  | 'UNANSWERED'
+  | 'OUTBOX_FULL'
+  | 'CLOSED'
+  | 'NO_RESPONDERS'
+  | 'NO_REPLY'
+  | 'RESPONDER_FAILED';
 
 /** A failed operation of the client. */
 export class NexusdError extends Error {
@@ -51,4 +61,12 @@ export function isDraining(ended: Pick<StatusObject, 'code' | 'details'>): boole
 /** Whether the daemon cannot resume a subscription from the position that it was given. @internal */
 export function isPositionRefused(ended: Pick<StatusObject, 'code' | 'details'>): boolean {
   return ended.code === status.INVALID_ARGUMENT && ended.details.startsWith('position');
+}
+
+/** Returns the text of whatever an application has thrown. @internal */
+export function textOf(thrown: unknown): string {
+  if (thrown instanceof Error) {
+    return String(thrown.message || thrown.name);
+  }
+  return typeof thrown === 'string' ? thrown : inspect(thrown);
 }

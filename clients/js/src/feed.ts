@@ -1,18 +1,21 @@
 import { type ClientReadableStream, type StatusObject, status } from '@grpc/grpc-js';
 import { Acknowledgements, type SettlementListener } from './acknowledgements.js';
 import type { Connector } from './connector.js';
-import { NexusdError, isPassing, isPositionRefused } from './errors.js';
+import type { Deliveries } from './deliveries.js';
+import { NexusdError, isDraining, isPassing, isPositionRefused } from './errors.js';
 import type { Int64 } from './int64.js';
 import type { Link } from './link.js';
 import { MeshPosition } from './mesh-position.js';
 import { Message, type MessageKind } from './message.js';
 import { Position } from './position.js';
 import { resume, sidecar, subscribe, unsubscribe } from './rpc.js';
+import { endsBy } from './timers.js';
 
 /** Receives the events of a subscription. */
 export interface FeedListener {
   /** The daemon knows the subscription, for the first time or again. */
   onOpened(info: sidecar.ISubscriptionInfo, address: string): void;
+  /** A message that needs no acknowledgement. */
   onMessage(message: Message): void;
   /** A message that the subscription has had before, and does not get again. */
   onDuplicate(): void;
@@ -21,8 +24,6 @@ export interface FeedListener {
   onDropped(warning: sidecar.IBackpressureWarning): void;
   /** Acknowledgements came too late. */
   onTooLate(count: number): void;
-  /** The stream broke. Messages that are not acknowledged are delivered again. */
-  onInterrupted(): void;
   /** The subscription has ended; with an error if the daemon refused it. */
   onEnded(error?: Error): void;
 }
@@ -30,13 +31,19 @@ export interface FeedListener {
 /** The longest wait for the answer to the end of a subscription. The daemon ends it by itself when its connection is closed. */
 const UNSUBSCRIBE_TIMEOUT_MS = 2000;
 
+/** The time in which the stream of a subscription that was removed or revoked ends with its own status. */
+const OWN_END_MS = 250;
+
+/** The number of acknowledged messages that are recognized when they come again. */
+const REMEMBERED_ACKNOWLEDGED = 16_384;
+
 const CLOSED = { code: status.OK, details: '' };
 
 type EventStream = ClientReadableStream<sidecar.MessageEvent>;
 
 /** The streams of one subscription, one after the other: when one breaks, the subscription is resumed where it was. */
 export class Feed implements SettlementListener {
-  readonly #position = new Position();
+  readonly #position: Position;
   readonly #inMesh = new MeshPosition();
   /** Whether the application acknowledges messages. */
   readonly isAcknowledged: boolean;
@@ -46,6 +53,8 @@ export class Feed implements SettlementListener {
   #link: Link | undefined;
   #stream: EventStream | undefined;
   #acknowledgements: Acknowledgements | undefined;
+  /** Those of the current stream, and of draining daemons, which still take the outcomes of running handlers. */
+  #reports: Acknowledgements[] = [];
   #isPaused = false;
   #isClosed = false;
 
@@ -53,9 +62,11 @@ export class Feed implements SettlementListener {
     private readonly connector: Connector,
     private readonly canCredentialsChange: boolean,
     private readonly request: sidecar.ISubscribeRequest,
+    private readonly deliveries: Deliveries,
     private readonly listener: FeedListener,
   ) {
     this.isAcknowledged = request.ackMode === sidecar.AckMode.ACK_EXPLICIT;
+    this.#position = new Position(this.isAcknowledged ? REMEMBERED_ACKNOWLEDGED : undefined);
   }
 
   get id(): string {
@@ -66,7 +77,7 @@ export class Feed implements SettlementListener {
   async run(): Promise<void> {
     try {
       while (!this.#isClosed) {
-        const link = await this.connector.link();
+        const link = await this.connector.link(() => !this.#isClosed);
         const ended = this.#isClosed ? CLOSED : await this.#read(link);
         if (this.#isClosed || ended.code === status.OK) {
           this.#isClosed = true;
@@ -81,8 +92,9 @@ export class Feed implements SettlementListener {
       }
       this.listener.onEnded();
     } catch (error) {
+      const failure = this.#isClosed ? undefined : (error as Error);
       this.#isClosed = true;
-      this.listener.onEnded(error as Error);
+      this.listener.onEnded(failure);
     }
   }
 
@@ -97,25 +109,21 @@ export class Feed implements SettlementListener {
   }
 
   /** Ends the subscription in the daemon, after everything that was acknowledged. */
-  async close(): Promise<void> {
-    if (this.#isClosed) {
-      return;
+  async close(deadlineMs: number): Promise<void> {
+    if (!this.#isClosed) {
+      this.#isClosed = true;
+      await endsBy(deadlineMs, this.#unsubscribe());
+      this.#stream?.cancel();
+      this.#reports.forEach((reports) => reports.close());
+      this.listener.onEnded();
     }
-    this.#isClosed = true;
-    await this.#acknowledgements?.answered();
+  }
+
+  async #unsubscribe(): Promise<void> {
+    await Promise.all(this.#reports.map((reports) => reports.answered()));
     if (this.#link !== undefined && this.#stream !== undefined && this.#id !== '') {
-      await this.#link
-        .ask((client, metadata) =>
-          unsubscribe(client, { subscriptionId: this.#id }, metadata, UNSUBSCRIBE_TIMEOUT_MS),
-        )
-        .catch(() => {});
+      await this.#link.ask(unsubscribe({ subscriptionId: this.#id }, UNSUBSCRIBE_TIMEOUT_MS)).catch(() => {});
     }
-    this.#stream?.cancel();
-    this.#acknowledgements?.close();
-    if (this.isAcknowledged) {
-      this.listener.onInterrupted();
-    }
-    this.listener.onEnded();
   }
 
   onProcessed(message: Message): void {
@@ -154,9 +162,12 @@ export class Feed implements SettlementListener {
         // Reading emits what has arrived, also while the stream is paused.
         while (stream.read() !== null);
         this.#stream = undefined;
-        this.#acknowledgements?.close();
-        if (!this.#isClosed && this.isAcknowledged) {
-          this.listener.onInterrupted();
+        if (this.isAcknowledged) {
+          if (!isDraining(ended)) {
+            this.#acknowledgements?.close();
+          }
+          this.#acknowledgements = undefined;
+          this.deliveries.detach();
         }
         resolve(ended);
       });
@@ -174,7 +185,7 @@ export class Feed implements SettlementListener {
       lastMessageId: this.#position.lastMessageIdAt(link.address) || this.#id,
       lastSequencePerTopic: this.#position.sequencesAt(link.address) as Record<string, never>,
       gapRecoveryMode: sidecar.GapRecoveryMode.GAP_RECOVERY_REPLAY_BUFFER,
-      options: { ...this.request, awaitInterestMs: 0 },
+      options: { ...this.request, awaitInterestMs: 0, concurrency: this.isAcknowledged ? this.deliveries.concurrency : 0 },
       position: this.#inMesh.token,
       lastSequencePerSource: this.#inMesh.sequences as Record<string, never>,
     };
@@ -217,7 +228,14 @@ export class Feed implements SettlementListener {
     this.#nodeId = info.nodeId ?? '';
     this.#inMesh.moveTo(info.position ?? '');
     if (this.isAcknowledged) {
-      this.#acknowledgements = new Acknowledgements(link, this.#id, this);
+      const stream = this.#stream;
+      // A lost report would occupy its slot for ever, so the subscription needs a new stream.
+      const onBroken = (): unknown => setTimeout(() => stream?.cancel(), OWN_END_MS).unref();
+      this.#acknowledgements = new Acknowledgements(link, this.#id, this, onBroken);
+      this.#reports = [...this.#reports.filter((reports) => !reports.isClosed), this.#acknowledgements];
+      if (info.leases) {
+        this.deliveries.attach(this.#acknowledgements);
+      }
     }
     this.listener.onOpened(info, link.address);
   }
@@ -225,7 +243,7 @@ export class Feed implements SettlementListener {
   #onMessage(raw: sidecar.IMessage, kind: MessageKind): void {
     const message = new Message(raw, kind, this.#acknowledgements);
     if (this.isAcknowledged) {
-      this.listener.onMessage(message);
+      this.deliveries.arrived(message);
       return;
     }
     if (kind !== 'retained') {

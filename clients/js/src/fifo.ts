@@ -38,8 +38,11 @@ export class Fifo<T> {
     this.#first = 0;
   }
 
-  clear(): void {
+  /** Removes and returns all items. */
+  clear(): T[] {
+    const items = this.#items.slice(this.#first) as T[];
     this.#items = [];
     this.#first = 0;
+    return items;
   }
 }

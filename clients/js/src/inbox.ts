@@ -29,6 +29,10 @@ export class Inbox {
    */
   constructor(private readonly onFull: (isFull: boolean) => void) {}
 
+  get oldest(): Message | undefined {
+    return this.#messages.peek();
+  }
+
   add(message: Message): void {
     const reader = this.#readers.shift();
     if (reader !== undefined) {
@@ -56,10 +60,10 @@ export class Inbox {
     return new Promise((resolve, reject) => this.#readers.push({ resolve, reject }));
   }
 
-  /** Removes all messages. */
-  clear(): void {
-    this.#messages.clear();
+  /** Removes and returns all messages. */
+  clear(): Message[] {
     this.onFull(false);
+    return this.#messages.clear();
   }
 
   /** Ends the inbox. Messages that are in it can still be taken. */

@@ -3,12 +3,14 @@ export type { TlsOptions } from './credentials.js';
 export { type ErrorCode, NexusdError } from './errors.js';
 export type { Message, MessageKind } from './message.js';
 export type { NodeReceipt, Payload, PublishOptions, PublishReceipt, PublishStatistics } from './publish.js';
-export type { AcknowledgeOptions, SubscribeOptions, WhenQueueFull } from './subscribe.js';
+export type { JsonResponder, RequestOptions, Responder } from './requests.js';
+export type { AcknowledgeOptions, HandlerOptions, SubscribeOptions, WhenQueueFull } from './subscribe.js';
 export type {
+  CloseOptions,
   Drop,
   Failure,
   Gap,
-  HandlerOptions,
+  Handler,
   Interest,
   Subscription,
   SubscriptionEvents,

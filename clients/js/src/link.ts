@@ -1,9 +1,11 @@
 import { Client, connectivityState, type Metadata, type StatusObject } from '@grpc/grpc-js';
 import type { Credentials } from './credentials.js';
 import { NexusdError } from './errors.js';
+import type { Question } from './rpc.js';
 
 /** The part of a call that a link needs to know when it ends. */
 interface Call {
+  cancel(): void;
   on(event: 'status', listener: (ended: StatusObject) => void): unknown;
   on(event: 'error', listener: () => void): unknown;
 }
@@ -22,17 +24,20 @@ const WINDOW_BYTES = 512 * 1024;
  * last open one has ended: a daemon that stops still delivers what it has queued.
  */
 export class Link {
-  #openCalls = 0;
+  readonly #calls = new Set<Call>();
   #isRetired = false;
 
   private constructor(
     readonly address: string,
     private readonly client: Client,
     private readonly credentials: Credentials,
-  ) {}
+    private readonly closing: AbortSignal,
+  ) {
+    closing.addEventListener('abort', this.#cancel);
+  }
 
-  /** Connects to a daemon, or fails with the reason. */
-  static async open(address: string, credentials: Credentials, timeoutMs: number): Promise<Link> {
+  /** Connects to a daemon, or fails with the reason. The signal ends the attempt, or later the connection with all its calls. */
+  static async open(address: string, credentials: Credentials, timeoutMs: number, closing: AbortSignal): Promise<Link> {
     const { serverName } = credentials;
     const client = new Client(address, await credentials.ofChannel(), {
       // A new connection does not wait for the backoff of an earlier one, and the daemon is not behind a proxy.
@@ -48,11 +53,13 @@ export class Link {
         ? {}
         : { 'grpc.ssl_target_name_override': serverName, 'grpc.default_authority': serverName }),
     });
+    const link = new Link(address, client, credentials, closing);
     try {
+      closing.throwIfAborted();
       await connected(client, Date.now() + timeoutMs);
-      return new Link(address, client, credentials);
+      return link;
     } catch (error) {
-      client.close();
+      link.retire();
       throw error;
     }
   }
@@ -67,27 +74,16 @@ export class Link {
     if (this.#isRetired) {
       throw new NexusdError('UNAVAILABLE', `the connection to ${this.address} is closed`);
     }
-    const call = begin(this.client, metadata);
-    this.#openCalls++;
-    // Without a listener an error would end the process. The status says the same.
-    call.on('error', () => {});
-    call.on('status', () => {
-      this.#openCalls--;
-      this.#closeIfUnused();
-    });
-    return call;
+    return this.#track(begin(this.client, metadata));
   }
 
   /** Makes a call with one response. */
-  async ask<T>(question: (client: Client, metadata: Metadata) => Promise<T>): Promise<T> {
+  async ask<T>(question: Question<T>): Promise<T> {
     const metadata = await this.credentials.ofCall();
-    this.#openCalls++;
-    try {
-      return await question(this.client, metadata);
-    } finally {
-      this.#openCalls--;
-      this.#closeIfUnused();
-    }
+    this.closing.throwIfAborted();
+    return new Promise((resolve, reject) => {
+      this.#track(question(this.client, metadata, (error, answer) => (error ? reject(error) : resolve(answer as T))));
+    });
   }
 
   /** Calls the listener once when the connection is lost. */
@@ -104,8 +100,25 @@ export class Link {
     this.#closeIfUnused();
   }
 
+  readonly #cancel = (): void => {
+    this.#calls.forEach((call) => call.cancel());
+    this.retire();
+  };
+
+  #track<T extends Call>(call: T): T {
+    this.#calls.add(call);
+    // Without a listener an error would end the process. The status says the same.
+    call.on('error', () => {});
+    call.on('status', () => {
+      this.#calls.delete(call);
+      this.#closeIfUnused();
+    });
+    return call;
+  }
+
   #closeIfUnused(): void {
-    if (this.#isRetired && this.#openCalls === 0) {
+    if (this.#isRetired && this.#calls.size === 0) {
+      this.closing.removeEventListener('abort', this.#cancel);
       this.client.close();
     }
   }

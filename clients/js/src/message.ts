@@ -1,3 +1,4 @@
+import * as checks from './checks.js';
 import { type Int64, toBigInt, toNumber } from './int64.js';
 import type { sidecar } from './rpc.js';
 
@@ -7,13 +8,19 @@ export type MessageKind = 'live' | 'retained' | 'replayed';
 /** Notified whether messages were processed. @internal */
 export interface Acknowledger {
   settle(message: Message, isProcessed: boolean, delayMs: number): void;
+  extend(message: Message, limitMs: number): void;
 }
+
+const checkRejection = checks.options({ delayMs: checks.duration });
+const checkExtension = checks.number(1, Number.MAX_SAFE_INTEGER);
 
 /** A message that was received. */
 export class Message {
   readonly #raw: sidecar.IMessage;
   readonly #acknowledger: Acknowledger | undefined;
   #isSettled = false;
+  /** When a delivery came, by `performance.now()`. @internal */
+  arrivedMs = 0;
 
   /** @internal */
   constructor(
@@ -99,7 +106,32 @@ export class Message {
 
   /** Has the message delivered again, to another member if the subscription is one of a group. */
   reject(options: { readonly delayMs?: number } = {}): void {
+    checkRejection('the options of reject', options);
     this.#settle(false, options.delayMs ?? 0);
+  }
+
+  /**
+   * Restarts the time in which the message has to be acknowledged, for a handler that is still working on it.
+   *
+   * @param limitMs the time from now; by default the `timeoutMs` of the subscription
+   */
+  extend(limitMs?: number): void {
+    if (limitMs !== undefined) {
+      checkExtension('limitMs', limitMs);
+    }
+    if (!this.#isSettled) {
+      this.#acknowledger?.extend(this, limitMs ?? 0);
+    }
+  }
+
+  /** Whether it was acknowledged or rejected. @internal */
+  get isSettled(): boolean {
+    return this.#isSettled;
+  }
+
+  /** Whether a stream waits for its outcome. @internal */
+  isOpenAt(stream: Acknowledger | undefined): boolean {
+    return !this.#isSettled && stream === this.#acknowledger;
   }
 
   #settle(isProcessed: boolean, delayMs: number): void {

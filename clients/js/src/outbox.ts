@@ -9,6 +9,8 @@ export interface PendingPublish {
   readonly bytes: number;
   /** Whether it may be sent again when it is not known whether a daemon has accepted it. */
   readonly resend: boolean;
+  /** When it fails unless it was sent, by `performance.now()`. */
+  readonly deadlineMs: number;
   resolve(receipt: PublishReceipt): void;
   reject(error: NexusdError): void;
 }
@@ -74,6 +76,13 @@ export class Outbox {
       this.#waiting.shift();
     }
     return batch;
+  }
+
+  /** Removes the messages whose time has passed. */
+  takeExpired(nowMs: number): PendingPublish[] {
+    const all = this.#waiting.clear();
+    this.#waiting.putBack(all.filter((publish) => publish.deadlineMs > nowMs));
+    return all.filter((publish) => publish.deadlineMs <= nowMs);
   }
 
   get isNextLarge(): boolean {

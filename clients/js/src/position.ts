@@ -19,9 +19,13 @@ const OVERLAP = 500;
 export class Position {
   /** The ids of the last messages, the oldest first, and whether they came in the order of arrival. */
   readonly #recent = new Map<string, boolean>();
+  /** Kept, since a new iterator would pass all deleted entries again. Created with the first eviction. */
+  #oldest: Iterator<string> | undefined;
   #sequences = new Map<string, Int64>();
   #address = '';
   #lastMessageId = '';
+
+  constructor(private readonly recentMessages = RECENT_MESSAGES) {}
 
   has(messageId: string): boolean {
     return this.#recent.has(messageId);
@@ -72,8 +76,9 @@ export class Position {
 
   #remember(messageId: string, isOrdered: boolean): void {
     this.#recent.set(messageId, isOrdered);
-    if (this.#recent.size > RECENT_MESSAGES) {
-      this.#recent.delete(this.#recent.keys().next().value as string);
+    if (this.#recent.size > this.recentMessages) {
+      this.#oldest ??= this.#recent.keys();
+      this.#recent.delete(this.#oldest.next().value as string);
     }
   }
 }

@@ -1,3 +1,6 @@
+import { isUint8Array } from 'node:util/types';
+import * as checks from './checks.js';
+import { NexusdError, textOf } from './errors.js';
 import { fromNumber } from './int64.js';
 import { sidecar } from './rpc.js';
 
@@ -66,16 +69,51 @@ const OUTCOMES = {
   [sidecar.ReceiptOutcome.RECEIPT_TIMED_OUT]: 'timed-out',
 } as const;
 
+const checkOptions = checks.options<PublishOptions>({
+  contentType: checks.text,
+  correlationId: checks.text,
+  headers: checks.textsByName,
+  retain: checks.flag,
+  ttlMs: checks.duration,
+  resend: checks.flag,
+  awaitDeliveryMs: checks.number(0),
+});
+
+const checkPayload = checks.rule(
+  'a string, a Buffer or a Uint8Array; use publishJson for other values, and new Uint8Array(buffer) for an ArrayBuffer',
+  (value) => typeof value === 'string' || isUint8Array(value),
+);
+
 /** @internal */
+export const JSON_TYPE = 'application/json';
+
+/** @internal */
+export function toJson(value: unknown): string {
+  let json: string | undefined;
+  try {
+    json = JSON.stringify(value);
+  } catch (cause) {
+    throw new NexusdError('INVALID_ARGUMENT', `the value cannot be encoded as JSON: ${textOf(cause)}`, { cause });
+  }
+  if (json === undefined) {
+    throw checks.invalid('the value', value, 'something that JSON can express');
+  }
+  return json;
+}
+
+/** Checks a message and copies it, since the application may change its payload and headers before they are sent. @internal */
 export function toRequest(topic: string, payload: Payload, options: PublishOptions): sidecar.IPublishRequest {
+  checks.text('the topic', topic);
+  checkPayload('the payload', payload);
+  checkOptions('the options of publish', options);
   return {
     topic,
-    payload: typeof payload === 'string' ? Buffer.from(payload) : payload,
+    payload: Buffer.from(payload),
     ...(options.contentType && { contentType: options.contentType }),
     ...(options.retain && { retain: true }),
     ...(options.correlationId && { correlationId: options.correlationId }),
-    ...(options.ttlMs && { ttlMs: fromNumber(options.ttlMs) }),
-    ...(options.headers && { headers: options.headers }),
+    ...(options.ttlMs && { ttlMs: fromNumber(Math.ceil(options.ttlMs)) }),
+    ...(options.headers && { headers: { ...options.headers } }),
     ...(options.awaitDeliveryMs && {
       waitFor: sidecar.WaitFor.WAIT_DELIVERED,
       waitTimeoutMs: options.awaitDeliveryMs,
@@ -86,6 +124,7 @@ export function toRequest(topic: string, payload: Payload, options: PublishOptio
 /** Returns the size of a request, exact but for its headers' encoding. @internal */
 export function sizeOf(request: sidecar.IPublishRequest): number {
   let bytes = ENVELOPE_BYTES + (request.payload?.length ?? 0) + (request.topic?.length ?? 0);
+  bytes += (request.contentType?.length ?? 0) + (request.correlationId?.length ?? 0);
   for (const [name, value] of Object.entries(request.headers ?? {})) {
     bytes += name.length + value.length;
   }

@@ -1,6 +1,6 @@
 import type { StatusObject } from '@grpc/grpc-js';
 import type { Connector } from './connector.js';
-import { NexusdError, isDraining, isPassing } from './errors.js';
+import { NexusdError, isDraining, isPassing, textOf } from './errors.js';
 import type { Link } from './link.js';
 import { Outbox, type OutboxLimits, type PendingPublish, isLarge } from './outbox.js';
 import {
@@ -13,6 +13,8 @@ import { type Exchange, publish as publishOne, publishBatches, sidecar } from '.
 
 /** The number of batches without an answer at which messages wait, and so form larger batches. */
 const WINDOW = 4;
+
+const EXPIRY_CHECK_MS = 100;
 
 type BatchStream = Exchange<sidecar.IPublishBatch, sidecar.PublishBatchResponse>;
 
@@ -33,6 +35,7 @@ export class Publisher {
   #isOpening = false;
   #isScheduled = false;
   #isClosed = false;
+  #expiry: NodeJS.Timeout | undefined;
   #published = 0;
   #confirmed = 0;
   #failed = 0;
@@ -48,13 +51,14 @@ export class Publisher {
     return { published: this.#published, confirmed: this.#confirmed, failed: this.#failed };
   }
 
-  publish(request: sidecar.IPublishRequest, resend: boolean): Promise<PublishReceipt> {
+  publish(request: sidecar.IPublishRequest, resend: boolean, timeoutMs: number): Promise<PublishReceipt> {
     this.#published++;
     return new Promise<PublishReceipt>((resolve, reject) => {
       this.#outbox.add({
         request,
         bytes: sizeOf(request),
         resend,
+        deadlineMs: performance.now() + timeoutMs,
         resolve: (receipt) => {
           this.#confirmed++;
           resolve(receipt);
@@ -82,7 +86,8 @@ export class Publisher {
   close(reason: NexusdError): void {
     this.#isClosed = true;
     const isAnswered = this.#sent.length === 0;
-    this.#giveUp([...this.#sent.splice(0).flat(), ...this.#awaiting], reason);
+    const text = 'the client was closed before the daemon answered; the message may have been published';
+    this.#giveUp([...this.#sent.splice(0).flat(), ...this.#awaiting], new NexusdError('UNANSWERED', text));
     this.#awaiting.clear();
     while (this.#outbox.hasWaiting) {
       this.#giveUp(this.#outbox.take(), reason);
@@ -106,7 +111,19 @@ export class Publisher {
     }
   }
 
+  #watchExpiry(): void {
+    if (this.#expiry === undefined && this.#outbox.hasWaiting) {
+      this.#expiry = setTimeout(() => {
+        this.#expiry = undefined;
+        const expired = this.#outbox.takeExpired(performance.now());
+        this.#giveUp(expired, this.connector.unavailable('the message was not sent in time'));
+        this.#watchExpiry();
+      }, EXPIRY_CHECK_MS).unref();
+    }
+  }
+
   #send(): void {
+    this.#watchExpiry();
     const link = this.#link;
     if (this.#stream === undefined || link === undefined) {
       if (this.#outbox.hasWaiting && !this.#isOpening) {
@@ -129,14 +146,19 @@ export class Publisher {
   async #sendAlone(link: Link, publish: PendingPublish): Promise<void> {
     this.#awaiting.add(publish);
     try {
-      const answer = await link.ask((client, metadata) => publishOne(client, publish.request, metadata));
+      const answer = await link.ask(publishOne(publish.request));
       if (this.#awaiting.delete(publish)) {
         this.#settle(publish, answer);
       }
     } catch (error) {
       if (this.#awaiting.delete(publish)) {
         const ended = error as StatusObject;
-        this.#onUnanswered(link, [publish], ended, !isPassing(ended));
+        if (typeof ended.code === 'number') {
+          this.#onUnanswered(link, [publish], ended, !isPassing(ended));
+        } else {
+          const text = `the message was not sent: ${textOf(error)}`;
+          this.#giveUp([publish], new NexusdError('UNAVAILABLE', text, { cause: error }));
+        }
       }
     }
   }
@@ -149,10 +171,10 @@ export class Publisher {
 
   async #open(): Promise<void> {
     try {
-      const link = await this.connector.link();
+      const link = await this.connector.link(() => this.#outbox.hasWaiting);
       await this.#openOn(link).catch((reason: Error) => this.connector.retire(link, reason));
     } catch {
-      // The client is closed, and all messages are given up.
+      // All messages were given up.
     }
     this.#isOpening = false;
     this.#send();
@@ -194,6 +216,8 @@ export class Publisher {
     if (stream !== this.#stream) {
       return;
     }
+    // Answers that have arrived count, or their messages would be sent twice.
+    while (stream.read() !== null);
     this.#stream = undefined;
     const isRefused = !isPassing(ended) && (!this.#isConfirmed || this.#sent.some(isLarge));
     this.#onUnanswered(link, this.#sent.splice(0).flat(), ended, isRefused);

@@ -2,8 +2,9 @@ import {
   Client,
   type ClientDuplexStream,
   type ClientReadableStream,
+  type ClientUnaryCall,
   type Metadata,
-  type ServiceError,
+  type requestCallback,
 } from '@grpc/grpc-js';
 import type { Writer } from 'protobufjs';
 import { nexusd } from './generated/sidecar.js';
@@ -59,32 +60,25 @@ export function resume(
   );
 }
 
+/** Begins a call with one response. */
+export type Question<T> = (client: Client, metadata: Metadata, onAnswer: requestCallback<T>) => ClientUnaryCall;
+
 /** Publishes one message. */
-export function publish(
-  client: Client,
-  request: sidecar.IPublishRequest,
-  metadata: Metadata,
-): Promise<sidecar.PublishResponse> {
-  return new Promise((resolve, reject) => {
+export function publish(request: sidecar.IPublishRequest): Question<sidecar.PublishResponse> {
+  return (client, metadata, onAnswer) =>
     client.makeUnaryRequest(
       `${SERVICE}Publish`,
       serializer(sidecar.PublishRequest),
       deserializer(sidecar.PublishResponse),
       request,
       metadata,
-      (error: ServiceError | null, response) => (response === undefined ? reject(error) : resolve(response)),
+      onAnswer,
     );
-  });
 }
 
 /** Ends a subscription. */
-export function unsubscribe(
-  client: Client,
-  request: sidecar.IUnsubscribeRequest,
-  metadata: Metadata,
-  deadlineMs: number,
-): Promise<void> {
-  return new Promise((resolve, reject) => {
+export function unsubscribe(request: sidecar.IUnsubscribeRequest, deadlineMs: number): Question<unknown> {
+  return (client, metadata, onAnswer) =>
     client.makeUnaryRequest(
       `${SERVICE}Unsubscribe`,
       serializer(sidecar.UnsubscribeRequest),
@@ -92,9 +86,8 @@ export function unsubscribe(
       request,
       metadata,
       { deadline: Date.now() + deadlineMs },
-      (error: ServiceError | null) => (error === null ? resolve() : reject(error)),
+      onAnswer,
     );
-  });
 }
 
 /** A stream of requests with one response for each, in their order. */

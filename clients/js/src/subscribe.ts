@@ -1,3 +1,4 @@
+import * as checks from './checks.js';
 import { fromNumber } from './int64.js';
 import { sidecar } from './rpc.js';
 
@@ -16,7 +17,15 @@ export interface AcknowledgeOptions {
 /** The treatment of a message for a subscription whose queue is full. */
 export type WhenQueueFull = 'drop-oldest' | 'drop-newest' | 'block';
 
-export interface SubscribeOptions {
+export interface HandlerOptions {
+  /** The number of messages that are processed at the same time; by default 1, which keeps their order. */
+  readonly concurrency?: number;
+  /** The time before a message whose handler has failed is delivered again; by default it doubles from about 150 ms up to 30 s. */
+  readonly redeliveryDelayMs?: number;
+}
+
+/** The options of a subscription. Those of handlers are the defaults of `forEach`. */
+export interface SubscribeOptions extends HandlerOptions {
   /** Part of the subscription's id, for operators. */
   readonly clientId?: string;
   /** Each message goes to one of the subscriptions with the same group and filter. */
@@ -39,7 +48,35 @@ const POLICIES: Readonly<Record<WhenQueueFull, sidecar.Backpressure>> = {
 };
 
 /** @internal */
+export const MAX_CONCURRENCY = 10_000;
+
+const HANDLER_RULES = { concurrency: checks.integer(1, MAX_CONCURRENCY), redeliveryDelayMs: checks.duration };
+
+/** @internal */
+export const checkHandlerOptions = checks.options<HandlerOptions>(HANDLER_RULES);
+
+const checkAcknowledge = checks.options<AcknowledgeOptions>({
+  maxInFlight: checks.integer(0),
+  timeoutMs: checks.duration,
+  maxDeliveries: checks.integer(0),
+  deadLetterTopic: checks.text,
+});
+
+const checkOptions = checks.options<SubscribeOptions>({
+  ...HANDLER_RULES,
+  clientId: checks.text,
+  group: checks.text,
+  retained: checks.flag,
+  acknowledge: (name, value) => (typeof value === 'object' ? checkAcknowledge : checks.flag)(name, value),
+  maxQueued: checks.integer(0),
+  whenFull: checks.oneOf(...Object.keys(POLICIES)),
+  awaitInterestMs: checks.number(0),
+});
+
+/** @internal */
 export function toSubscribeRequest(filters: readonly string[], options: SubscribeOptions): sidecar.ISubscribeRequest {
+  checks.textList('filters', filters);
+  checkOptions('the options of subscribe', options);
   const request: sidecar.ISubscribeRequest = {
     topics: [...filters],
     clientId: options.clientId ?? '',
@@ -54,6 +91,7 @@ export function toSubscribeRequest(filters: readonly string[], options: Subscrib
   const rules = options.acknowledge === true ? {} : options.acknowledge;
   if (rules) {
     request.ackMode = sidecar.AckMode.ACK_EXPLICIT;
+    request.concurrency = options.concurrency ?? 1;
     request.maxInFlight = rules.maxInFlight ?? 0;
     request.maxDeliveries = rules.maxDeliveries ?? 0;
     request.deadLetterTopic = rules.deadLetterTopic ?? '';

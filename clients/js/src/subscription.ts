@@ -1,11 +1,18 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { retryDelayMs } from './backoff.js';
+import * as checks from './checks.js';
 import type { Connector } from './connector.js';
+import { Deliveries } from './deliveries.js';
+import { textOf } from './errors.js';
 import { Feed, type FeedListener } from './feed.js';
 import { Inbox } from './inbox.js';
 import { type Int64, toNumber } from './int64.js';
 import type { Message } from './message.js';
 import type { sidecar } from './rpc.js';
-import { type SubscribeOptions, toSubscribeRequest } from './subscribe.js';
+import { type HandlerOptions, type SubscribeOptions, checkHandlerOptions, toSubscribeRequest } from './subscribe.js';
+import { endsBy } from './timers.js';
 import { emitOrWarn } from './warnings.js';
 
 /** Messages are missing that the subscription does not get any more. */
@@ -22,7 +29,7 @@ export interface Drop {
   readonly reason: string;
 }
 
-/** The handler of an acknowledged subscription has thrown an error, and the message will be delivered again. */
+/** A handler has thrown an error. In an acknowledged subscription the message will be delivered again. */
 export interface Failure {
   readonly message: Message;
   readonly error: unknown;
@@ -37,6 +44,8 @@ export interface SubscriptionEvents {
   drop: [Drop];
   failure: [Failure];
   resume: [string];
+  /** The daemon has ended a subscription whose handler was given to `subscribe` or `respond`. */
+  end: [Error];
 }
 
 /** The other nodes of the mesh at the time of the subscription, and how many of them knew it; see `awaitInterestMs`. */
@@ -61,11 +70,12 @@ export interface SubscriptionStatistics {
   readonly lateAcknowledgements: number;
 }
 
-export interface HandlerOptions {
-  /** The number of messages that are processed at the same time; by default 1, which keeps their order. */
-  readonly concurrency?: number;
-  /** The time before a message whose handler has failed is delivered again; by default one second. */
-  readonly redeliveryDelayMs?: number;
+/** Processes a message. A promise that it returns is awaited. */
+export type Handler = (message: Message) => unknown;
+
+export interface CloseOptions {
+  /** The longest wait for running handlers and for the daemon; by default 5 s. */
+  readonly timeoutMs?: number;
 }
 
 /** Notified when the daemon knows a subscription, and when it has ended. @internal */
@@ -74,7 +84,24 @@ export interface SubscriptionLifecycle {
   onEnded(error?: Error): void;
 }
 
-const REDELIVERY_DELAY_MS = 1000;
+const CLOSE_TIMEOUT_MS = 5000;
+
+/** The time for ending the subscription in the daemon when handlers have used up the limit. @internal */
+export const LAST_CALL_MS = 100;
+
+/** The work after which outcomes are written before the next handler starts. A write for each shorter job would cost more than the job. */
+const MAX_UNWRITTEN_MS = 0.5;
+
+const checkCloseOptions = checks.options<CloseOptions>({ timeoutMs: checks.limit });
+
+/** The message whose handler is the caller. It slows down promises, so only workers and responders use it. */
+const handled = new AsyncLocalStorage<Message>();
+
+/** Returns the time of `performance.now()` at which closing ends. @internal */
+export function deadlineOf(options: CloseOptions): number {
+  checkCloseOptions('the options of close', options);
+  return performance.now() + (options.timeoutMs ?? CLOSE_TIMEOUT_MS);
+}
 
 /**
  * A subscription. It is read either by a `for await` loop or by {@link forEach}. Messages come as fast as they are taken: a slow
@@ -95,6 +122,14 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
     expired: 0,
     lateAcknowledgements: 0,
   };
+  readonly #deliveries: Deliveries;
+  readonly #defaults: HandlerOptions;
+  /** The ends of the handlers that closing waits for. */
+  readonly #workers: Promise<unknown>[] = [];
+  /** The messages that loops of an acknowledged subscription are working on, and the ends of these steps. */
+  readonly #steps = new Map<Message, Promise<void>>();
+  #unwrittenMs = 0;
+  #closed: Promise<void> | undefined;
   #interest: Interest | undefined;
 
   /** @internal */
@@ -107,7 +142,9 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
   ) {
     super();
     const request = toSubscribeRequest(filters, options);
-    this.#feed = new Feed(connector, canCredentialsChange, request, this.#listener(lifecycle));
+    this.#defaults = { ...options };
+    this.#deliveries = new Deliveries(this.#inbox, Boolean(options.group), options.concurrency ?? 1);
+    this.#feed = new Feed(connector, canCredentialsChange, request, this.#deliveries, this.#listener(lifecycle));
     void this.#feed.run();
   }
 
@@ -125,10 +162,16 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<Message, void, undefined> {
+    this.#deliveries.addReaders(1);
     try {
       for (let message = await this.#next(); message !== undefined; message = await this.#next()) {
-        yield message;
-        message.ack();
+        const endStep = this.#feed.isAcknowledged ? this.#beginStep(message) : undefined;
+        try {
+          yield message;
+          message.ack();
+        } finally {
+          endStep?.();
+        }
       }
     } finally {
       await this.close();
@@ -139,8 +182,92 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
    * Calls a handler for each message. Returns when the subscription is closed. Without an acknowledged subscription, an error of the
    * handler ends the subscription and is thrown.
    */
-  async forEach(handler: (message: Message) => unknown, options: HandlerOptions = {}): Promise<void> {
-    const workers = Array.from({ length: options.concurrency ?? 1 }, () => this.#work(handler, options));
+  async forEach(handler: Handler, options: HandlerOptions = {}): Promise<void> {
+    checks.callable('the handler', handler);
+    checkHandlerOptions('the options of forEach', options);
+    await this.#run(handler, options, this.#feed.isAcknowledged, this.#feed.isAcknowledged);
+  }
+
+  /** Runs a handler whose end nobody awaits, so that errors become events. @internal */
+  serve(handler: Handler, isResponder: boolean): void {
+    this.#run(handler, {}, isResponder || this.#feed.isAcknowledged, true).catch((error: Error) =>
+      emitOrWarn(this, 'end', error, `the subscription to ${this.filters.join(', ')} has ended: ${error.message}`),
+    );
+  }
+
+  /**
+   * Ends the subscription. Running jobs and responders finish first. Called by one of them, or during a step of a loop, it returns at once,
+   * and the subscription ends after that work. Without an acknowledged subscription, messages that were received can still be taken.
+   */
+  async close(options: CloseOptions = {}): Promise<void> {
+    const closed = this.closeBy(deadlineOf(options));
+    if (!this.mayWaitForCaller) {
+      await closed;
+    }
+  }
+
+  /** Whether closing may wait for the calling code. The body of a loop cannot be told from other code. @internal */
+  get mayWaitForCaller(): boolean {
+    return this.#openSteps().length > 0 || this.#deliveries.isRunning(handled.getStore());
+  }
+
+  /** Whether closing waits for code that may publish. @internal */
+  get hasWorkers(): boolean {
+    return this.#workers.length > 0 || this.#steps.size > 0;
+  }
+
+  /** @internal */
+  closeBy(deadlineMs: number): Promise<void> {
+    this.#closed ??= this.#close(deadlineMs);
+    return this.#closed;
+  }
+
+  async #close(deadlineMs: number): Promise<void> {
+    const work = Promise.allSettled([...this.#workers, ...this.#openSteps()]);
+    if (this.#feed.isAcknowledged) {
+      this.#deliveries.stop();
+    } else {
+      await this.#feed.close(deadlineMs);
+    }
+    if (!(await endsBy(deadlineMs, work))) {
+      const text = `a handler for ${this.filters.join(', ')} was still running when the timeoutMs of close had passed`;
+      process.emitWarning(text, { type: 'NexusdWarning', code: 'NEXUSD_CLOSE' });
+    }
+    await this.#feed.close(Math.max(deadlineMs, performance.now() + LAST_CALL_MS));
+  }
+
+  #openSteps(): Promise<void>[] {
+    return [...this.#steps].filter(([message]) => !message.isSettled).map(([, ended]) => ended);
+  }
+
+  /** Returns the function that ends the step. */
+  #beginStep(message: Message): () => void {
+    let onEnded: () => void;
+    this.#steps.set(message, new Promise((resolve) => (onEnded = resolve)));
+    this.#deliveries.started(message);
+    return () => {
+      this.#unwrittenMs += this.#deliveries.finished(message);
+      this.#steps.delete(message);
+      onEnded();
+    };
+  }
+
+  async #run(handler: Handler, options: HandlerOptions, isAwaited: boolean, survivesErrors: boolean): Promise<void> {
+    const length = options.concurrency ?? this.#defaults.concurrency ?? 1;
+    const delayMs = options.redeliveryDelayMs ?? this.#defaults.redeliveryDelayMs;
+    const onError = (message: Message, error: unknown): void => {
+      if (!survivesErrors) {
+        throw error;
+      }
+      message.reject({ delayMs: delayMs ?? retryDelayMs(message.deliveryCount) });
+      const text = `the handler of ${message.topic} failed for message ${message.id}: ${textOf(error)}`;
+      emitOrWarn(this, 'failure', { message, error }, text);
+    };
+    this.#deliveries.addReaders(length);
+    const workers = Array.from({ length }, () => this.#work(handler, isAwaited, onError));
+    if (isAwaited) {
+      this.#workers.push(...workers);
+    }
     try {
       await Promise.all(workers);
     } finally {
@@ -148,29 +275,32 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
     }
   }
 
-  /** Ends the subscription. Without an acknowledged subscription, messages that were received can still be taken. */
-  async close(): Promise<void> {
-    await this.#feed.close();
-  }
-
-  async #work(handler: (message: Message) => unknown, options: HandlerOptions): Promise<void> {
+  async #work(handler: Handler, isAwaited: boolean, onError: (message: Message, error: unknown) => void): Promise<void> {
     for (let message = await this.#next(); message !== undefined; message = await this.#next()) {
+      if (isAwaited) {
+        this.#deliveries.started(message);
+      }
       try {
-        await handler(message);
+        await (isAwaited ? handled.run(message, handler, message) : handler(message));
         message.ack();
       } catch (error) {
-        if (!this.#feed.isAcknowledged) {
-          throw error;
-        }
-        message.reject({ delayMs: options.redeliveryDelayMs ?? REDELIVERY_DELAY_MS });
-        const text = `the handler of ${message.topic} failed, and message ${message.id} will be delivered again: ${error}`;
-        emitOrWarn(this, 'failure', { message, error }, text);
+        onError(message, error);
+      } finally {
+        this.#unwrittenMs += isAwaited ? this.#deliveries.finished(message) : 0;
       }
     }
   }
 
   /** Returns the next message that was not processed before. */
   async #next(): Promise<Message | undefined> {
+    if (this.#unwrittenMs >= MAX_UNWRITTEN_MS) {
+      // The next handler may block the event loop, or end the process. A write reaches the socket in the turn after its own.
+      if (this.#inbox.oldest !== undefined) {
+        await nextTurn();
+        await nextTurn();
+      }
+      this.#unwrittenMs = 0;
+    }
     for (;;) {
       const message = await this.#inbox.take();
       if (message === undefined || !this.#feed.isRepeated(message)) {
@@ -197,7 +327,6 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
       onGap: () => this.#onGap(undefined),
       onDropped: (warning) => this.#onDropped(warning),
       onTooLate: (count) => (this.#counts.lateAcknowledgements += count),
-      onInterrupted: () => this.#inbox.clear(),
       onEnded: (error) => {
         this.#inbox.end(error);
         lifecycle.onEnded(error);

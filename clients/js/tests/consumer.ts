@@ -18,6 +18,10 @@ export async function main(): Promise<void> {
   const subscription = await client.subscribe(['a/+'], { acknowledge: { maxInFlight: 10 }, whenFull: 'block' });
   const handler = (message: Message): void => console.log(message.text());
   await Promise.all([read(subscription), subscription.forEach(handler, { concurrency: 2 })]);
+  await client.subscribe('a', (message) => message.extend(1000), { acknowledge: true, concurrency: 2 });
+  await client.respond('echo', (request) => request.payload);
+  await client.respondJson('double', (value: number) => 2 * value);
+  console.log((await client.requestJson<number>('double', 2, { timeoutMs: 100 })).toFixed());
   try {
     const { receivers } = await client.publish('a/b', new Uint8Array(3), { headers: { a: 'b' }, ttlMs: 10 });
     console.log(receivers.toFixed());

@@ -24,7 +24,13 @@ class NodeClientIT {
     @BeforeAll
     static void install() throws Exception {
         Needs.NODE.require();
-        project = NodeProject.install("node-client", SOURCES, Path.of("src", "main", "proto"), Path.of("LICENSE"));
+        project = NodeProject.install(
+                "node-client",
+                SOURCES,
+                Path.of("src", "main", "proto"),
+                Path.of("LICENSE"),
+                Path.of("package.json"),
+                Path.of(".gitignore"));
     }
 
     @Test

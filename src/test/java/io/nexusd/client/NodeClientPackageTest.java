@@ -23,4 +23,16 @@ class NodeClientPackageTest {
             assertThat(description.getString("version")).as(file).isEqualTo(version.group(1));
         }
     }
+
+    /** For a git URL, npm reads the description in the root of the repository. */
+    @Test
+    void shouldBeTheSamePackageFromAGitUrl() throws IOException {
+        JsonObject root = new JsonObject(Files.readString(Path.of("package.json")));
+        JsonObject own = new JsonObject(Files.readString(DIRECTORY.resolve("package.json")));
+        for (String key : new String[] {"name", "version", "license", "engines", "dependencies"}) {
+            assertThat(root.getValue(key)).as(key).isEqualTo(own.getValue(key));
+        }
+        assertThat(own.getJsonObject("devDependencies").getMap())
+                .containsAllEntriesOf(root.getJsonObject("devDependencies").getMap());
+    }
 }
