@@ -7,155 +7,145 @@ import io.nexusd.transport.grpc.GrpcFrames;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Queue;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
- * The acknowledgements of the deliveries of one stream, on an AcknowledgeStream of their own. Those that come until the event loop has its next
- * turn are sent together. When the stream of the subscription has ended, later ones have no effect, since the daemon delivers the messages again.
+ * The reports about the deliveries of one stream, on an AcknowledgeStream of their own. Any thread adds them, and the event loop sends them
+ * in its next turn. After the end of the call they have no effect, since the daemon delivers the messages again.
  */
 final class Acknowledgements implements Acknowledger, Link.CallHandler {
-    private static final Logger LOG = LoggerFactory.getLogger(Acknowledgements.class);
-
     private final ClientLoop loop;
-    private final Link link;
     private final String subscriptionId;
-    private final Runnable onRefused;
-    /** Filled by any thread. */
-    private final Queue<Long> acknowledged = new ConcurrentLinkedQueue<>();
+    private final Consumer<ReceivedMessage> onAcknowledged;
+    private final Link.CallFailure onBroken;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    private final Map<Long, List<Long>> rejectedByDelay = new TreeMap<>();
-    private final AtomicBoolean scheduled = new AtomicBoolean();
-    private boolean opening;
-    private boolean ended;
-    private Runnable onEnded = () -> {};
+    /** The unsent reports. These four fields are guarded by this object. */
+    private final AckRequest.Builder unsent = AckRequest.newBuilder();
+
+    private final List<AckRequest.Builder> unsentWithTimes = new ArrayList<>();
+    private boolean hasUnsent;
+    private boolean ending;
     /** Null until the call is open. */
     private ClientCall call;
 
     /**
-     * The acknowledgements for a stream.
+     * Creates the handler of the call.
      *
-     * @param onRefused runs when the connection takes no acknowledgements
+     * @param onBroken runs when the call ends by itself, so that reports may be lost
      */
-    Acknowledgements(ClientLoop loop, Link link, String subscriptionId, Runnable onRefused) {
+    Acknowledgements(
+            ClientLoop loop,
+            String subscriptionId,
+            Consumer<ReceivedMessage> onAcknowledged,
+            Link.CallFailure onBroken) {
         this.loop = loop;
-        this.link = link;
         this.subscriptionId = subscriptionId;
-        this.onRefused = onRefused;
+        this.onAcknowledged = onAcknowledged;
+        this.onBroken = onBroken;
     }
 
     @Override
-    public void acknowledge(List<Long> deliveryIds) {
-        acknowledged.addAll(deliveryIds);
-        schedule();
+    public void acknowledge(ReceivedMessage message) {
+        onAcknowledged.accept(message);
+        report(() -> unsent.addDeliveryIds(message.deliveryId()));
     }
 
     @Override
-    public void reject(long deliveryId, long delayMs) {
-        loop.run(() -> {
-            if (!ended) {
-                rejectedByDelay
-                        .computeIfAbsent(delayMs, delay -> new ArrayList<>())
-                        .add(deliveryId);
-                schedule();
+    public void reject(ReceivedMessage message, long delayMs) {
+        report(() -> unsentWithTimes.add(
+                AckRequest.newBuilder().addRejected(message.deliveryId()).setRedeliveryDelayMs(delayMs)));
+    }
+
+    @Override
+    public void extend(ReceivedMessage message, long limitMs) {
+        report(() -> unsentWithTimes.add(
+                AckRequest.newBuilder().addExtended(message.deliveryId()).setExtensionMs(limitMs)));
+    }
+
+    @Override
+    public void limit(int concurrency, int prefetch, List<Long> released) {
+        report(() -> unsent.setConcurrency(concurrency).setPrefetch(prefetch).addAllReleased(released));
+    }
+
+    /** Sends the waiting reports, and ends the call. Completes when the daemon has processed them, or cannot be reached. */
+    CompletableFuture<Void> end() {
+        if (stopReports()) {
+            sendLast();
+        }
+        return ended;
+    }
+
+    boolean isEnded() {
+        return ended.isDone();
+    }
+
+    private synchronized void report(Runnable addition) {
+        if (!ending) {
+            addition.run();
+            if (!hasUnsent) {
+                hasUnsent = true;
+                loop.run(this::send);
             }
-        });
-    }
-
-    /**
-     * Sends the waiting acknowledgements, and ends the call.
-     *
-     * @param then runs when the daemon has processed all acknowledgements, or cannot be reached
-     */
-    void end(Runnable then) {
-        flush();
-        ended = true;
-        if (call != null || opening) {
-            onEnded = then;
-        } else {
-            then.run();
-        }
-        if (call != null) {
-            call.halfClose();
         }
     }
 
-    private void schedule() {
-        if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
-            loop.run(() -> {
-                scheduled.set(false);
-                flush();
-            });
-        }
+    /** Returns false if they were stopped before. */
+    private synchronized boolean stopReports() {
+        boolean first = !ending;
+        ending = true;
+        return first;
     }
 
-    private void flush() {
-        if (!ended) {
-            send();
-        } else if (call != null || !opening) {
-            // Too late. Only those that wait for the call to open are still sent.
-            acknowledged.clear();
+    private synchronized List<AckRequest> takeUnsent() {
+        List<AckRequest> requests = new ArrayList<>();
+        if (unsent.getDeliveryIdsCount() > 0 || unsent.hasConcurrency()) {
+            requests.add(unsent.setSubscriptionId(subscriptionId).build());
         }
+        unsentWithTimes.forEach(request ->
+                requests.add(request.setSubscriptionId(subscriptionId).build()));
+        unsent.clear();
+        unsentWithTimes.clear();
+        hasUnsent = false;
+        return requests;
     }
 
     private void send() {
-        if (acknowledged.isEmpty() && rejectedByDelay.isEmpty()) {
-            return;
+        if (call != null) {
+            takeUnsent().forEach(request -> call.write(GrpcFrames.frame(request)));
         }
-        if (call == null) {
-            if (!opening) {
-                opening = true;
-                link.open("AcknowledgeStream", this);
-            }
-            return;
+    }
+
+    private void sendLast() {
+        if (call != null) {
+            send();
+            call.halfClose();
         }
-        AckRequest.Builder first = AckRequest.newBuilder().setSubscriptionId(subscriptionId);
-        for (Long id = acknowledged.poll(); id != null; id = acknowledged.poll()) {
-            first.addDeliveryIds(id);
-        }
-        if (first.getDeliveryIdsCount() > 0) {
-            call.write(GrpcFrames.frame(first.build()));
-        }
-        rejectedByDelay.forEach((delayMs, ids) -> call.write(GrpcFrames.frame(AckRequest.newBuilder()
-                .setSubscriptionId(subscriptionId)
-                .addAllRejected(ids)
-                .setRedeliveryDelayMs(delayMs)
-                .build())));
-        rejectedByDelay.clear();
     }
 
     @Override
     public void onOpen(ClientCall opened) {
         call = opened;
-        send();
-        if (ended) {
-            call.halfClose();
+        // Only this thread changes the field.
+        if (ending) {
+            sendLast();
+        } else {
+            send();
         }
     }
 
     @Override
     public void onMessages(List<MessageSlice> messages) {
-        // Unknown deliveries are those whose time has passed; the daemon delivers their messages again.
+        // The daemon delivers the messages of unknown deliveries again.
     }
 
     @Override
     public void onEnd(GrpcStatus status, String text) {
-        call = null;
-        opening = false;
-        if (!ended && status == GrpcStatus.UNAVAILABLE) {
-            onRefused.run();
-        } else if (!ended) {
-            // The daemon delivers these messages again.
-            LOG.warn("acknowledgements were refused subscription={} status={} reason={}", subscriptionId, status, text);
-            acknowledged.clear();
-            rejectedByDelay.clear();
+        boolean broken = stopReports();
+        ended.complete(null);
+        if (broken) {
+            onBroken.accept(status, text);
         }
-        onEnded.run();
-        onEnded = () -> {};
     }
 }

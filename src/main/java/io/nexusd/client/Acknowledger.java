@@ -2,18 +2,30 @@ package io.nexusd.client;
 
 import java.util.List;
 
-/** The receiver of the acknowledgements of one stream. May be called on any thread. */
+/** The receiver of the reports about the deliveries of one stream. May be called on any thread. */
 interface Acknowledger {
     /** For subscriptions without acknowledgements. */
     Acknowledger NONE = new Acknowledger() {
         @Override
-        public void acknowledge(List<Long> deliveryIds) {}
+        public void acknowledge(ReceivedMessage message) {}
 
         @Override
-        public void reject(long deliveryId, long delayMs) {}
+        public void reject(ReceivedMessage message, long delayMs) {}
+
+        @Override
+        public void extend(ReceivedMessage message, long limitMs) {}
+
+        @Override
+        public void limit(int concurrency, int prefetch, List<Long> released) {}
     };
 
-    void acknowledge(List<Long> deliveryIds);
+    void acknowledge(ReceivedMessage message);
 
-    void reject(long deliveryId, long delayMs);
+    void reject(ReceivedMessage message, long delayMs);
+
+    /** Restarts the time limit of a delivery; 0 stands for the limit of the subscription. */
+    void extend(ReceivedMessage message, long limitMs);
+
+    /** States how many deliveries the application takes, and returns unstarted ones in the same request, so that they do not come back. */
+    void limit(int concurrency, int prefetch, List<Long> released);
 }

@@ -70,18 +70,22 @@ final class BatchPublisher implements Link.CallHandler {
         }
     }
 
-    /** Waits until everything is answered, for a limited time, and ends the stream. */
-    void finish(long withinMs, Runnable then) {
+    /** Waits until everything is answered, for a limited time. */
+    void flush(long withinMs, Runnable then) {
         boolean done = unanswered.isEmpty() && calls == 0 && outbox.size() == 0;
-        if (!done && withinMs > 0) {
-            loop.runAfter(FINISH_CHECK_MS, () -> finish(withinMs - FINISH_CHECK_MS, then));
-            return;
+        if (done || withinMs <= 0) {
+            then.run();
+        } else {
+            loop.runAfter(FINISH_CHECK_MS, () -> flush(withinMs - FINISH_CHECK_MS, then));
         }
+    }
+
+    /** Ends the stream. */
+    void finish() {
         finished = true;
         if (stream != null) {
             stream.halfClose();
         }
-        then.run();
     }
 
     /** Fails everything that was not sent. */

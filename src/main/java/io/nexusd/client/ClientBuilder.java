@@ -15,6 +15,8 @@ public final class ClientBuilder {
     private static final int CONNECT_TIMEOUT_MS = 5_000;
     private static final int KEEP_ALIVE_MS = 5_000;
     private static final int MAX_BACKOFF_MS = 5_000;
+    /** With the time for the outbox, less than the 30 s that Kubernetes gives a pod to stop. */
+    private static final int CLOSE_TIMEOUT_MS = 20_000;
 
     private final List<Endpoint> addresses;
     private String clientId = "java";
@@ -22,6 +24,7 @@ public final class ClientBuilder {
     private int keepAliveMs = KEEP_ALIVE_MS;
     private int maxBackoffMs = MAX_BACKOFF_MS;
     private int timeoutMs = DEFAULT_TIMEOUT_MS;
+    private int closeTimeoutMs = CLOSE_TIMEOUT_MS;
     private int outboxMessages = 10_000;
     private long outboxBytes = 32L * 1024 * 1024;
     private WhenFull whenFull = WhenFull.BLOCK;
@@ -91,6 +94,12 @@ public final class ClientBuilder {
     /** Limits the time until a message is sent or a subscription begins, while there is no connection. Default: 30 seconds. */
     public ClientBuilder timeout(Duration limit) {
         timeoutMs = millis(limit);
+        return this;
+    }
+
+    /** Limits the time in which running handlers may finish when their subscription or the client is closed. Default: 20 seconds. */
+    public ClientBuilder closeTimeout(Duration limit) {
+        closeTimeoutMs = millis(limit);
         return this;
     }
 
@@ -183,6 +192,7 @@ public final class ClientBuilder {
                 keepAliveMs,
                 maxBackoffMs,
                 timeoutMs,
+                closeTimeoutMs,
                 outboxMessages,
                 outboxBytes,
                 whenFull,

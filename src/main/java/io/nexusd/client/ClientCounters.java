@@ -4,9 +4,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
-/** The counters behind {@link ClientStatistics}, except for publishes. Failures are counted on any thread, everything else on the event loop. */
+/** The counters behind {@link ClientStatistics}, except for publishes. Failures, starts and repeats are counted on any thread, everything else on the event loop. */
 final class ClientCounters {
     private final LongAdder failed = new LongAdder();
+    private final LongAdder started = new LongAdder();
     private final AtomicLong confirmed = new AtomicLong();
     private final AtomicLong received = new AtomicLong();
     private final AtomicLong repeated = new AtomicLong();
@@ -27,7 +28,12 @@ final class ClientCounters {
     }
 
     void repeated() {
-        add(repeated, 1);
+        repeated.incrementAndGet();
+    }
+
+    /** A message that has to be acknowledged counts as received when its handler starts. */
+    void started() {
+        started.increment();
     }
 
     void missed(long messages) {
@@ -50,7 +56,7 @@ final class ClientCounters {
                 published.getAsLong(),
                 ok,
                 bad,
-                received.get(),
+                received.get() + started.sum(),
                 repeated.get(),
                 missed.get(),
                 dropped.get(),

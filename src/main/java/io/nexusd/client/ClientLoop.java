@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
 
 /**
  * The event loop of a client, which owns the state of the connection and of all subscriptions. It belongs to a Vert.x instance with daemon
@@ -71,28 +72,37 @@ final class ClientLoop {
         vertx.setTimer(Math.max(1, delayMs), timer -> action.run());
     }
 
+    /** As {@link #runAfter}, unless a result is complete by then. The timer ends with the result, so that it keeps nothing in memory. */
+    void runUnlessDone(CompletableFuture<?> result, long delayMs, Runnable action) {
+        if (!result.isDone()) {
+            long timer = vertx.setTimer(Math.max(1, delayMs), id -> action.run());
+            result.whenComplete((value, failure) -> vertx.cancelTimer(timer));
+        }
+    }
+
     boolean isCurrent() {
         return Thread.currentThread() == thread;
     }
 
     /**
-     * Waits for a result.
+     * Begins a call and waits for its result. An interrupt cancels the result.
      *
-     * @throws NexusdException the failure, or CANNOT_WAIT on the event loop itself
+     * @throws NexusdException the failure, or CANNOT_WAIT on the event loop itself, where the call does not begin
      */
-    <T> T await(CompletionStage<T> result) {
-        CompletableFuture<T> future = result.toCompletableFuture();
-        if (isCurrent() && !future.isDone()) {
+    <T> T await(Supplier<? extends CompletionStage<T>> call) {
+        if (isCurrent()) {
             throw new NexusdException(
                     Reason.CANNOT_WAIT,
                     "a blocking method was called on the event loop of the client, which would wait for itself; use the"
                             + " asynchronous method, or another thread (thenApplyAsync)");
         }
+        CompletableFuture<T> future = call.get().toCompletableFuture();
         try {
             return future.get();
         } catch (ExecutionException | CompletionException e) {
             throw withCaller(e.getCause());
         } catch (InterruptedException e) {
+            future.cancel(false);
             Thread.currentThread().interrupt();
             throw new NexusdException(Reason.CANNOT_WAIT, "interrupted while waiting for the daemon", e);
         }

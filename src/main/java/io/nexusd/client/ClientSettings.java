@@ -23,6 +23,7 @@ record ClientSettings(
         int keepAliveMs,
         int maxBackoffMs,
         int timeoutMs,
+        int closeTimeoutMs,
         int outboxMessages,
         long outboxBytes,
         WhenFull whenFull,

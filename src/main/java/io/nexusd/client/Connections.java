@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -106,6 +107,14 @@ final class Connections implements Link.Owner {
         } else {
             waiting.add(action);
         }
+    }
+
+    /** As {@link #whenConnected}, for a call that may end before there is a connection. */
+    void whenConnected(CompletableFuture<?> call, Consumer<Link> action) {
+        if (current == null) {
+            call.whenComplete((result, failure) -> loop.run(() -> waiting.remove(action)));
+        }
+        whenConnected(action);
     }
 
     /**

@@ -15,6 +15,7 @@ final class FlowPublishing implements Flow.Subscriber<Message> {
 
     private final AtomicLong confirmed = new AtomicLong();
     private Flow.Subscription source;
+    private volatile boolean sourceFailed;
 
     FlowPublishing(NexusdClient client) {
         this.client = client;
@@ -28,15 +29,22 @@ final class FlowPublishing implements Flow.Subscriber<Message> {
     @Override
     public void onSubscribe(Flow.Subscription subscription) {
         source = subscription;
+        result.whenComplete((number, failure) -> {
+            if (failure != null && !sourceFailed) {
+                source.cancel();
+            }
+        });
         source.request(WINDOW);
     }
 
     @Override
     public void onNext(Message message) {
+        if (result.isDone()) {
+            return;
+        }
         open.incrementAndGet();
         client.publishAsync(message).whenComplete((receipt, failure) -> {
             if (failure != null) {
-                source.cancel();
                 result.completeExceptionally(NexusdClient.unwrapped(failure));
                 return;
             }
@@ -48,6 +56,7 @@ final class FlowPublishing implements Flow.Subscriber<Message> {
 
     @Override
     public void onError(Throwable failure) {
+        sourceFailed = true;
         result.completeExceptionally(failure);
     }
 

@@ -29,8 +29,8 @@ final class FlowSubscription implements Flow.Subscription, Handover.Receiver {
                 fail(failure);
             }
         });
-        if (!ended.get()) {
-            loop.run(stream::start);
+        if (!ended.get() && !loop.run(stream::start)) {
+            fail(new NexusdException(Reason.CLOSED, "the client is closed"));
         }
     }
 
@@ -46,14 +46,17 @@ final class FlowSubscription implements Flow.Subscription, Handover.Receiver {
 
     @Override
     public void cancel() {
-        ended.set(true);
+
         stream.close();
+        ended.set(true);
     }
 
     @Override
     public void onMessage(ReceivedMessage message) {
         if (!ended.get()) {
             messages.onMessage(message);
+        } else {
+            message.reject();
         }
     }
 
@@ -64,11 +67,6 @@ final class FlowSubscription implements Flow.Subscription, Handover.Receiver {
         } else {
             messages.onEvent(event);
         }
-    }
-
-    @Override
-    public void onPause() {
-        messages.onPause();
     }
 
     private void fail(Throwable failure) {

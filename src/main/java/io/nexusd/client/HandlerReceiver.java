@@ -2,27 +2,22 @@ package io.nexusd.client;
 
 import io.nexusd.client.NexusdException.Reason;
 import io.nexusd.client.Subscribe.Acknowledgement;
-import java.util.ArrayList;
-import java.util.List;
+import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Calls the handler of a subscription, and acknowledges its messages. Used by one thread at a time. */
+/** Calls the handler of a subscription, and acknowledges its messages. Thread-safe. */
 final class HandlerReceiver implements Handover.Receiver {
     private static final Logger LOG = LoggerFactory.getLogger(HandlerReceiver.class);
-    private static final int MAX_UNSENT = 64;
-    private static final long MAX_UNSENT_NS = TimeUnit.MILLISECONDS.toNanos(5);
+
     private static final long LOG_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Subscribe options;
     private final MessageHandler handler;
     private final TraceContext tracing;
-    /** Acknowledgements for one stream that are not sent yet. */
-    private final List<Long> unsent = new ArrayList<>();
 
-    private Acknowledger stream = Acknowledger.NONE;
-    private long firstUnsentNs;
     private long lastLogNs = System.nanoTime() - LOG_INTERVAL_NS;
     private long unlogged;
 
@@ -37,7 +32,7 @@ final class HandlerReceiver implements Handover.Receiver {
         try (TraceContext.Scope scope = tracing.open(message)) {
             handler.onMessage(message);
             if (options.acknowledgement() == Acknowledgement.AUTOMATIC) {
-                acknowledge(message);
+                message.acknowledge();
             }
         } catch (Throwable e) {
             // An error too: the next message may be processed, and the subscription must not stop silently.
@@ -56,38 +51,19 @@ final class HandlerReceiver implements Handover.Receiver {
         }
         try {
             options.events().accept(event);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             LOG.warn("the receiver of events has failed filters={}", options.filters(), e);
-        }
-    }
-
-    @Override
-    public void onPause() {
-        if (!unsent.isEmpty()) {
-            stream.acknowledge(List.copyOf(unsent));
-            unsent.clear();
-        }
-    }
-
-    private void acknowledge(ReceivedMessage message) {
-        if (stream != message.acknowledger()) {
-            onPause();
-            stream = message.acknowledger();
-        }
-        long nowNs = System.nanoTime();
-        if (unsent.isEmpty()) {
-            firstUnsentNs = nowNs;
-        }
-        unsent.add(message.deliveryId());
-        if (unsent.size() >= MAX_UNSENT || nowNs - firstUnsentNs > MAX_UNSENT_NS) {
-            onPause();
         }
     }
 
     private void onFailure(ReceivedMessage message, Throwable failure) {
         if (options.acknowledgement() == Acknowledgement.AUTOMATIC) {
-            message.reject();
+            message.reject(Duration.ofMillis(RetryDelay.afterMs(message.deliveryCount(), ThreadLocalRandom.current())));
         }
+        logFailure(message, failure);
+    }
+
+    private synchronized void logFailure(ReceivedMessage message, Throwable failure) {
         long nowNs = System.nanoTime();
         if (nowNs - lastLogNs < LOG_INTERVAL_NS) {
             unlogged++;

@@ -1,5 +1,6 @@
 package io.nexusd.client;
 
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -26,9 +27,6 @@ final class Handover implements Runnable {
         void onMessage(ReceivedMessage message);
 
         void onEvent(SubscriptionEvent event);
-
-        /** No further element follows for the moment. */
-        void onPause();
     }
 
     /** Called when the queue has space again, on the thread of the receiver. */
@@ -64,7 +62,7 @@ final class Handover implements Runnable {
      */
     Handover(Executor executor, Receiver receiver, SpaceListener listener, long demand) {
         this.executor = executor;
-        yields = !(executor instanceof HandlerThreads);
+        yields = !(executor instanceof HandlerTasks tasks && tasks.hasOwnThreads());
         this.receiver = receiver;
         this.listener = listener;
         this.demand = new AtomicLong(demand);
@@ -105,7 +103,9 @@ final class Handover implements Runnable {
      * @param event the last event; null for none
      */
     void close(SubscriptionEvent event) {
-        last = event;
+        if (event != null) {
+            last = event;
+        }
         closed = true;
         schedule();
     }
@@ -140,7 +140,7 @@ final class Handover implements Runnable {
                 receiver.onEvent(event);
             }
         }
-        receiver.onPause();
+
         if (closed) {
             end();
             return;
@@ -157,6 +157,9 @@ final class Handover implements Runnable {
     }
 
     private void end() {
+        queue.clear();
+        current = List.of().iterator();
+        next = null;
         SubscriptionEvent event = last;
         last = null;
         if (event != null) {
@@ -175,6 +178,8 @@ final class Handover implements Runnable {
             } else {
                 List<?> elements = queue.poll();
                 if (elements == null) {
+                    // An idle subscription does not keep its last messages.
+                    current = Collections.emptyIterator();
                     return false;
                 }
                 current = elements.iterator();

@@ -1,6 +1,6 @@
 package io.nexusd.client;
 
-/** The code of an application that processes the messages of a subscription, one after the other. */
+/** The code of an application that processes the messages of a subscription, by default one after the other. */
 @FunctionalInterface
 public interface MessageHandler {
     /**

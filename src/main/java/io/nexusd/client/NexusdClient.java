@@ -3,9 +3,11 @@ package io.nexusd.client;
 import io.nexusd.client.NexusdException.Reason;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +42,7 @@ public final class NexusdClient implements AutoCloseable {
     private final Executor handlers;
     private final Subscriptions subscriptions;
     private final CompletableFuture<Void> connected = new CompletableFuture<>();
+    private final Set<RestoreCall> restores = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
@@ -49,7 +52,7 @@ public final class NexusdClient implements AutoCloseable {
         outbox = new Outbox(settings.outboxMessages(), settings.outboxBytes(), settings.whenFull(), this::discarded);
         publisher = new BatchPublisher(loop, connections, outbox, counters, settings.resends());
         subscriptions = new Subscriptions(loop, connections, settings, counters);
-        requests = new Requests(this, loop, settings.replyTopic());
+        requests = new Requests(this, new Subscriptions(loop, connections, settings, counters));
         handlers = settings.handlers().orElse(threads);
         loop.run(() -> connections.start(this::failed));
         loop.run(publisher::start);
@@ -81,17 +84,25 @@ public final class NexusdClient implements AutoCloseable {
      * @throws NexusdException if the message was not published, or it is unknown whether it was
      */
     public Receipt publish(Message message) {
-        return loop.await(publishAsync(message));
+        return loop.await(() -> publishAsync(message));
     }
 
     /** Publishes a message. Messages of one thread to one topic keep their order. */
     public CompletionStage<Receipt> publishAsync(Message message) {
-        Message traced = settings.tracing() == TraceContext.NONE
+        return send(traced(message), settings.timeoutMs());
+    }
+
+    private Message traced(Message message) {
+        return settings.tracing() == TraceContext.NONE
                 ? message
                 : message.headers(settings.tracing().current());
-        PublishEncoder request = new PublishEncoder(traced, texts);
-        PendingPublish publish = new PendingPublish(
-                request, message.waitMs() > 0 || settings.failsFast(), outbox.lastCheck(settings.timeoutMs()));
+    }
+
+    /** Publishes a message that may wait in the outbox for this time. */
+    CompletionStage<Receipt> send(Message message, int timeoutMs) {
+        PublishEncoder request = new PublishEncoder(message, texts);
+        PendingPublish publish =
+                new PendingPublish(request, message.waitMs() > 0 || settings.failsFast(), outbox.lastCheck(timeoutMs));
         try {
             if (outbox.add(publish, request, !loop.isCurrent())) {
                 publisher.wake();
@@ -124,17 +135,12 @@ public final class NexusdClient implements AutoCloseable {
      * @throws NexusdException if the daemon refuses the subscription, or cannot be reached in time
      */
     public Subscription subscribe(Subscribe options, MessageHandler handler) {
-        return loop.await(subscribeAsync(options, handler));
+        return loop.await(() -> subscribeAsync(options, handler));
     }
 
     /** Subscribes to topics. */
     public CompletionStage<Subscription> subscribeAsync(Subscribe options, MessageHandler handler) {
-        SubscriptionStream stream =
-                stream(options, new HandlerReceiver(options, handler, settings.tracing()), Long.MAX_VALUE);
-        if (!loop.run(stream::start)) {
-            return CompletableFuture.failedFuture(new NexusdException(Reason.CLOSED, "the client is closed"));
-        }
-        return stream.subscribed();
+        return subscriptions.subscribe(options, handler, handlers, settings.tracing());
     }
 
     /**
@@ -144,7 +150,7 @@ public final class NexusdClient implements AutoCloseable {
     public Flow.Publisher<ReceivedMessage> messages(Subscribe options) {
         return subscriber -> {
             FlowSubscription subscription = new FlowSubscription(subscriber, options, settings.tracing());
-            subscription.start(stream(options, subscription, 0), loop);
+            subscription.start(new SubscriptionStream(subscriptions, options, subscription, handlers), loop);
         };
     }
 
@@ -155,28 +161,17 @@ public final class NexusdClient implements AutoCloseable {
      * @throws NexusdException if there is no reply in time, or the responder has failed
      */
     public ReceivedMessage request(Message request, Duration timeout) {
-        return loop.await(requestAsync(request, timeout));
+        return loop.await(() -> requests.send(traced(request), timeout, false));
     }
 
     /** Publishes a request. The result is the first reply. */
     public CompletionStage<ReceivedMessage> requestAsync(Message request, Duration timeout) {
-        return requests.send(request, timeout);
+        return requests.send(traced(request), timeout, true);
     }
 
     /** Answers requests. With {@link Subscribe#group}, each request is answered by one member. */
     public Subscription respond(Subscribe options, Responder responder) {
-        return subscribe(options, request -> {
-            if (!request.isRequest()) {
-                return;
-            }
-            Message reply;
-            try {
-                reply = responder.respond(request);
-            } catch (Exception e) {
-                reply = request.reply("").header(ReceivedMessage.REPLY_ERROR, String.valueOf(e.getMessage()));
-            }
-            publishAsync(reply);
-        });
+        return subscribe(options, new Replies(this, responder));
     }
 
     /**
@@ -187,9 +182,20 @@ public final class NexusdClient implements AutoCloseable {
      */
     public CompletionStage<List<RetainedVersion>> restoreAsync(List<RetainedMessage> messages) {
         RestoreCall call = new RestoreCall(messages);
-        return loop.run(() -> connections.whenConnected(call::send))
-                ? call.orTimeout(settings.timeoutMs(), TimeUnit.MILLISECONDS)
-                : CompletableFuture.failedFuture(new NexusdException(Reason.CLOSED, "the client is closed"));
+        restores.add(call);
+        call.whenComplete((versions, failure) -> restores.remove(call));
+        if (closed.isDone() || !loop.run(() -> restore(call))) {
+            call.completeExceptionally(new NexusdException(Reason.CLOSED, "the client is closed"));
+        }
+        return call.orTimeout(settings.timeoutMs(), TimeUnit.MILLISECONDS);
+    }
+
+    private void restore(RestoreCall call) {
+        if (connection().phase() == ConnectionState.Phase.CLOSED) {
+            call.completeExceptionally(new NexusdException(Reason.CLOSED, "the client is closed"));
+        } else {
+            connections.whenConnected(call, call::send);
+        }
     }
 
     /** Returns a topic, or a filter, whose messages are objects. */
@@ -216,21 +222,35 @@ public final class NexusdClient implements AutoCloseable {
     public void close() {
         CompletionStage<Void> closing = closeAsync();
         if (!loop.isCurrent()) {
-            loop.await(closing);
+            loop.await(() -> closing);
         }
     }
 
-    /** Ends all subscriptions, sends the messages that are in the outbox, for up to 5 seconds, and closes the connection. */
+    /**
+     * Ends all subscriptions, lets running handlers finish within {@link ClientBuilder#closeTimeout}, sends the messages that are in the outbox, for
+     * up to 5 seconds, and closes the connection. For a handler, which cannot wait for itself, it completes when the outbox is sent; the rest
+     * follows when the handler returns.
+     */
     public CompletionStage<Void> closeAsync() {
-        if (!closing.compareAndSet(false, true)) {
-            return closed;
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        closed.thenRun(() -> result.complete(null));
+        if (subscriptions.isHandling()) {
+            loop.run(() -> publisher.flush(CLOSE_WITHIN_MS, () -> result.complete(null)));
         }
+        if (closing.compareAndSet(false, true)) {
+            subscriptions.stopHandlers();
+            loop.run(() -> subscriptions.close(this::disconnect));
+        }
+        return result;
+    }
+
+    private void disconnect() {
         outbox.close();
-        loop.run(() -> {
-            subscriptions.close();
-            publisher.finish(CLOSE_WITHIN_MS, () -> connections.close(this::closed));
+        requests.end(new NexusdException(Reason.CLOSED, "the client was closed before the reply"));
+        publisher.flush(CLOSE_WITHIN_MS, () -> {
+            publisher.finish();
+            connections.close(this::closed);
         });
-        return closed;
     }
 
     private void discarded(PendingPublish old) {
@@ -247,19 +267,16 @@ public final class NexusdClient implements AutoCloseable {
         subscriptions.end(failure);
         publisher.close(Reason.UNAVAILABLE, reason);
         requests.end(failure);
+        restores.forEach(call -> call.completeExceptionally(failure));
     }
 
     private void closed() {
         publisher.close(Reason.CLOSED, "the client was closed before the message was sent");
-        requests.end(new NexusdException(Reason.CLOSED, "the client was closed before the reply"));
+        restores.forEach(
+                call -> call.completeExceptionally(new NexusdException(Reason.CLOSED, "the client was closed")));
         connected.completeExceptionally(new NexusdException(Reason.CLOSED, "the client was closed"));
         threads.close();
         loop.close().onComplete(done -> closed.complete(null));
-    }
-
-    private SubscriptionStream stream(Subscribe options, Handover.Receiver receiver, long demand) {
-        return new SubscriptionStream(
-                subscriptions, options, listener -> new Handover(handlers, receiver, listener, demand));
     }
 
     /** The failure itself, without the exception that a stage adds. */

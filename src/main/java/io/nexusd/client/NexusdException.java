@@ -6,7 +6,7 @@ public class NexusdException extends RuntimeException {
 
     /** The reasons, each with another remedy. */
     public enum Reason {
-        /** The daemon has refused the request, for example for an invalid topic. Repeating it does not help. */
+        /** The daemon has refused the request, for example for an invalid topic. Repeating it helps only if a backlog of jobs was full. */
         REJECTED,
         /** The daemon has failed to process the request. */
         FAILED,

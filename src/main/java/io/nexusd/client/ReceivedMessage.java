@@ -3,10 +3,10 @@ package io.nexusd.client;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
-/** A message that a subscription has received. Immutable and thread-safe. */
+/** A message that a subscription has received. Thread-safe. */
 public final class ReceivedMessage {
     /** The ways by which messages reach a subscription. */
     public enum Kind {
@@ -22,6 +22,9 @@ public final class ReceivedMessage {
 
     /** The header of a reply with the reason why a request has failed. */
     public static final String REPLY_ERROR = "reply-error";
+
+    private static final AtomicIntegerFieldUpdater<ReceivedMessage> REPORTED =
+            AtomicIntegerFieldUpdater.newUpdater(ReceivedMessage.class, "reported");
 
     private final Kind kind;
     private final String id;
@@ -39,6 +42,8 @@ public final class ReceivedMessage {
     private final long ttlMs;
     private final long sourceSequence;
     private final Acknowledger acknowledger;
+    /** Whether it was acknowledged or rejected; see {@link #REPORTED}. */
+    private volatile int reported;
 
     ReceivedMessage(Kind kind, MessageFields fields, Acknowledger acknowledger) {
         this.kind = kind;
@@ -130,9 +135,11 @@ public final class ReceivedMessage {
         return deliveryCount;
     }
 
-    /** Acknowledges the message. Has an effect in subscriptions with {@link Subscribe#manual} only, and only once. */
+    /** Acknowledges the message. Only the first acknowledgement or rejection of a delivery has an effect. */
     public void acknowledge() {
-        acknowledger.acknowledge(List.of(deliveryId));
+        if (REPORTED.compareAndSet(this, 0, 1)) {
+            acknowledger.acknowledge(this);
+        }
     }
 
     /** Lets the message be delivered again, to this subscription or to another member of its group; as {@link #acknowledge}. */
@@ -142,7 +149,31 @@ public final class ReceivedMessage {
 
     /** As {@link #reject()}, after a delay. */
     public void reject(Duration delay) {
-        acknowledger.reject(deliveryId, delay.toMillis());
+        long delayMs = Math.max(0, delay.toMillis());
+        if (REPORTED.compareAndSet(this, 0, 1)) {
+            acknowledger.reject(this, delayMs);
+        }
+    }
+
+    /** Restarts the time in which the message has to be acknowledged, for a handler that is still working on it. */
+    public void extend() {
+        if (!isReported()) {
+            acknowledger.extend(this, 0);
+        }
+    }
+
+    /**
+     * As {@link #extend()}, with another limit than that of the subscription.
+     *
+     * @param limit the time from now, at least a millisecond
+     */
+    public void extend(Duration limit) {
+        if (limit.toMillis() < 1) {
+            throw new IllegalArgumentException("the limit " + limit + " is shorter than a millisecond");
+        }
+        if (!isReported()) {
+            acknowledger.extend(this, limit.toMillis());
+        }
     }
 
     /** Whether the sender waits for a reply. */
@@ -182,6 +213,10 @@ public final class ReceivedMessage {
 
     long sourceSequence() {
         return sourceSequence;
+    }
+
+    boolean isReported() {
+        return reported != 0;
     }
 
     long deliveryId() {

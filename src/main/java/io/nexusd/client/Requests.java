@@ -7,56 +7,103 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The requests of a client that wait for replies. All replies come to one topic, to which the client subscribes with its first request. May
  * be used on any thread.
  */
 final class Requests {
+    private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
     private static final Duration INTEREST_LIMIT = Duration.ofSeconds(2);
+    private static final long IDLE_SECONDS = 10;
+
+    /** The result of a request, and the executor on which a reply completes it. */
+    private record Call(CompletableFuture<ReceivedMessage> reply, Executor executor) {}
 
     private final NexusdClient client;
     private final ClientLoop loop;
     private final String inbox;
-    private final Map<String, CompletableFuture<ReceivedMessage>> waiting = new ConcurrentHashMap<>();
+    /** Apart from those of the application, since handlers still make requests while these are closing. */
+    private final Subscriptions own;
+
+    /** Completes asynchronous requests, so that a stage that blocks does not stop the replies. */
+    private final ThreadPoolExecutor stages =
+            new ThreadPoolExecutor(0, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Requests::thread);
+
+    private final Map<String, Call> waiting = new ConcurrentHashMap<>();
     private final AtomicReference<CompletableFuture<Subscription>> subscription = new AtomicReference<>();
 
-    /**
-     * Creates the requests of a client.
-     *
-     * @param replyTopic the parent of the topic to which the replies come
-     */
-    Requests(NexusdClient client, ClientLoop loop, String replyTopic) {
+    Requests(NexusdClient client, Subscriptions own) {
         this.client = client;
-        this.loop = loop;
-        this.inbox = replyTopic + "/" + UUID.randomUUID();
+        this.own = own;
+        loop = own.loop();
+        inbox = own.settings().replyTopic() + "/" + UUID.randomUUID();
     }
 
-    CompletionStage<ReceivedMessage> send(Message request, Duration timeout) {
-        CompletableFuture<ReceivedMessage> reply = new CompletableFuture<>();
+    /**
+     * Publishes a request.
+     *
+     * @param hasStages whether code of the application runs when the result completes
+     */
+    CompletionStage<ReceivedMessage> send(Message request, Duration timeout, boolean hasStages) {
+        int timeoutMs = (int) Math.max(0, Math.min(Integer.MAX_VALUE, TimeUnit.MILLISECONDS.convert(timeout)));
+        String topic = request.topic();
         String id = UUID.randomUUID().toString();
-        waiting.put(id, reply);
-        inbox().thenCompose(subscribed ->
-                        client.publishAsync(request.correlationId(id).header(ReceivedMessage.REPLY_TO, inbox)))
+        Message addressed = request.correlationId(id).header(ReceivedMessage.REPLY_TO, inbox);
+        CompletableFuture<ReceivedMessage> reply = new CompletableFuture<>();
+        waiting.put(id, new Call(reply, hasStages ? stages : Runnable::run));
+        // The inbox may take longer to begin than the request lasts.
+        AtomicReference<Message> unsent = new AtomicReference<>(addressed);
+        CompletableFuture<ReceivedMessage> result = reply.whenComplete((message, failure) -> {});
+        // Also when the application cancels the result, or limits its time.
+        result.whenComplete((message, failure) -> {
+            waiting.remove(id);
+            unsent.set(null);
+        });
+        loop.run(() ->
+                loop.runUnlessDone(result, timeoutMs, () -> reply.completeExceptionally(timedOut(topic, timeoutMs))));
+        inbox().thenCompose(subscribed -> {
+                    Message message = unsent.getAndSet(null);
+                    return message == null
+                            ? CompletableFuture.completedFuture(null)
+                            : client.send(
+                                    message, Math.min(timeoutMs, own.settings().timeoutMs()));
+                })
                 .whenComplete((receipt, failure) -> {
                     if (failure != null) {
                         reply.completeExceptionally(NexusdClient.unwrapped(failure));
-                    } else if (receipt.receivers() + receipt.waiting() == 0) {
-                        reply.completeExceptionally(new NoRespondersException(request.topic()));
+                    } else if (receipt != null && receipt.receivers() + receipt.waiting() == 0) {
+                        reply.completeExceptionally(new NoRespondersException(topic));
                     }
                 });
-        loop.run(() -> loop.runAfter(
-                timeout.toMillis(),
-                () -> reply.completeExceptionally(new NexusdException(
-                        Reason.NO_REPLY,
-                        "no reply on '" + request.topic() + "' within " + timeout.toMillis() + " ms"))));
-        return reply.whenComplete((message, failure) -> waiting.remove(id));
+        return result;
     }
 
-    /** Lets all waiting requests fail. */
+    /** Ends the inbox and lets all waiting requests fail. Called on the event loop. */
     void end(NexusdException failure) {
-        waiting.values().forEach(reply -> reply.completeExceptionally(failure));
+        failAll(failure);
+        own.end(failure);
+        stages.shutdown();
+    }
+
+    private void failAll(NexusdException failure) {
+        waiting.values().forEach(call -> call.reply().completeExceptionally(failure));
+    }
+
+    private NexusdException timedOut(String topic, int timeoutMs) {
+        String text = "no reply on '" + topic + "' within " + timeoutMs + " ms";
+        ConnectionState state = client.connection();
+        return state.isConnected()
+                ? new NexusdException(Reason.NO_REPLY, text)
+                : new NexusdException(
+                        Reason.UNAVAILABLE, text + "; no connection to " + state.daemon() + ": " + state.reason());
     }
 
     private CompletionStage<Subscription> inbox() {
@@ -68,7 +115,12 @@ final class Requests {
         if (!subscription.compareAndSet(known, fresh)) {
             return inbox();
         }
-        client.subscribeAsync(Subscribe.to(inbox).awaitInterest(INTEREST_LIMIT), this::onReply)
+        // On the event loop: the executor of the application may be busy with a handler that waits for a reply.
+        own.subscribe(
+                        Subscribe.to(inbox).awaitInterest(INTEREST_LIMIT).onEvent(this::onEvent),
+                        this::onReply,
+                        Runnable::run,
+                        TraceContext.NONE)
                 .whenComplete((subscribed, failure) -> {
                     if (failure == null) {
                         fresh.complete(subscribed);
@@ -79,17 +131,33 @@ final class Requests {
         return fresh;
     }
 
+    private void onEvent(SubscriptionEvent event) {
+        if (event instanceof SubscriptionEvent.Ended ended) {
+            subscription.set(null);
+            failAll(ended.failure());
+        } else if (!waiting.isEmpty()
+                && (event instanceof SubscriptionEvent.Gap || event instanceof SubscriptionEvent.Dropped)) {
+            LOG.warn("replies may be missing event={}", event);
+        }
+    }
+
     private void onReply(ReceivedMessage message) {
-        CompletableFuture<ReceivedMessage> reply = waiting.get(message.correlationId());
-        if (reply == null) {
+        Call call = waiting.remove(message.correlationId());
+        if (call == null) {
             // The second reply of a topic with several responders, or a late one.
             return;
         }
         String error = message.header(ReceivedMessage.REPLY_ERROR);
         if (error == null) {
-            reply.complete(message);
+            call.executor().execute(() -> call.reply().complete(message));
         } else {
-            reply.completeExceptionally(new ResponderFailedException(error));
+            call.executor().execute(() -> call.reply().completeExceptionally(new ResponderFailedException(error)));
         }
+    }
+
+    private static Thread thread(Runnable work) {
+        Thread thread = new Thread(work, "nexusd-replies");
+        thread.setDaemon(true);
+        return thread;
     }
 }

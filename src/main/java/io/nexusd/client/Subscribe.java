@@ -26,6 +26,8 @@ public final class Subscribe {
     /** The default of the daemon. */
     static final long DEFAULT_ACK_TIMEOUT = -1;
 
+    private static final int MAX_CONCURRENCY = 10_000;
+
     private final List<String> filters;
     private String group = "";
     private boolean retained;
@@ -34,6 +36,7 @@ public final class Subscribe {
     private int awaitInterestMs;
     private Acknowledgement acknowledgement = Acknowledgement.NONE;
     private int maxInFlight;
+    private int concurrency;
     private long ackTimeoutMs = DEFAULT_ACK_TIMEOUT;
     private int maxDeliveries;
     private String deadLetterTopic = "";
@@ -86,7 +89,7 @@ public final class Subscribe {
         return changed;
     }
 
-    /** Acknowledges each message when the handler returns. If it throws an exception, the message is delivered again. */
+    /** Acknowledges each message when the handler returns. If it throws an exception, the message is delivered again after a growing delay. */
     public Subscribe acknowledged() {
         Subscribe changed = copy();
         changed.acknowledgement = Acknowledgement.AUTOMATIC;
@@ -97,6 +100,23 @@ public final class Subscribe {
     public Subscribe manual() {
         Subscribe changed = copy();
         changed.acknowledgement = Acknowledgement.MANUAL;
+        return changed;
+    }
+
+    /**
+     * Runs the handler for several messages at a time; by default for one, which keeps their order. With {@link #manual}, and for an acknowledged
+     * {@code Flow.Subscriber}, it limits the messages that are neither acknowledged nor rejected, including those whose time has passed.
+     *
+     * @param messages 1 to 10000
+     * @return the changed options
+     */
+    public Subscribe concurrency(int messages) {
+        if (messages < 1 || messages > MAX_CONCURRENCY) {
+            throw new IllegalArgumentException(
+                    "the concurrency is " + messages + "; it must be 1 to " + MAX_CONCURRENCY);
+        }
+        Subscribe changed = copy();
+        changed.concurrency = messages;
         return changed;
     }
 
@@ -148,6 +168,7 @@ public final class Subscribe {
     private Subscribe copy() {
         Subscribe copy = new Subscribe(filters);
         copy.group = group;
+        copy.concurrency = concurrency;
         copy.retained = retained;
         copy.queueLimit = queueLimit;
         copy.whenBehind = whenBehind;
@@ -192,6 +213,11 @@ public final class Subscribe {
 
     boolean isAcknowledged() {
         return acknowledgement != Acknowledgement.NONE;
+    }
+
+    /** 0 if it is not set. */
+    int concurrency() {
+        return concurrency;
     }
 
     int maxInFlight() {

@@ -14,13 +14,16 @@ public interface Subscription extends AutoCloseable {
     Informed informed();
 
     /**
-     * Ends the subscription, without waiting for the daemon. The handler may finish the message that it has, and gets no other. Messages that
-     * it has not acknowledged are delivered to other members of its group.
+     * Ends the subscription, without waiting. No further handler starts. Running ones finish and acknowledge their messages within
+     * {@link ClientBuilder#closeTimeout}; all other messages are delivered to other members of its group.
      */
     @Override
     void close();
 
-    /** Ends the subscription as {@link #close}. Completes when the daemon has removed it, or cannot be reached. */
+    /**
+     * Ends the subscription as {@link #close}. Completes when its handlers have finished and the daemon has removed it, or cannot be reached.
+     * For one of these handlers, which cannot wait for itself, it completes at once.
+     */
     CompletionStage<Void> closeAsync();
 
     /**

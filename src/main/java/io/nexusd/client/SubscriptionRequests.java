@@ -12,7 +12,7 @@ import io.vertx.core.buffer.Buffer;
 final class SubscriptionRequests {
     private final SubscribeRequest first;
 
-    SubscriptionRequests(String clientId, Subscribe options) {
+    SubscriptionRequests(String clientId, Subscribe options, int concurrency) {
         SubscribeRequest.Builder request = SubscribeRequest.newBuilder()
                 .addAllTopics(options.filters())
                 .setClientId(clientId)
@@ -31,6 +31,7 @@ final class SubscriptionRequests {
                         });
         if (options.isAcknowledged()) {
             request.setAckMode(AckMode.ACK_EXPLICIT)
+                    .setConcurrency(concurrency)
                     .setMaxInFlight(options.maxInFlight())
                     .setMaxDeliveries(options.maxDeliveries())
                     .setDeadLetterTopic(options.deadLetterTopic());

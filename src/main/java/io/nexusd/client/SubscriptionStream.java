@@ -9,17 +9,22 @@ import io.nexusd.proto.sidecar.SubscriptionInfo;
 import io.nexusd.proto.sidecar.UnsubscribeRequest;
 import io.nexusd.transport.grpc.ClientCall;
 import io.nexusd.transport.grpc.GrpcFrames;
+import io.nexusd.transport.grpc.StatusTexts;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A subscription and its stream of events. When the stream ends, it resumes after the last received message, on the same or another daemon,
  * until it is closed. Lives on the event loop of its client.
  */
 final class SubscriptionStream implements Subscription, Link.CallHandler, MessageDecoder.Receiver {
+    private static final Logger LOG = LoggerFactory.getLogger(SubscriptionStream.class);
     private static final long RETRY_MS = 500;
 
     private final Subscriptions shared;
@@ -29,6 +34,8 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
     private final SubscriptionRequests requests;
     private final Subscribe options;
     private final Handover handover;
+    private final Dispatcher dispatcher;
+    private final Worker worker;
     private final Position position = new Position();
     private final MeshPosition inMesh = new MeshPosition();
     /** Completes with the first event of the first stream. */
@@ -36,6 +43,9 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
 
     /** Completes when the daemon does not know the subscription any more. */
     private final CompletableFuture<Void> removed = new CompletableFuture<>();
+
+    /** Completes on the event loop when the handlers of the closed subscription have finished, or their time has passed. */
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
     private volatile String id = "";
     private volatile Informed informed = new Informed(0, 0);
@@ -47,42 +57,56 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
     /** Null while there is no stream. */
     private ClientCall call;
 
-    private Acknowledger acknowledger = Acknowledger.NONE;
     /** Whether the application knows that there is no stream. */
     private boolean interrupted;
 
     /** The messages and events of one read. */
     private List<Object> read = new ArrayList<>();
 
-    SubscriptionStream(Subscriptions shared, Subscribe options, HandoverFactory handovers) {
+    SubscriptionStream(Subscriptions shared, Subscribe options, Handover.Receiver application, Executor executor) {
         this.shared = shared;
         loop = shared.loop();
         connections = shared.connections();
         counters = shared.counters();
         this.options = options;
-        requests = new SubscriptionRequests(shared.settings().clientId(), options);
         id = options.durableId();
-        handover = handovers.create(() -> loop.run(this::resumeReading));
-    }
-
-    /** Creates the queue to the application. */
-    interface HandoverFactory {
-        Handover create(Handover.SpaceListener listener);
+        dispatcher = new Dispatcher(options, application, executor, counters, () -> loop.run(this::resumeReading));
+        handover = dispatcher.handover();
+        worker = new Worker(loop, dispatcher.deliveries());
+        requests = new SubscriptionRequests(
+                shared.settings().clientId(), options, dispatcher.deliveries().concurrency());
     }
 
     /** Opens the first stream. */
     void start() {
+        if (closed) {
+            return;
+        }
         shared.add(this);
-        connections.whenConnected(this::open);
-        long limitMs = (long) shared.settings().timeoutMs() + options.awaitInterestMs();
-        loop.runAfter(limitMs, () -> {
-            if (!subscribed.isDone()) {
-                end(new NexusdException(
-                        Reason.UNAVAILABLE,
-                        "the subscription did not begin within " + limitMs + " ms; last state: "
-                                + connections.state()));
+        // The application may cancel the stage, or limit its time. Nobody else could close the subscription then.
+        subscribed.whenComplete((subscription, failure) -> {
+            if (failure != null) {
+                close();
             }
         });
+        connections.whenConnected(subscribed, this::open);
+        long limitMs = (long) shared.settings().timeoutMs() + options.awaitInterestMs();
+        loop.runUnlessDone(
+                subscribed,
+                limitMs,
+                () -> end(new NexusdException(
+                        Reason.UNAVAILABLE,
+                        "the subscription did not begin within " + limitMs + " ms; last state: "
+                                + connections.state())));
+    }
+
+    CompletableFuture<Void> finished() {
+        return finished;
+    }
+
+    /** Whether the caller is a handler of this subscription. */
+    boolean isHandling() {
+        return dispatcher.tasks().isCurrent() && !loop.isCurrent();
     }
 
     CompletionStage<Subscription> subscribed() {
@@ -115,11 +139,12 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
 
     @Override
     public CompletionStage<Void> closeAsync() {
-        handover.close(null);
+        dispatcher.stop();
         if (!loop.run(() -> end(new NexusdException(Reason.CLOSED, "the subscription was closed")))) {
             removed.complete(null);
+            finished.complete(null);
         }
-        return removed;
+        return isHandling() ? CompletableFuture.completedFuture(null) : CompletableFuture.allOf(finished, removed);
     }
 
     /** Ends the subscription on the event loop; the daemon forgets it. */
@@ -136,19 +161,39 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
                 handover.add(List.of(event));
             }
         }
-        ClientCall stream = call;
-        if (stream == null) {
-            endAcknowledgements(() -> {});
-            removed.complete(null);
-        } else {
+        finished.thenRun(() -> shared.remove(this));
+        if (options.isAcknowledged()) {
             // The daemon delivers what is not acknowledged at this point to others.
-            endAcknowledgements(() -> endStream(stream));
+            finished.thenRun(() -> worker.end(this::endStream));
+        } else {
+            endStream();
         }
-        shared.remove(this);
+        if (failure.reason() == Reason.CLOSED) {
+            awaitHandlers();
+        } else {
+            finished.complete(null);
+        }
+    }
+
+    private void awaitHandlers() {
+        dispatcher.stop();
+        // Deliveries that are on their way have to be released too.
+        resumeReading();
+        dispatcher.tasks().finished().thenRun(() -> loop.run(() -> finished.complete(null)));
+        int limitMs = shared.settings().closeTimeoutMs();
+        loop.runUnlessDone(finished, limitMs, () -> {
+            LOG.warn("closing without waiting longer for a handler filters={} closeTimeoutMs={}", filters(), limitMs);
+            finished.complete(null);
+        });
     }
 
     /** Lets the daemon end the stream. After a cancellation alone, it would keep the subscription for a while. */
-    private void endStream(ClientCall stream) {
+    private void endStream() {
+        ClientCall stream = call;
+        if (stream == null) {
+            removed.complete(null);
+            return;
+        }
         if (id.isEmpty()) {
             stream.cancel();
             removed.complete(null);
@@ -197,7 +242,7 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
     @Override
     public void onMessages(List<MessageSlice> messages) {
         for (MessageSlice message : messages) {
-            shared.decoder().decode(message, acknowledger, this);
+            shared.decoder().decode(message, worker.acknowledger(), this);
         }
         List<Object> elements = read;
         read = new ArrayList<>(elements.size());
@@ -220,7 +265,11 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
             position.endReplay();
         }
         position.received(message);
-        counters.received();
+        if (options.isAcknowledged()) {
+            worker.arrived(message);
+        } else {
+            counters.received();
+        }
         read.add(message);
     }
 
@@ -248,8 +297,8 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
             nodeId = info.getNodeId();
             position.forgetNumbers();
         }
-        if (options.isAcknowledged()) {
-            acknowledger = new Acknowledgements(loop, link, id, this::changeConnection);
+        if (options.isAcknowledged() && !closed) {
+            worker.begin(link, call, info);
         }
         if (!resumed) {
             position.beginAt(link.daemon());
@@ -279,7 +328,7 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
     @Override
     public void onEnd(GrpcStatus status, String text) {
         call = null;
-        endAcknowledgements(() -> {});
+        worker.interrupted(text.equals(StatusTexts.DRAINING));
         if (closed) {
             return;
         }
@@ -304,29 +353,12 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
             interrupted = true;
             handover.add(List.of(new SubscriptionEvent.Interrupted(text)));
         }
-        if (status == GrpcStatus.UNAVAILABLE) {
+        if (status == GrpcStatus.UNAVAILABLE || (status == GrpcStatus.CANCELLED && link.isLeaving())) {
             connections.whenConnected(this::open);
         } else if (begun && Failures.isTemporary(status)) {
             loop.runAfter(RETRY_MS, () -> connections.whenConnected(this::open));
         } else {
             end(Failures.of(status, text));
-        }
-    }
-
-    /** Resumes over another connection, because this one takes no acknowledgements. */
-    private void changeConnection() {
-        if (call != null && link.isLeaving() && !link.isClosed()) {
-            call.cancel();
-        }
-    }
-
-    private void endAcknowledgements(Runnable then) {
-        Acknowledger ending = acknowledger;
-        acknowledger = Acknowledger.NONE;
-        if (ending instanceof Acknowledgements acknowledgements) {
-            acknowledgements.end(then);
-        } else {
-            then.run();
         }
     }
 

@@ -1,9 +1,12 @@
 package io.nexusd.client;
 
 import io.nexusd.client.NexusdException.Reason;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 
 /** The open subscriptions of a client, and what they share. Lives on the event loop of the client. */
 final class Subscriptions {
@@ -12,7 +15,9 @@ final class Subscriptions {
     private final ClientSettings settings;
     private final ClientCounters counters;
     private final MessageDecoder decoder = new MessageDecoder();
-    private final Set<SubscriptionStream> open = new HashSet<>();
+    /** Includes closed ones whose handlers still run. Other threads read it. */
+    private final Set<SubscriptionStream> open = ConcurrentHashMap.newKeySet();
+
     private boolean closed;
 
     Subscriptions(ClientLoop loop, Connections connections, ClientSettings settings, ClientCounters counters) {
@@ -43,12 +48,23 @@ final class Subscriptions {
         return decoder;
     }
 
+    /** Begins a subscription. May be called on any thread. */
+    CompletionStage<Subscription> subscribe(
+            Subscribe options, MessageHandler handler, Executor executor, TraceContext tracing) {
+        SubscriptionStream stream =
+                new SubscriptionStream(this, options, new HandlerReceiver(options, handler, tracing), executor);
+        return loop.run(stream::start)
+                ? stream.subscribed()
+                : CompletableFuture.failedFuture(new NexusdException(Reason.CLOSED, "the client is closed"));
+    }
+
     void add(SubscriptionStream subscription) {
         if (closed) {
             subscription.end(new NexusdException(Reason.CLOSED, "the client is closed"));
         } else {
             open.add(subscription);
-            connections.streams(open.size());
+            // One more for the replies to requests.
+            connections.streams(open.size() + 1);
         }
     }
 
@@ -56,8 +72,21 @@ final class Subscriptions {
         open.remove(subscription);
     }
 
-    void close() {
+    /** Starts no further handler. May be called on any thread. */
+    void stopHandlers() {
+        open.forEach(SubscriptionStream::close);
+    }
+
+    /** Whether the caller is a handler. May be called on any thread. */
+    boolean isHandling() {
+        return open.stream().anyMatch(SubscriptionStream::isHandling);
+    }
+
+    /** Ends all subscriptions, and runs the action when their handlers have finished. */
+    void close(Runnable then) {
         end(new NexusdException(Reason.CLOSED, "the client was closed"));
+        CompletableFuture.allOf(open.stream().map(SubscriptionStream::finished).toArray(CompletableFuture<?>[]::new))
+                .thenRun(then);
     }
 
     /** Ends all subscriptions, and refuses others. */

@@ -26,9 +26,6 @@ class HandoverTest {
         public void onEvent(SubscriptionEvent event) {
             received.add(event);
         }
-
-        @Override
-        public void onPause() {}
     };
 
     @Test

@@ -9,16 +9,22 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntSupplier;
 
 /** A relay to a port of the loopback interface, whose connections can be cut. */
 public final class TcpProxy implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 * 1024;
 
     private final ServerSocket listener;
-    private final int target;
+    private final IntSupplier target;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
 
     public TcpProxy(int target) {
+        this(() -> target);
+    }
+
+    /** Creates a relay that asks for the port of each connection, as a load balancer does. */
+    public TcpProxy(IntSupplier target) {
         this.target = target;
         try {
             listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -69,7 +75,7 @@ public final class TcpProxy implements AutoCloseable {
     private void relay(Socket client) throws IOException {
         Socket server;
         try {
-            server = new Socket(InetAddress.getLoopbackAddress(), target);
+            server = new Socket(InetAddress.getLoopbackAddress(), target.getAsInt());
         } catch (IOException e) {
             client.close();
             throw e;

@@ -1,0 +1,161 @@
+package io.nexusd.client;
+
+import io.nexusd.model.BoundedMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The deliveries of an acknowledged subscription from their arrival to the end of their handlers. Decides which ones start, which ones go
+ * back to the daemon, and how many it may send. Shared by the event loop and the threads of the handlers.
+ */
+final class Deliveries {
+    /** The wait after which another member of the group would probably start a delivery earlier. */
+    static final long STALE_MS = 100;
+
+    private static final int REMEMBERED_IDS = 16_384;
+
+    /** 0 if it is not stated. */
+    private final int concurrency;
+
+    private final boolean prefetches;
+    private final boolean inGroup;
+    private final ClientCounters counters;
+    private final Prefetch prefetch = new Prefetch();
+    /** The unstarted deliveries in order, with the time of their arrival in milliseconds. */
+    private final Map<ReceivedMessage, Long> waiting = new LinkedHashMap<>();
+
+    private final Set<ReceivedMessage> running = new HashSet<>();
+    private final Map<String, Boolean> acknowledgedIds = new BoundedMap<>(REMEMBERED_IDS);
+    /** NONE while there is no stream from a daemon with leases. */
+    private Acknowledger stream = Acknowledger.NONE;
+
+    private int statedConcurrency;
+    private boolean stopped;
+
+    Deliveries(int concurrency, boolean prefetches, boolean inGroup, ClientCounters counters) {
+        this.concurrency = concurrency;
+        this.prefetches = prefetches;
+        this.inGroup = inGroup;
+        this.counters = counters;
+    }
+
+    int concurrency() {
+        return concurrency;
+    }
+
+    /** A stream from a daemon with leases has begun. */
+    synchronized void attach(Acknowledger begun) {
+        stream = begun;
+        prefetch.reset();
+        if (concurrency > 0) {
+            state(concurrency, List.of());
+        }
+    }
+
+    /** The stream has ended. Its unstarted deliveries are discarded, except those of a daemon without leases, which may be the only copy. */
+    synchronized void detach() {
+        if (stream != Acknowledger.NONE) {
+            releaseAll();
+            stream = Acknowledger.NONE;
+        }
+    }
+
+    /** Starts no further delivery. */
+    synchronized void stop() {
+        stopped = true;
+        releaseAll();
+    }
+
+    synchronized void arrived(ReceivedMessage message, long nowMs) {
+        waiting.put(message, nowMs);
+        if (stopped) {
+            releaseAll();
+        }
+    }
+
+    /** Returns whether the handler is to run: not for a released or discarded delivery, nor for a message that was acknowledged before. */
+    synchronized boolean start(ReceivedMessage message) {
+        if (waiting.remove(message) == null || stopped) {
+            return false;
+        }
+        if (acknowledgedIds.containsKey(message.id())) {
+            counters.repeated();
+            message.acknowledge();
+            return false;
+        }
+        counters.started();
+        running.add(message);
+        return true;
+    }
+
+    synchronized void acknowledged(ReceivedMessage message) {
+        acknowledgedIds.put(message.id(), true);
+    }
+
+    synchronized void finished(ReceivedMessage message, long durationNs) {
+        running.remove(message);
+        if (stopped || concurrency == 0) {
+            return;
+        }
+        int before = prefetch.messages();
+        if (prefetches) {
+            prefetch.finished(durationNs, message.payload().length, concurrency);
+        }
+        int slots = statedConcurrency == concurrency ? concurrency : slots();
+        if (slots != statedConcurrency || prefetch.messages() != before) {
+            state(slots, List.of());
+        }
+    }
+
+    /**
+     * Releases the deliveries for which no handler is free, if they have waited too long.
+     *
+     * @return whether deliveries wait that a later call may release
+     */
+    synchronized boolean releaseStale(long nowMs) {
+        if (concurrency == 0 || stream == Acknowledger.NONE || stopped) {
+            return false;
+        }
+        // Without a group nobody else can start them, but their time must not run while they wait.
+        if (inGroup || (prefetch.messages() == 0 && slots() < statedConcurrency)) {
+            List<ReceivedMessage> surplus = waitingAfter(Math.max(0, concurrency - running.size()));
+            if (!surplus.isEmpty() && nowMs - waiting.get(surplus.get(0)) >= STALE_MS) {
+                release(surplus, slots());
+            }
+        }
+        return !waiting.isEmpty();
+    }
+
+    /** The concurrency without the handlers that the daemon does not see: those of an earlier stream, and those that have reported early. */
+    private int slots() {
+        return concurrency
+                - (int) running.stream()
+                        .filter(message -> message.acknowledger() != stream || message.isReported())
+                        .count();
+    }
+
+    private List<ReceivedMessage> waitingAfter(int first) {
+        return waiting.keySet().stream()
+                .skip(first)
+                .filter(message -> message.acknowledger() == stream)
+                .toList();
+    }
+
+    private void releaseAll() {
+        release(waitingAfter(0), 0);
+    }
+
+    private void release(List<ReceivedMessage> messages, int slots) {
+        messages.forEach(waiting::remove);
+        prefetch.reset();
+        state(slots, messages.stream().map(ReceivedMessage::deliveryId).toList());
+    }
+
+    private void state(int slots, List<Long> released) {
+        statedConcurrency = slots;
+        stream.limit(slots, prefetch.messages(), released);
+    }
+}

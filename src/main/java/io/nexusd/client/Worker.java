@@ -1,0 +1,85 @@
+package io.nexusd.client;
+
+import io.nexusd.model.MonotonicClock;
+import io.nexusd.proto.sidecar.SubscriptionInfo;
+import io.nexusd.transport.grpc.ClientCall;
+import io.vertx.grpc.common.GrpcStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects the deliveries of a subscription to its streams: the calls for reports, and the timer for stale ones. Lives on the event loop. */
+final class Worker {
+    private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
+    private static final long CHECK_MS = Deliveries.STALE_MS / 4;
+    /** The time in which the stream of a subscription that was removed or revoked ends with its own status. */
+    private static final long OWN_END_MS = 500;
+
+    private final ClientLoop loop;
+    private final Deliveries deliveries;
+    /** The call of the current stream, and those to draining daemons. */
+    private final List<Acknowledgements> calls = new ArrayList<>();
+    /** Null while there is no stream. */
+    private Acknowledgements current;
+
+    private boolean checking;
+
+    Worker(ClientLoop loop, Deliveries deliveries) {
+        this.loop = loop;
+        this.deliveries = deliveries;
+    }
+
+    Acknowledger acknowledger() {
+        return current == null ? Acknowledger.NONE : current;
+    }
+
+    /** Opens the call for the reports about a stream at once, since its connection may take no calls when the first one is due. */
+    void begin(Link link, ClientCall stream, SubscriptionInfo info) {
+        String id = info.getSubscriptionId();
+        // A lost report would occupy its slot for ever, so the subscription needs a new stream.
+        current = new Acknowledgements(loop, id, deliveries::acknowledged, (status, text) -> {
+            if (status != GrpcStatus.UNAVAILABLE) {
+                LOG.warn("acknowledgements were refused subscription={} status={} reason={}", id, status, text);
+            }
+            loop.runAfter(status == GrpcStatus.UNAVAILABLE ? 0 : OWN_END_MS, stream::cancel);
+        });
+        calls.removeIf(Acknowledgements::isEnded);
+        calls.add(current);
+        if (info.getLeases()) {
+            deliveries.attach(current);
+        }
+        link.open("AcknowledgeStream", current);
+    }
+
+    void arrived(ReceivedMessage message) {
+        deliveries.arrived(message, MonotonicClock.nowMs());
+        if (!checking) {
+            checking = true;
+            loop.runAfter(CHECK_MS, this::check);
+        }
+    }
+
+    /** The stream has ended. A draining daemon still takes the outcomes of running handlers, and ends that call itself. */
+    void interrupted(boolean isDraining) {
+        if (current != null && !isDraining) {
+            current.end();
+        }
+        current = null;
+        deliveries.detach();
+    }
+
+    /** Ends all calls, and runs the action when the daemons have processed the reports or cannot be reached. */
+    void end(Runnable then) {
+        CompletableFuture.allOf(calls.stream().map(Acknowledgements::end).toArray(CompletableFuture<?>[]::new))
+                .thenRun(then);
+    }
+
+    private void check() {
+        checking = deliveries.releaseStale(MonotonicClock.nowMs());
+        if (checking) {
+            loop.runAfter(CHECK_MS, this::check);
+        }
+    }
+}
