@@ -239,6 +239,9 @@ history:
   paused-subscription-ttl-ms: 300000
   # Time for which a subscription can be resumed after its stream broke. ms, 0 to 86400000.
   linger-ms: 30000
+  # Maximum size of the origin log, from which subscribers on any node recover messages; at most a quarter of the heap.
+  # Bytes, 0 to 1099511627776. 0: none.
+  log-bytes: 58720256
 
 # The last retained message of each topic, for later subscribers.
 retained:

@@ -7,6 +7,7 @@ import static io.nexusd.bus.Component.GOSSIP;
 
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.Position;
 import java.util.List;
 import java.util.Map;
 
@@ -67,8 +68,8 @@ public final class Interests {
         }
     }
 
-    /** The retained messages on the topics of an added subscription, if it wants them. */
-    public record Subscribed(List<Envelope> retained) {
+    /** The retained messages on the topics of an added subscription, if it wants them, and the position at which it begins. */
+    public record Subscribed(List<Envelope> retained, Position start) {
         public Subscribed {
             retained = List.copyOf(retained);
         }

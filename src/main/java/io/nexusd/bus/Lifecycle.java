@@ -32,7 +32,9 @@ public final class Lifecycle {
      * Every configured endpoint was dialed once or the dial timeout has passed. Without configured endpoints, multicast discovery has listened
      * for one beacon interval, or is off. Sent exactly once, unless the process stops first.
      */
-    @Flow(from = DIALER, to = FRONTEND_ADMIN)
+    @Flow(
+            from = DIALER,
+            to = {CORE_ROUTING, FRONTEND_ADMIN})
     public static final Address<Void> FIRST_ROUND_DONE = new Address<>("lifecycle.first-round-done");
 
     /** All components are deployed. Sent exactly once, unless the start fails. */
@@ -51,30 +53,45 @@ public final class Lifecycle {
             to = {CORE_ROUTING, DIALER, DISCOVERY, FRONTEND_ADMIN, FRONTEND_GRPC, GOSSIP, LAUNCH, MESHAPI, TRACING})
     public static final Address<ConfigChanged> CONFIG_CHANGED = new Address<>("lifecycle.config-changed");
 
-    /**
-     * The node is stopping: gossip announces that it leaves, frontend.grpc refuses new calls, dialer stops dialing, the node is no longer
-     * ready. Sent at most once.
-     */
+    /** The node is stopping: frontend.grpc refuses new calls and reads no further publishes, the node is no longer ready. Sent at most once. */
     @Flow(
             from = LAUNCH,
-            to = {DIALER, FRONTEND_ADMIN, FRONTEND_GRPC, GOSSIP, SYSTEMD})
+            to = {FRONTEND_ADMIN, FRONTEND_GRPC, SYSTEMD})
     public static final Address<Draining> DRAINING = new Address<>("lifecycle.draining");
 
-    /** Waits until every accepted publish is routed or the time has passed. The first of the four steps of a drain. */
+    /** Announces the end of the origin log, and waits until the members know it. A publisher that moves afterwards keeps its order. */
+    @Flow(from = LAUNCH, to = CORE_ROUTING)
+    public static final Query<Flush, Flushed> SEAL = Query.patient("lifecycle.seal");
+
+    /** Follows SEAL. The publishing calls end, so that their clients move. */
+    @Flow(from = LAUNCH, to = FRONTEND_GRPC)
+    public static final Address<Void> SEALED = new Address<>("lifecycle.sealed");
+
+    /** Waits until another node has what this one keeps for the mesh, or the time has passed. */
+    @Flow(from = LAUNCH, to = CORE_ROUTING)
+    public static final Query<Flush, Flushed> HAND_OVER = Query.patient("lifecycle.hand-over");
+
+    /** Follows HAND_OVER: gossip announces that the node leaves, and dialer stops dialing. Sent at most once. */
+    @Flow(
+            from = LAUNCH,
+            to = {DIALER, GOSSIP})
+    public static final Address<Void> LEAVING = new Address<>("lifecycle.leaving");
+
+    /** Waits until every accepted publish is routed or the time has passed. */
     @Flow(from = LAUNCH, to = FRONTEND_GRPC)
     public static final Query<Flush, Flushed> FLUSH_PUBLISHES = Query.patient("lifecycle.flush-publishes");
 
-    /** Waits until every routed message is in the outbound queues or the time has passed. The second step. */
+    /** Waits until every routed message is in the outbound queues or the time has passed. */
     @Flow(from = LAUNCH, to = CORE_ROUTING)
     public static final Query<Flush, Flushed> FLUSH_ROUTES = Query.patient("lifecycle.flush-routes");
 
-    /** Waits until the peers have acknowledged all queued messages or the time has passed. The third step. */
+    /** Waits until the peers have acknowledged all queued messages or the time has passed. */
     @Flow(from = LAUNCH, to = DIALER)
     public static final Query<Flush, Flushed> FLUSH_LINKS = Query.patient("lifecycle.flush-links");
 
     /**
      * Waits until all queued messages are written to the streams of subscribers or the time has passed, then ends every stream with
-     * UNAVAILABLE. The last step.
+     * UNAVAILABLE.
      */
     @Flow(from = LAUNCH, to = FRONTEND_GRPC)
     public static final Query<Flush, Flushed> FLUSH_STREAMS = Query.patient("lifecycle.flush-streams");

@@ -22,7 +22,7 @@ public final class Links {
      */
     @Flow(
             from = GOSSIP,
-            to = {DIALER, DISCOVERY, MESHAPI})
+            to = {CORE_ROUTING, DIALER, DISCOVERY, MESHAPI})
     public static final Address<LocalHeartbeat> LOCAL_HEARTBEAT = new Address<>("links.local-heartbeat");
 
     /**
@@ -48,6 +48,10 @@ public final class Links {
             from = DIALER,
             to = {CORE_ROUTING, GOSSIP, MESHAPI})
     public static final Address<LinkDown> LINK_DOWN = new Address<>("links.link-down");
+
+    /** The host of an endpoint has answered that nothing listens there. */
+    @Flow(from = DIALER, to = CORE_ROUTING)
+    public static final Address<Endpoint> DIAL_REFUSED = new Address<>("links.dial-refused");
 
     /**
      * A node of this cluster has opened a link to this node, or has stated a new name or address over an open one. Dialer dials the

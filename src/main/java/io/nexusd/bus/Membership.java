@@ -35,7 +35,9 @@ public final class Membership {
      * A member became suspected, or was heard again. Dialer opens a second connection to a suspected member, because a connection
      * that lost packets may stay silent for much longer than the network was down.
      */
-    @Flow(from = GOSSIP, to = DIALER)
+    @Flow(
+            from = GOSSIP,
+            to = {CORE_ROUTING, DIALER})
     public static final Address<PeerSuspected> PEER_SUSPECTED = new Address<>("membership.peer-suspected");
 
     /**

@@ -97,8 +97,13 @@ public final class EnvelopeDecoder {
      * @param publishedNs the beginning of its lifetime, on the monotonic clock of this process
      */
     public Envelope envelope(long publishedNs) {
+        return envelope(publishedNs, 0);
+    }
+
+    /** As {@link #envelope(long)}, with its number in the log of its source. */
+    public Envelope envelope(long publishedNs, long number) {
         if (generated != null) {
-            return MeshProtoMapper.fromProto(generated, publishedNs);
+            return MeshProtoMapper.fromProto(generated, publishedNs).numbered(number);
         }
         EncodedForm encoded = EncodedForm.NONE;
         Bytes payload;
@@ -122,7 +127,8 @@ public final class EnvelopeDecoder {
                 headers.headers(),
                 Envelope.expiry(ttlMs, publishedNs),
                 publishedNs,
-                encoded);
+                encoded,
+                number);
     }
 
     private void clear() {

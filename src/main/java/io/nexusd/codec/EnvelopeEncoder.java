@@ -82,7 +82,11 @@ public final class EnvelopeEncoder {
                     .toByteArray();
         }
         int sequenceBytes = sequence == 0 ? 0 : 1 + ProtoFieldWriter.varintBytes(sequence);
-        byte[] tail = new byte[sequenceBytes + rest.length];
+        int numberAt = sequenceBytes + rest.length;
+        byte[] tail = new byte[numberAt + (envelope.number() == 0 ? 0 : ProtoFieldWriter.FIXED64_BYTES)];
+        if (envelope.number() != 0) {
+            ProtoFieldWriter.fixed64(tail, numberAt, Message.SOURCE_SEQUENCE_FIELD_NUMBER, envelope.number());
+        }
         if (sequence != 0) {
             ProtoFieldWriter.number(tail, 0, Message.SEQUENCE_NUMBER_FIELD_NUMBER, sequence);
         }

@@ -77,6 +77,7 @@ public final class EventSize {
                 ? headBytes(envelope)
                 : envelope.encoded().size();
         size += sequence == 0 ? 0 : 1 + ProtoFieldWriter.varintBytes(sequence);
+        size += envelope.number() == 0 ? 0 : ProtoFieldWriter.FIXED64_BYTES;
         size += optionalField(envelope.correlationId());
         if (!envelope.headers().isEmpty()) {
             for (Map.Entry<String, String> header : envelope.headers().entrySet()) {

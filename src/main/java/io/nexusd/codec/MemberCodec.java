@@ -33,6 +33,7 @@ public final class MemberCodec {
                 .setProtocolVersion(self.protocolVersion())
                 .setVersion(self.version())
                 .setStartedAtMs(self.startedAtMs())
+                .setCapabilities(self.capabilities())
                 .setTopicStateHash(own.heartbeat().topicHash());
     }
 
@@ -46,7 +47,8 @@ public final class MemberCodec {
                 hello.getAppPort(),
                 Math.max(NodeIdentity.PROTOCOL_VERSION, hello.getProtocolVersion()),
                 hello.getVersion(),
-                hello.getStartedAtMs());
+                hello.getStartedAtMs(),
+                hello.getCapabilities());
     }
 
     public static Members toProto(KnownMembers known) {

@@ -1,7 +1,17 @@
 package io.nexusd.codec;
 
+import com.google.protobuf.WireFormat;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
 /** Writes protobuf fields with numbers below 16 into byte arrays that are large enough. Each method returns the offset after its field. */
 public final class ProtoFieldWriter {
+    /** The encoded size of a fixed64 field. */
+    public static final int FIXED64_BYTES = 1 + Long.BYTES;
+
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
     private ProtoFieldWriter() {}
 
     /** The encoded size of an integer, without a tag. */
@@ -35,6 +45,13 @@ public final class ProtoFieldWriter {
     public static int number(byte[] target, int offset, int field, long value) {
         target[offset] = (byte) (field << 3 | ProtoFieldReader.VARINT);
         return varint(target, offset + 1, value);
+    }
+
+    /** Writes a fixed64 field. */
+    public static int fixed64(byte[] target, int offset, int field, long value) {
+        target[offset] = (byte) (field << 3 | WireFormat.WIRETYPE_FIXED64);
+        LONG.set(target, offset + 1, value);
+        return offset + FIXED64_BYTES;
     }
 
     /** Writes tag and length of a string, bytes or message field. */

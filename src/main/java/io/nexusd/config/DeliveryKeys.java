@@ -119,6 +119,14 @@ final class DeliveryKeys {
             .defaultsTo(30 * SECOND)
             .in("ms");
 
+    static final Key<Long> LOG_BYTES = Key.of(
+                    "history.log-bytes",
+                    longInteger(0, ONE_TIB),
+                    "core.routing",
+                    "Maximum size of the origin log, from which subscribers on any node recover messages; at most a quarter of the heap.")
+            .defaultsTo(56 * MIB)
+            .in("bytes");
+
     static final Key<Integer> RETAINED_MAX_MESSAGES = Key.of(
                     "retained.max-messages",
                     integer(0, MANY),

@@ -23,7 +23,7 @@ final class Keys {
     static final Key<String> CLUSTER_ID = Key.of(
                     "cluster.id",
                     visible(128),
-                    "discovery, frontend.grpc, gossip, launch, meshapi",
+                    "core.routing, discovery, frontend.grpc, gossip, launch, meshapi",
                     "Only nodes with the same cluster id connect to each other.")
             .defaultsTo("default")
             .flag("--cluster")
@@ -252,6 +252,7 @@ final class Keys {
             DeliveryKeys.HISTORY_MAX_BYTES,
             DeliveryKeys.PAUSED_SUBSCRIPTION_TTL_MS,
             DeliveryKeys.LINGER_MS,
+            DeliveryKeys.LOG_BYTES,
             DeliveryKeys.RETAINED_MAX_MESSAGES,
             DeliveryKeys.RETAINED_MAX_BYTES,
             METRICS_TOPICS,

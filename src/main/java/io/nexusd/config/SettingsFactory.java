@@ -81,7 +81,8 @@ final class SettingsFactory {
                         v.get(DeliveryKeys.HISTORY_MESSAGES_PER_TOPIC),
                         v.get(DeliveryKeys.HISTORY_MAX_BYTES),
                         v.get(DeliveryKeys.PAUSED_SUBSCRIPTION_TTL_MS),
-                        v.get(DeliveryKeys.LINGER_MS)),
+                        v.get(DeliveryKeys.LINGER_MS),
+                        v.get(DeliveryKeys.LOG_BYTES)),
                 new Settings.Retained(
                         v.get(DeliveryKeys.RETAINED_MAX_MESSAGES), v.get(DeliveryKeys.RETAINED_MAX_BYTES)),
                 new Settings.Metrics(v.get(Keys.METRICS_TOPICS)),

@@ -2,6 +2,7 @@ package io.nexusd.dialer;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Interests.PeerRoutes;
+import io.nexusd.bus.Notes;
 import io.nexusd.bus.Routing.Forward;
 import io.nexusd.bus.Routing.Forwarding;
 import io.nexusd.bus.Routing.OverflowCount;
@@ -123,6 +124,14 @@ final class Channels {
         if (!claimed.isEmpty()) {
             LOG.info("delivering queued messages to restarted peer peer={} messages={}", routes.id(), claimed.size());
             channel.pump();
+        }
+    }
+
+    /** Sends a note to a member. */
+    void send(Notes.Encoded note) {
+        PeerChannel channel = members.get(note.peer());
+        if (channel != null) {
+            channel.send(note.note());
         }
     }
 

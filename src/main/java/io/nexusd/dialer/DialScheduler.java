@@ -16,6 +16,7 @@ import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.RateLimitedLog;
 import io.vertx.core.Vertx;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -207,6 +208,9 @@ final class DialScheduler {
                 LOG.warn("other cluster endpoint={}: {}", candidate.endpoint(), e.getMessage());
             }
             return;
+        }
+        if (String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT).contains("connection refused")) {
+            bus.publish(Links.DIAL_REFUSED, candidate.endpoint());
         }
         Failure failure = book.failed(candidate, MonotonicClock.nowMs());
         switch (failure != Failure.REPEATED && mayLog(candidate) ? failure : Failure.REPEATED) {

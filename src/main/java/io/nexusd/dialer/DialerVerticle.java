@@ -12,6 +12,7 @@ import io.nexusd.bus.Links.PeerConnected;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Membership.PeerDown;
 import io.nexusd.bus.Membership.Reason;
+import io.nexusd.bus.Notes;
 import io.nexusd.bus.Retention;
 import io.nexusd.bus.Routing;
 import io.nexusd.core.flow.DrainWait;
@@ -116,12 +117,13 @@ public final class DialerVerticle extends VerticleBase {
         bus.on(Membership.PEER_UP, up -> onPeerUp(up.peer().id()));
         bus.on(Membership.PEER_DOWN, this::onPeerDown);
         bus.on(Membership.PEER_SUSPECTED, supervisor::onSuspected);
+        bus.on(Notes.SEND, channels::send);
         bus.on(Interests.PEER_ROUTES, channels::routed);
         bus.on(Interests.INTEREST_APPLIED, this::onInterestApplied);
         bus.on(
                 Lifecycle.CONFIG_CHANGED,
                 changed -> apply(changed.after(), changed.security().tls()));
-        bus.on(Lifecycle.DRAINING, draining -> {
+        bus.on(Lifecycle.LEAVING, () -> {
             stopping = true;
             scheduler.stop();
             supervisor.stop();
@@ -277,6 +279,7 @@ public final class DialerVerticle extends VerticleBase {
             scheduler.dialDue();
         }
         channels.memberUp(id);
+        bus.publish(Notes.RESET, id);
     }
 
     private void onPeerDown(PeerDown down) {

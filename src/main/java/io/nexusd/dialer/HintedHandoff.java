@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Messages that a restarted node has not acknowledged, kept for its next instance until that one has stated its interest. Bounded by the
+ * Messages that a restarted node has not acknowledged, kept for its next instance until that one has stated its interest. They serve
+ * subscribers without a position, which cannot read the origin log after a kill. Bounded by the
  * limits of an outbound queue and by time. Not thread-safe.
  */
 final class HintedHandoff {

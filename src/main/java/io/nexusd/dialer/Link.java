@@ -52,6 +52,9 @@ interface Link {
     /** Sends a batch; {@link #writable()} must hold. */
     void send(Outbox.Batch batch);
 
+    /** Sends a note. A peer of protocol version 1 gets none. */
+    default void send(NoteQueue.Numbered note) {}
+
     /** Writes batches that the link has buffered. To be called at the end of a turn of the event loop. */
     void flush();
 

@@ -1,6 +1,7 @@
 package io.nexusd.dialer;
 
 import io.nexusd.bus.Links.LocalHeartbeat;
+import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.codec.MemberCodec;
 import io.nexusd.codec.ProtoFieldWriter;
 import io.nexusd.model.Envelope;
@@ -10,6 +11,7 @@ import io.nexusd.proto.mesh.GroupTarget;
 import io.nexusd.proto.mesh.InterestApplied;
 import io.nexusd.proto.mesh.LinkFrame;
 import io.nexusd.proto.mesh.LinkHeartbeat;
+import io.nexusd.proto.mesh.LinkNote;
 import io.nexusd.proto.mesh.MembersRequest;
 import io.nexusd.transport.grpc.FrameBuilder;
 import io.nexusd.transport.grpc.GrpcFrames;
@@ -29,6 +31,13 @@ final class LinkFrames {
         return frame(LinkFrame.newBuilder().setHeartbeat(heartbeat));
     }
 
+    static Buffer note(NoteQueue.Numbered note) {
+        return frame(LinkFrame.newBuilder()
+                .setNote(LinkNote.newBuilder()
+                        .setSequence(note.sequence())
+                        .setNote(EnvelopeEncoder.toProto(note.note()))));
+    }
+
     static Buffer membersRequest() {
         return frame(LinkFrame.newBuilder().setMembersRequest(MembersRequest.getDefaultInstance()));
     }
@@ -42,10 +51,12 @@ final class LinkFrames {
      * Encodes a batch around envelopes that are encoded already. The result equals that of building the LinkFrame, but each
      * envelope is encoded once for all peers.
      *
+     * @param withNumbers whether the peer takes the numbers of the origin log
      * @param nowMs wall clock
      * @param nowNs monotonic clock
      */
-    static Buffer batch(Outbox.Batch batch, long nowMs, long nowNs) {
+    static Buffer batch(Outbox.Batch batch, boolean withNumbers, long nowMs, long nowNs) {
+        byte[] numbers = withNumbers ? numbers(batch) : NO_BYTES;
         byte[] targets = groupTargets(batch);
         byte[] receipts = receiptsFor(batch);
         byte[] lifetimes = lifetimes(batch, nowNs);
@@ -58,7 +69,8 @@ final class LinkFrames {
                 + ProtoFieldWriter.varintBytes(sentMonoUs)
                 + lifetimes.length
                 + receipts.length
-                + targets.length;
+                + targets.length
+                + numbers.length;
         int shared = 0;
         for (Outbox.Entry entry : batch.entries()) {
             batchBytes += ProtoFieldWriter.delimitedBytes(entry.encoded.size());
@@ -78,7 +90,27 @@ final class LinkFrames {
         frame.bytes(lifetimes);
         frame.bytes(receipts);
         frame.bytes(targets);
+        frame.bytes(numbers);
         return frame.toBuffer();
+    }
+
+    /** Encodes the field with the numbers. A message for groups only has none, because it may be of another origin. */
+    private static byte[] numbers(Outbox.Batch batch) {
+        long[] steps = new long[batch.entries().size()];
+        long last = 0;
+        int size = 0;
+        for (int i = 0; i < steps.length; i++) {
+            Outbox.Entry entry = batch.entries().get(i);
+            steps[i] = entry.direct && entry.envelope.number() != 0 ? entry.envelope.number() - last : 0;
+            last += steps[i];
+            size += ProtoFieldWriter.varintBytes(steps[i]);
+        }
+        byte[] field = new byte[ProtoFieldWriter.delimitedBytes(size)];
+        int at = ProtoFieldWriter.delimiter(field, 0, EnvelopeBatch.NUMBER_STEPS_FIELD_NUMBER, size);
+        for (long step : steps) {
+            at = ProtoFieldWriter.varint(field, at, step);
+        }
+        return field;
     }
 
     /** Encodes the field with the remaining lifetime of each message; empty when no message expires. */

@@ -93,6 +93,7 @@ final class Outbox {
 
     private final Deque<Entry> sent = new ArrayDeque<>();
     private final Deque<Entry> again = new ArrayDeque<>();
+    private final NoteQueue notes = new NoteQueue();
     private long nextSequence;
     /** The acknowledged messages whose outcome the router expects, until {@link #takeConfirmed}. */
     private List<Entry> confirmed = List.of();
@@ -107,6 +108,21 @@ final class Outbox {
         return queue;
     }
 
+    NoteQueue notes() {
+        return notes;
+    }
+
+    /** Returns the note to send next, or null when there is none or a batch comes first. New notes precede new messages. */
+    NoteQueue.Numbered nextNote(long nowNs) {
+        while (!again.isEmpty() && again.peekFirst().envelope.expiredAt(nowNs)) {
+            queue.settleExpired(again.pollFirst());
+        }
+        if (notes.nextAgain() < (again.isEmpty() ? Long.MAX_VALUE : again.peekFirst().sequence)) {
+            return notes.takeAgain();
+        }
+        return again.isEmpty() && notes.hasUnsent() ? notes.takeUnsent(nextSequence++) : null;
+    }
+
     /** Returns the next batch to send, or null when there is none. Expired messages are left out. */
     Batch nextBatch(long nowNs) {
         List<Entry> entries = new ArrayList<>();
@@ -115,7 +131,7 @@ final class Outbox {
         while (entries.size() < BATCH_MESSAGES) {
             boolean repeats = !again.isEmpty();
             Entry entry = repeats ? again.peekFirst() : queue.peek(nowNs);
-            if (entry == null) {
+            if (entry == null || (!repeats && notes.hasUnsent())) {
                 break;
             }
             if (repeats && entry.envelope.expiredAt(nowNs)) {
@@ -143,6 +159,7 @@ final class Outbox {
 
     /** The peer has received everything up to and including the number; returns how many messages that newly settles. */
     int acknowledge(long throughSequence) {
+        notes.acknowledge(throughSequence);
         return settle(sent, throughSequence);
     }
 
@@ -158,6 +175,7 @@ final class Outbox {
             again.addFirst(newestFirst.next());
         }
         sent.clear();
+        notes.relink(lastReceivedSequence);
         settled += settle(again, lastReceivedSequence);
         nextSequence = Math.max(nextSequence, lastReceivedSequence + 1);
         return settled;

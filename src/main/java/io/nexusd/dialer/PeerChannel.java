@@ -3,9 +3,11 @@ package io.nexusd.dialer;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Links;
 import io.nexusd.bus.Links.HeartbeatReceived;
+import io.nexusd.bus.Notes;
 import io.nexusd.core.flow.BackpressureMonitor;
 import io.nexusd.core.flow.BoundedQueue;
 import io.nexusd.core.flow.ProducerThrottle;
+import io.nexusd.model.Bytes;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.BackpressurePolicy;
@@ -47,6 +49,7 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
     private final ProducerThrottle throttle;
     private String name;
     private Link link;
+    private boolean takesNotes;
     private long overflowed;
     private long overflowLoggedNs = System.nanoTime() - OVERFLOW_LOG_INTERVAL_NS;
     private long heardPublishedNs = System.nanoTime();
@@ -64,6 +67,9 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
             Dropped reason = loss == BoundedQueue.Loss.EXPIRED ? Dropped.EXPIRED : Dropped.LINK_OVERFLOW;
             meters.dropped(reason, lost.envelope.topic(), 1);
             settlements.dropped(id, lost);
+            if (takesNotes && loss == BoundedQueue.Loss.DROPPED) {
+                outbox.notes().addHole();
+            }
             return false;
         });
         this.id = id;
@@ -111,6 +117,16 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
         return offered;
     }
 
+    /** Sends a note, as soon as there is a link. */
+    void send(Bytes note) {
+        takesNotes = true;
+        if (!outbox.notes().add(note)) {
+            LOG.warn("queue of notes is full, the peer gets the whole state again peer={} name={}", id, name);
+            bus.publish(Notes.RESET, id);
+        }
+        pump();
+    }
+
     /** Whether producers should wait, because the link is behind but makes progress. They may, however long that lasts. */
     boolean shouldThrottle(long nowNs) {
         return link != null && throttle.shouldThrottle(ProducerThrottle.OtherReceivers.NONE, nowNs);
@@ -143,6 +159,11 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
         long nowNs = System.nanoTime();
         // A write may find the link broken; when it returns, there is none.
         while (link != null && link.writable()) {
+            NoteQueue.Numbered note = outbox.nextNote(nowNs);
+            if (note != null) {
+                link.send(note);
+                continue;
+            }
             Outbox.Batch batch = outbox.nextBatch(nowNs);
             if (batch == null) {
                 break;

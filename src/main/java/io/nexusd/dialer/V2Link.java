@@ -11,6 +11,7 @@ import io.nexusd.bus.Retention;
 import io.nexusd.codec.HeartbeatExchange;
 import io.nexusd.codec.MemberCodec;
 import io.nexusd.codec.MessageSlice;
+import io.nexusd.model.Capability;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.NodeId;
@@ -130,7 +131,12 @@ final class V2Link implements Link {
 
     @Override
     public void send(Outbox.Batch batch) {
-        write(LinkFrames.batch(batch, System.currentTimeMillis(), System.nanoTime()));
+        write(LinkFrames.batch(batch, peer.has(Capability.REPLAY), System.currentTimeMillis(), System.nanoTime()));
+    }
+
+    @Override
+    public void send(NoteQueue.Numbered note) {
+        write(LinkFrames.note(note));
     }
 
     @Override

@@ -1,11 +1,13 @@
 package io.nexusd.frontend;
 
 import io.nexusd.core.session.Notice;
+import io.nexusd.model.Position;
 import io.nexusd.proto.sidecar.BackpressureWarning;
 import io.nexusd.proto.sidecar.Heartbeat;
 import io.nexusd.proto.sidecar.MessageEvent;
 import io.nexusd.proto.sidecar.ReplayComplete;
 import io.nexusd.proto.sidecar.SubscriptionInfo;
+import io.nexusd.telemetry.Meters;
 import java.util.Locale;
 
 /** Translates events without a message into those of the SidecarService. */
@@ -24,6 +26,12 @@ public final class NoticeMessages {
                     .setTopic(complete.topic())
                     .setReplayedCount(complete.replayed())
                     .setLatestSequence(complete.latestSequence()));
+        } else if (notice instanceof Notice.Gap gap) {
+            event.getGapBuilder().setReason(Meters.text(gap.reason()));
+        } else if (notice instanceof Notice.Checkpoint checkpoint) {
+            event.getHeartbeatBuilder()
+                    .setTimestampMs(System.currentTimeMillis())
+                    .setPosition(checkpoint.position().text());
         } else {
             event.setHeartbeat(Heartbeat.newBuilder().setTimestampMs(System.currentTimeMillis()));
         }
@@ -38,6 +46,8 @@ public final class NoticeMessages {
                 .setGapDetected(info.gapDetected())
                 .setMissedMessageCount((int) Math.min(Integer.MAX_VALUE, info.missedMessages()))
                 .setReplayStarted(info.replayStarted())
+                .setPosition(info.position().map(Position::text).orElse(""))
+                .setNodeId(info.node())
                 .setMembersTotal(info.members().total())
                 .setMembersInformed(info.members().informed());
     }

@@ -31,6 +31,7 @@ public final class SessionStatus {
             case RESUMED_ELSEWHERE -> status(GrpcStatus.ABORTED, "subscription resumed on another stream");
             case NOT_READY -> status(GrpcStatus.UNAVAILABLE, StatusTexts.NOT_READY);
             case DRAINING -> status(GrpcStatus.UNAVAILABLE, StatusTexts.DRAINING);
+            case NOT_FOUND -> status(GrpcStatus.NOT_FOUND, detail);
             case ACCESS_DENIED -> status(GrpcStatus.PERMISSION_DENIED, detail);
         };
     }

@@ -6,10 +6,13 @@ import io.nexusd.core.session.ResumeOptions;
 import io.nexusd.core.session.ResumeOptions.GapRecovery;
 import io.nexusd.core.session.SessionException;
 import io.nexusd.core.session.SubscribeOptions;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.Position;
 import io.nexusd.model.Settings.BackpressurePolicy;
 import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
+import java.util.Map;
 import java.util.Optional;
 
 /** Translates requests of the SidecarService, and their default values, for the sessions. All protocols of the application port use them. */
@@ -35,7 +38,8 @@ public final class SubscriptionRequests {
                 request.getReceiveRetained(),
                 acknowledgement(request),
                 backpressure(request),
-                request.getAwaitInterestMs());
+                request.getAwaitInterestMs(),
+                request.getAcceptPositions());
     }
 
     private static Optional<AcknowledgementRules> acknowledgement(SubscribeRequest request) {
@@ -78,7 +82,33 @@ public final class SubscriptionRequests {
                 request.getLastSequencePerTopicMap(),
                 request.getReceiveRetained(),
                 request.getTopicsList(),
-                options(request.getOptions()));
+                options(request.getOptions()),
+                position(request.getPosition(), request.getLastSequencePerSourceMap()),
+                0);
+    }
+
+    /** Parses a position, and adds the numbers of the messages after it; empty for an empty text. */
+    public static Optional<Position> position(String text, Map<String, Long> later) {
+        boolean isValid = later.size() <= Position.MAX_ORIGINS
+                && later.entrySet().stream()
+                        .allMatch(last -> !last.getKey().isEmpty()
+                                && last.getKey().length() <= NodeId.MAX_LENGTH
+                                && last.getValue() >= 0);
+        if (!isValid || (text.isEmpty() && !later.isEmpty())) {
+            throw new SessionException(
+                    SessionException.Reason.INVALID,
+                    "position: last_sequence_per_source has " + later.size()
+                            + " entries; it needs a position, and takes source_node_id and"
+                            + " source_sequence of received messages, at most " + Position.MAX_ORIGINS
+                            + "; resume without both");
+        }
+        try {
+            return text.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(Position.parse(text).after(later).limitedTo(Position.MAX_ORIGINS));
+        } catch (IllegalArgumentException e) {
+            throw new SessionException(SessionException.Reason.INVALID, e.getMessage());
+        }
     }
 
     private static GapRecovery recovery(ResumeSubscribeRequest request) {

@@ -20,6 +20,7 @@ import io.nexusd.gossip.MembershipEvent.Joined;
 import io.nexusd.gossip.MembershipEvent.Learned;
 import io.nexusd.gossip.MembershipEvent.MembersFetchDue;
 import io.nexusd.gossip.MembershipEvent.Removed;
+import io.nexusd.model.Capability;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.Heartbeat;
 import io.nexusd.model.IpAddress;
@@ -144,7 +145,7 @@ public final class GossipVerticle extends VerticleBase {
             }
             publishHeartbeat();
         });
-        bus.on(Lifecycle.DRAINING, draining -> {
+        bus.on(Lifecycle.LEAVING, () -> {
             leaving = true;
             publishHeartbeat();
         });
@@ -291,7 +292,8 @@ public final class GossipVerticle extends VerticleBase {
                 appPort,
                 NodeIdentity.PROTOCOL_VERSION,
                 version,
-                startedAtMs);
+                startedAtMs,
+                Capability.ALL);
     }
 
     private KnownMembers knownMembers() {

@@ -17,8 +17,11 @@ import org.slf4j.LoggerFactory;
 final class DrainPlan {
     private static final Logger LOG = LoggerFactory.getLogger(DrainPlan.class);
 
-    /** Time for messages that peers sent before they learned of the drain. */
+    /** Time for messages that peers have sent before the drain, and again before they learned of the departure. */
     private static final int PEERS_NOTICE_MS = 100;
+
+    /** The longest time for each of the two steps during which publishers can neither publish here nor move. */
+    private static final int SEAL_MS = 250;
 
     /** A request to one component to flush its messages. */
     private interface Flusher {
@@ -39,12 +42,21 @@ final class DrainPlan {
     Future<Void> run() {
         return flush("publishes", 0.25, limit -> bus.request(Lifecycle.FLUSH_PUBLISHES, limit))
                 .compose(v -> flush("routes", 0.25, limit -> bus.request(Lifecycle.FLUSH_ROUTES, limit)))
-                .compose(v -> flush("links", 0.5, limit -> bus.request(Lifecycle.FLUSH_LINKS, limit)))
+                .compose(v -> bus.request(Lifecycle.FLUSH_LINKS, brief()).otherwiseEmpty())
+                .compose(v -> bus.request(Lifecycle.SEAL, brief()).otherwiseEmpty())
+                .andThen(v -> bus.publish(Lifecycle.SEALED))
                 .compose(v -> vertx.timer(PEERS_NOTICE_MS, TimeUnit.MILLISECONDS))
-                .compose(v -> flush("streams", 0.8, limit -> bus.request(Lifecycle.FLUSH_STREAMS, limit)))
+                .compose(v -> flush("streams", 0.7, limit -> bus.request(Lifecycle.FLUSH_STREAMS, limit)))
+                .compose(v -> flush("handover", 0.8, limit -> bus.request(Lifecycle.HAND_OVER, limit)))
+                .andThen(v -> bus.publish(Lifecycle.LEAVING))
+                .compose(v -> vertx.timer(PEERS_NOTICE_MS, TimeUnit.MILLISECONDS))
                 // Messages that members of groups have not processed are now sent to other nodes.
                 .compose(v -> flush("routes", 0.5, limit -> bus.request(Lifecycle.FLUSH_ROUTES, limit)))
                 .compose(v -> flush("links", 1, limit -> bus.request(Lifecycle.FLUSH_LINKS, limit)));
+    }
+
+    private Flush brief() {
+        return new Flush((int) Math.max(0, Math.min(SEAL_MS, (deadlineNs - System.nanoTime()) / 10_000_000)));
     }
 
     /**

@@ -179,8 +179,8 @@ public final class Node implements ProcessSignals.Running {
     }
 
     /**
-     * Drains and stops the node within delivery.drain-timeout-ms: it announces its departure to the peers, rejects new calls, delivers
-     * queued messages, ends the streams and closes the connections.
+     * Drains and stops the node within delivery.drain-timeout-ms: it rejects new calls, delivers queued messages, ends the streams, hands
+     * over what it keeps for the mesh, announces its departure and closes the connections.
      */
     @Override
     public Future<Void> stop() {

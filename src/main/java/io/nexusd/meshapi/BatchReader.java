@@ -55,6 +55,13 @@ final class BatchReader {
     private long[] remainingMs = new long[FIRST_CAPACITY];
 
     private int remainingCount;
+
+    /** The encoded numbers of the messages in the log of the sender. */
+    private final ProtoFieldReader steps = new ProtoFieldReader();
+
+    private boolean hasSteps;
+    private long lastNumber;
+
     private final Map<Integer, GroupTarget> groupTargets = new HashMap<>();
     /** The positions of messages for which the sender expects receipts. */
     private final Set<Integer> receiptsFor = new HashSet<>();
@@ -101,6 +108,8 @@ final class BatchReader {
         sentMonoUs = 0;
         count = 0;
         remainingCount = 0;
+        hasSteps = false;
+        lastNumber = 0;
         groupTargets.clear();
         receiptsFor.clear();
         fields.reset(array, from, to);
@@ -129,6 +138,10 @@ final class BatchReader {
                 if (!readReceiptsFor(array, fields.start(), fields.end())) {
                     return false;
                 }
+            } else if (!hasSteps
+                    && fields.is(EnvelopeBatch.NUMBER_STEPS_FIELD_NUMBER, ProtoFieldReader.LENGTH_DELIMITED)) {
+                hasSteps = true;
+                steps.reset(array, fields.start(), fields.end());
             } else if (fields.is(EnvelopeBatch.GROUP_TARGETS_FIELD_NUMBER, ProtoFieldReader.LENGTH_DELIMITED)) {
                 if (groupTargets.size() == MAX_MESSAGES) {
                     throw tooMany();
@@ -192,7 +205,11 @@ final class BatchReader {
         long limit = maxEventBytes.getAsLong();
         EnvelopeDecoder envelopes = new EnvelopeDecoder(texts);
         String valid = "";
-        for (int i = first; i < count; i++) {
+        for (int i = 0; i < count; i++) {
+            long number = nextNumber();
+            if (i < first) {
+                continue;
+            }
             if (!read(envelopes, bounds[2 * i], bounds[2 * i + 1])) {
                 onRefused.accept(Meters.Refused.OVERSIZED);
                 continue;
@@ -201,7 +218,7 @@ final class BatchReader {
             // The decoder returns the same instance for the same topic.
             if (topic == valid || Topic.problemWithTopic(topic).isEmpty()) {
                 valid = topic;
-                Envelope envelope = envelopes.envelope(publishedNs(envelopes, i, sentNs));
+                Envelope envelope = envelopes.envelope(publishedNs(envelopes, i, sentNs), number);
                 boolean large = bounds[2 * i + 1] - bounds[2 * i] + EventSize.NUMBERS_BYTES > limit;
                 if (large && EventSize.of(envelope) > limit) {
                     onRefused.accept(Meters.Refused.OVERSIZED);
@@ -217,7 +234,16 @@ final class BatchReader {
         bytes = null;
         fields.release();
         numbers.release();
+        steps.release();
         return messages;
+    }
+
+    private long nextNumber() {
+        if (!hasSteps || !steps.nextNumber() || steps.value() == 0) {
+            return 0;
+        }
+        lastNumber += steps.value();
+        return Math.max(0, lastNumber);
     }
 
     /** Reads a message; false when it has too many headers. */

@@ -1,10 +1,12 @@
 package io.nexusd.meshapi;
 
 import io.nexusd.bus.Bus;
+import io.nexusd.bus.Notes;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.PeerMessages;
 import io.nexusd.bus.Routing.Received;
 import io.nexusd.transport.grpc.ServerCall;
+import io.vertx.core.Future;
 import io.vertx.grpc.common.GrpcStatus;
 
 /**
@@ -38,6 +40,15 @@ final class InboundFlowControl {
      * @param onRouted runs when the messages are routed
      */
     void route(PeerMessages messages, long burstBytes, RoutedHandler onRouted) {
+        track(bus.request(Routing.PEER_MESSAGES, messages), burstBytes, onRouted);
+    }
+
+    /** Passes a note to the router, in order with the messages. */
+    void route(Notes.Encoded note, RoutedHandler onRouted) {
+        track(bus.request(Notes.RECEIVED, note), note.note().size(), onRouted);
+    }
+
+    private void track(Future<Received> routed, long burstBytes, RoutedHandler onRouted) {
         bursts++;
         bytes += burstBytes;
         boolean crowded = !call.pendingBytes(bytes);
@@ -45,7 +56,7 @@ final class InboundFlowControl {
             paused = true;
             call.pause();
         }
-        bus.request(Routing.PEER_MESSAGES, messages).onComplete(result -> {
+        routed.onComplete(result -> {
             bursts--;
             bytes -= burstBytes;
             call.pendingBytes(bytes);

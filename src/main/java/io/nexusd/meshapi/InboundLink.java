@@ -5,6 +5,7 @@ import io.nexusd.bus.Links;
 import io.nexusd.bus.Links.HeartbeatReceived;
 import io.nexusd.bus.Links.LocalHeartbeat;
 import io.nexusd.bus.Links.PeerConnected;
+import io.nexusd.bus.Notes;
 import io.nexusd.bus.Routing.Incoming;
 import io.nexusd.bus.Routing.PeerMessages;
 import io.nexusd.bus.Routing.SubscriberCount;
@@ -13,6 +14,7 @@ import io.nexusd.codec.HeartbeatExchange;
 import io.nexusd.codec.MemberCodec;
 import io.nexusd.codec.MessageSlice;
 import io.nexusd.codec.TransitTime;
+import io.nexusd.model.Bytes;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
@@ -23,6 +25,7 @@ import io.nexusd.proto.mesh.LinkAck;
 import io.nexusd.proto.mesh.LinkFrame;
 import io.nexusd.proto.mesh.LinkHeartbeat;
 import io.nexusd.proto.mesh.LinkHello;
+import io.nexusd.proto.mesh.LinkNote;
 import io.nexusd.security.Audit;
 import io.nexusd.security.InstanceOwners;
 import io.nexusd.telemetry.Meters;
@@ -168,6 +171,7 @@ final class InboundLink {
                     onBatch(bytes.size());
                     reportActivity();
                 }
+                case NOTE -> onNote(frame.getNote());
                 case HEARTBEAT -> onHeartbeat(frame.getHeartbeat());
                 case HELLO -> onChangedIdentity(frame.getHello());
                 case MEMBERS_REQUEST -> onMembersRequest();
@@ -185,7 +189,7 @@ final class InboundLink {
                     .setBatch(EnvelopeBatch.getDefaultInstance())
                     .build();
         }
-        if (bytes.size() > MAX_CONTROL_BYTES) {
+        if (bytes.size() > MAX_CONTROL_BYTES && ElementCount.of(bytes, LinkFrame.NOTE_FIELD_NUMBER) != 1) {
             throw new GrpcStatusException(
                     GrpcStatus.INVALID_ARGUMENT,
                     "a frame that is no batch has " + bytes.size() + " bytes; at most " + MAX_CONTROL_BYTES);
@@ -275,6 +279,18 @@ final class InboundLink {
             write(LinkFrame.newBuilder().setAck(ack));
             shared.rpcs().ended(RpcMeters.LINK_BATCH, GrpcStatus.OK, nowNs);
         });
+    }
+
+    private void onNote(LinkNote note) {
+        LinkFrame.Builder ack =
+                LinkFrame.newBuilder().setAck(LinkAck.newBuilder().setThroughSequence(note.getSequence()));
+        if (shared.sequences().record(peer.id(), note.getSequence(), 1) == 0) {
+            flowControl.route(
+                    new Notes.Encoded(peer.id(), Bytes.wrap(note.getNote().toByteArray())), routed -> write(ack));
+        } else {
+            write(ack);
+        }
+        reportActivity();
     }
 
     private void onRefused(Meters.Refused reason) {

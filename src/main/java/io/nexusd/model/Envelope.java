@@ -16,6 +16,7 @@ import java.util.Map;
  *     neither a step of a wall clock nor a difference between two of them expires a message
  * @param publishedNs approximate time of the publish on the same clock, or {@link #UNKNOWN}
  * @param encoded the cached encoded form, or {@link EncodedForm#NONE}. It has no information beyond the other components
+ * @param number its number in the log of its source, 0 for none. Numbers ascend with the clock of the mesh
  */
 public record Envelope(
         String messageId,
@@ -30,7 +31,8 @@ public record Envelope(
         Map<String, String> headers,
         long expiresNs,
         long publishedNs,
-        EncodedForm encoded) {
+        EncodedForm encoded,
+        long number) {
     /** The expiry of a message without a lifetime. */
     public static final long NEVER = Long.MAX_VALUE;
 
@@ -55,6 +57,38 @@ public record Envelope(
         return headers.size() <= FEW_HEADERS
                 ? Map.copyOf(headers)
                 : Collections.unmodifiableMap(new HashMap<>(headers));
+    }
+
+    /** A message without a number. */
+    public Envelope(
+            String messageId,
+            String topic,
+            Bytes payload,
+            String contentType,
+            long timestampMs,
+            String source,
+            boolean retain,
+            String correlationId,
+            long ttlMs,
+            Map<String, String> headers,
+            long expiresNs,
+            long publishedNs,
+            EncodedForm encoded) {
+        this(
+                messageId,
+                topic,
+                payload,
+                contentType,
+                timestampMs,
+                source,
+                retain,
+                correlationId,
+                ttlMs,
+                headers,
+                expiresNs,
+                publishedNs,
+                encoded,
+                0);
     }
 
     /** A message of unknown age that has not been encoded yet. */
@@ -148,5 +182,24 @@ public record Envelope(
                 expiresNs,
                 publishedNs,
                 EncodedForm.NONE);
+    }
+
+    /** The message with its number in the log of its source. */
+    public Envelope numbered(long newNumber) {
+        return new Envelope(
+                messageId,
+                topic,
+                payload,
+                contentType,
+                timestampMs,
+                source,
+                retain,
+                correlationId,
+                ttlMs,
+                headers,
+                expiresNs,
+                publishedNs,
+                encoded,
+                newNumber);
     }
 }

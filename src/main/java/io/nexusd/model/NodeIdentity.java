@@ -9,6 +9,7 @@ package io.nexusd.model;
  * @param protocolVersion 1: the methods that every version supports; 2: the extensions too
  * @param version version of its software, empty when unknown
  * @param startedAtMs its start on its own wall clock, milliseconds since the epoch; 0 when unknown
+ * @param capabilities the flags of its {@link Capability capabilities}
  */
 public record NodeIdentity(
         NodeId id,
@@ -18,7 +19,25 @@ public record NodeIdentity(
         int appPort,
         int protocolVersion,
         String version,
-        long startedAtMs) {
+        long startedAtMs,
+        long capabilities) {
     /** The protocol version of this software. */
     public static final int PROTOCOL_VERSION = 2;
+
+    /** A node without capabilities. */
+    public NodeIdentity(
+            NodeId id,
+            String clusterId,
+            String name,
+            Endpoint mesh,
+            int appPort,
+            int protocolVersion,
+            String version,
+            long startedAtMs) {
+        this(id, clusterId, name, mesh, appPort, protocolVersion, version, startedAtMs, 0);
+    }
+
+    public boolean has(Capability capability) {
+        return capability.isIn(capabilities);
+    }
 }

@@ -245,7 +245,8 @@ public record Settings(
     }
 
     /** Section {@code history}. */
-    public record History(int messagesPerTopic, long maxBytes, long pausedSubscriptionTtlMs, int lingerMs) {}
+    public record History(
+            int messagesPerTopic, long maxBytes, long pausedSubscriptionTtlMs, int lingerMs, long logBytes) {}
 
     /** Section {@code retained}. */
     public record Retained(int maxMessages, long maxBytes) {}

@@ -31,6 +31,15 @@ public enum MeterId {
             "reason"),
     MESSAGES_DEAD_LETTERED("nexusd.messages.dead.lettered", Kind.COUNTER, "Messages published on dead letter topics"),
     MESSAGES_QUEUED("nexusd.messages.queued", Kind.GAUGE, "Messages that wait for subscribers or links", "where"),
+    MESSAGES_RECOVERED(
+            "nexusd.messages.recovered", Kind.COUNTER, "Messages that subscriptions of this node got from origin logs"),
+    GAPS("nexusd.gaps", Kind.COUNTER, "Reports to subscribers that messages cannot be recovered, by reason", "reason"),
+    ORIGIN_LOG_COVERED(
+            "nexusd.origin.log.covered.seconds", Kind.GAUGE, "How far back the origin log is complete for every topic"),
+    ORIGIN_LOG_BYTES(
+            "nexusd.origin.log.bytes",
+            Kind.GAUGE,
+            "Size of the origin log and of the logs that drained nodes have handed over"),
     MESSAGE_SIZE("nexusd.message.size.bytes", Kind.SUMMARY, "Payload size of accepted publishes"),
     MESSAGE_LATENCY(
             "nexusd.message.latency",

@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.nexusd.bus.Membership;
+import io.nexusd.bus.Recovery;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -28,7 +29,9 @@ public final class Meters {
         /** Delivered as often as the subscription allows, without a dead letter topic that accepts it. */
         UNDELIVERABLE,
         /** It waited for a subscription when the application ended it. */
-        UNSUBSCRIBED
+        UNSUBSCRIBED,
+        /** Another copy of the message takes its place, such as one from an origin log. This is no loss. */
+        SUPERSEDED
     }
 
     /** The reason why a message is delivered again. */
@@ -123,6 +126,8 @@ public final class Meters {
     private final Map<Dropped, Counter> dropped;
     private final Map<Redelivered, Counter> redelivered;
     private final Counter deadLettered;
+    private final Counter recovered;
+    private final Map<Recovery.Loss, Counter> gaps;
     private final Map<Beacon, Counter> beaconsReceived;
     private final Map<Sync, Counter> synced;
     private final Map<Closed, Counter> connectionsClosed;
@@ -145,6 +150,8 @@ public final class Meters {
         dropped = counters(MeterId.MESSAGES_DROPPED, Dropped.class);
         redelivered = counters(MeterId.MESSAGES_REDELIVERED, Redelivered.class);
         deadLettered = MeterId.MESSAGES_DEAD_LETTERED.counter(registry);
+        recovered = MeterId.MESSAGES_RECOVERED.counter(registry);
+        gaps = counters(MeterId.GAPS, Recovery.Loss.class);
         latencyLocal = latency("local");
         latencyRemote = latency("remote");
         messageSize = DistributionSummary.builder(MeterId.MESSAGE_SIZE.id())
@@ -256,6 +263,17 @@ public final class Meters {
         if (messages > 0) {
             dropped.get(reason).increment(messages);
         }
+    }
+
+    /** Counts messages from origin logs, each of which is a new target. */
+    public void recovered(long messages) {
+        recovered.increment(messages);
+        targets(messages);
+    }
+
+    /** Counts a gap that is reported to a subscriber. */
+    public void gap(Recovery.Loss reason) {
+        gaps.get(reason).increment();
     }
 
     /** Counts one message that is delivered again. */

@@ -113,6 +113,7 @@ class CheckConfigTest {
             history.max-bytes: 52428800  # default
             history.paused-subscription-ttl-ms: 300000  # default
             history.linger-ms: 30000  # default
+            history.log-bytes: 58720256  # default
             retained.max-messages: 100000  # default
             retained.max-bytes: 67108864  # default
             metrics.topics: 0  # default

@@ -189,7 +189,9 @@ class PrecedenceTest {
                 .contains("subscriberQueueLimit=10100, subscriberQueueBytes=33554532, backpressurePolicy=BLOCK")
                 .contains(
                         "blockTimeoutMs=5100, slowSubscriberShare=30, defaultMessageTtlMs=100, ttlReaperIntervalMs=1100")
-                .contains("messagesPerTopic=1100, maxBytes=52428900, pausedSubscriptionTtlMs=300100, lingerMs=30100]")
+                .contains(
+                        "messagesPerTopic=1100, maxBytes=52428900, pausedSubscriptionTtlMs=300100, lingerMs=30100,",
+                        "logBytes=58720356]")
                 .contains("Retained[maxMessages=100100, maxBytes=67108964]", "Log[level=TRACE, format=JSON]");
     }
 }

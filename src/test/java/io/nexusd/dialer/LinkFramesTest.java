@@ -61,7 +61,8 @@ class LinkFramesTest {
                         .setDeliveries(i % 2));
             }
         }
-        byte[] frame = LinkFrames.batch(outbox.nextBatch(NOW_NS), 77, NOW_NS).getBytes();
+        byte[] frame =
+                LinkFrames.batch(outbox.nextBatch(NOW_NS), false, 77, NOW_NS).getBytes();
         ByteString message =
                 ByteString.copyFrom(frame, GrpcFrames.PREFIX_BYTES, frame.length - GrpcFrames.PREFIX_BYTES);
         assertThat(LinkFrame.parseFrom(message))

@@ -85,7 +85,7 @@ class GossipVerticleTest {
                 heartbeats.stream().anyMatch(heartbeat -> heartbeat.heartbeat().topicHash() == 42));
         int count = heartbeats.size();
         await().until(() -> heartbeats.size() > count + 3);
-        bus.publish(Lifecycle.DRAINING, new Lifecycle.Draining(1000));
+        bus.publish(Lifecycle.LEAVING);
         await().until(() -> heartbeats.get(heartbeats.size() - 1).heartbeat().leaving());
     }
 

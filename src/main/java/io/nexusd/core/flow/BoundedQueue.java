@@ -286,6 +286,11 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
         return progress;
     }
 
+    /** Notes that the receiver has taken something from another source, while these elements wait behind it. */
+    public void noteProgress() {
+        progress++;
+    }
+
     /** The losses since the last call. */
     public Losses takeLosses() {
         return losses.takeUnreported();

@@ -2,6 +2,7 @@ package io.nexusd.core.history;
 
 import io.nexusd.bus.Interests.Numbered;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.note.ReplayNote.Step;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,6 +11,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The last messages of the topics in which this node has interest, numbered per topic from 1. Bounded by messages per topic, which evicts the
@@ -148,6 +150,29 @@ public final class History {
             }
         });
         return after;
+    }
+
+    /** The last messages that have a number of their origin, in the order of their arrival. */
+    public List<Step> trail(int limit) {
+        Map<Long, Step> steps = new TreeMap<>();
+        for (Log log : filled.values()) {
+            for (Entry entry : log.entries) {
+                Envelope message = entry.envelope;
+                if (entry.position > positions - limit && message.number() != 0) {
+                    boolean isAfterCut = entry.sequence > 1 && entry.position == log.entries.peekFirst().position;
+                    steps.put(
+                            entry.position,
+                            new Step(
+                                    message.messageId(),
+                                    message.topic(),
+                                    entry.sequence,
+                                    message.source(),
+                                    message.number(),
+                                    isAfterCut));
+                }
+            }
+        }
+        return List.copyOf(steps.values());
     }
 
     /** Removes expired messages. */

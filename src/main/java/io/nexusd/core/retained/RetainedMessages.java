@@ -77,7 +77,7 @@ public final class RetainedMessages implements RetainedPublishes {
         this.sync = new RetainedSync(bus, store, new FetchLog(meters), this::onFetched);
         meters.gauge(MeterId.RETAINED_MESSAGES, count);
         meters.gauge(MeterId.RETAINED_BYTES, bytes);
-        bus.on(Retention.PEER_RETAINED, peer -> sync.onPeerDiffers(peer, hash, System.nanoTime()));
+
         bus.on(Retention.V1_RETAINED, peer -> peer.envelopes().forEach(this::onFetched));
         bus.answer(
                 Retention.DIGEST,
@@ -135,6 +135,11 @@ public final class RetainedMessages implements RetainedPublishes {
 
     public void onUnsubscribe(long handle) {
         wanting.remove(handle);
+    }
+
+    /** Fetches what a peer has and this node lacks. */
+    public void onPeerDiffers(Retention.PeerRetained peer) {
+        sync.onPeerDiffers(peer, hash, System.nanoTime());
     }
 
     public void onPeerRemoved(NodeId id) {

@@ -34,7 +34,14 @@ final class Dispatch {
         void onRouted(Envelope envelope, boolean fromPeer, int subscriptions, int peers);
     }
 
+    /** The origin log. */
+    interface Log {
+        /** Keeps a publish, and returns it with its number. */
+        Envelope append(Envelope envelope, long nowNs);
+    }
+
     private final NodeId self;
+    private final Log log;
     private final RouteTable routes;
     private final History history;
     private final StartupReplay startupReplay;
@@ -46,12 +53,14 @@ final class Dispatch {
             NodeId self,
             RouteTable routes,
             History history,
+            Log log,
             StartupReplay startupReplay,
             RetainedPublishes retained,
             Listener listener) {
         this.self = self;
         this.routes = routes;
         this.history = history;
+        this.log = log;
         this.startupReplay = startupReplay;
         this.retained = retained;
         this.listener = listener;
@@ -67,7 +76,12 @@ final class Dispatch {
         for (int i = 0; i < accepted.size(); i++) {
             Envelope envelope = accepted.get(i);
             Spans.Span span = spans == null ? null : spans.begin(Spans.Step.ROUTE, envelope);
-            publish(i, envelope.retain() ? retained.onPublish(envelope) : envelope, nowNs, span, batch);
+            publish(
+                    i,
+                    log.append(envelope.retain() ? retained.onPublish(envelope) : envelope, nowNs),
+                    nowNs,
+                    span,
+                    batch);
         }
         return batch;
     }

@@ -5,6 +5,7 @@ import io.nexusd.bus.Interests;
 import io.nexusd.bus.Interests.Subscribe;
 import io.nexusd.bus.Interests.Subscribed;
 import io.nexusd.core.retained.RetainedMessages;
+import io.nexusd.model.Position;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
@@ -12,6 +13,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /**
  * Adds and removes the local subscriptions, and announces the interest that follows from them. In: requests of the frontends. Out: changes of
@@ -23,6 +25,7 @@ final class LocalSubscriptions {
     private final RouteTable routes;
     private final RetainedMessages retained;
     private final LocalDelivery localDelivery;
+    private final Supplier<Position> start;
     private final Interest interest = new Interest();
     private final AnnouncementThrottle announcements = new AnnouncementThrottle();
     /** Read by metrics scrapes on other threads. */
@@ -36,7 +39,9 @@ final class LocalSubscriptions {
             Meters meters,
             RouteTable routes,
             RetainedMessages retained,
-            LocalDelivery localDelivery) {
+            LocalDelivery localDelivery,
+            Supplier<Position> start) {
+        this.start = start;
         this.vertx = vertx;
         this.bus = bus;
         this.routes = routes;
@@ -76,7 +81,8 @@ final class LocalSubscriptions {
         return Future.succeededFuture(new Subscribed(
                 subscribe.wantsRetained() && !isMember
                         ? retained.onSubscribe(subscribe.handle(), subscribe.filters())
-                        : List.of()));
+                        : List.of(),
+                start.get()));
     }
 
     private void onUnsubscribe(long handle) {

@@ -7,6 +7,7 @@ import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
 import io.nexusd.model.Utf8Order;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -172,6 +173,12 @@ public final class RouteTable {
     /** The interest of a peer, empty for an unknown one. */
     List<String> interestOf(NodeId id) {
         return interestByPeer.getOrDefault(id, List.of());
+    }
+
+    /** Whether the interest of a peer has all of these filters. */
+    boolean isRouted(NodeId id, List<String> filters) {
+        List<String> interest = interestOf(id);
+        return filters.stream().allMatch(filter -> Collections.binarySearch(interest, filter, Utf8Order.INSTANCE) >= 0);
     }
 
     int subscriptionCount() {

@@ -4,6 +4,7 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Interests;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Membership;
+import io.nexusd.bus.Retention;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.Confirmed;
 import io.nexusd.bus.Routing.Forwarding;
@@ -21,6 +22,7 @@ import io.nexusd.core.history.History;
 import io.nexusd.core.history.ReplayQuery;
 import io.nexusd.core.retained.RetainedMessages;
 import io.nexusd.core.retained.RetainedStore;
+import io.nexusd.model.Capability;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
@@ -28,7 +30,10 @@ import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,6 +60,11 @@ public final class RouterVerticle extends VerticleBase {
     private RetainedMessages retained;
     private MessageTap tap;
     private Dispatch dispatch;
+    private NoteExchange notes;
+    private ReplayService replay;
+    /** The members with an origin log whose interest is not known yet. They get no message before the greeting. */
+    private final Set<NodeId> unrouted = new HashSet<>();
+
     private Confirmations confirmations;
     private GroupMessages groupMessages;
     private long reaperTimer;
@@ -92,8 +102,13 @@ public final class RouterVerticle extends VerticleBase {
                 retainedStore,
                 EventSize.limit(settings.app().maxPayloadBytes()));
         tap = new MessageTap(vertx, bus);
-        dispatch = new Dispatch(self, routes, history, startupReplay, retained, this::onRouted);
-        LocalSubscriptions subscriptions = new LocalSubscriptions(vertx, bus, meters, routes, retained, localDelivery);
+        notes = new NoteExchange(vertx, bus, self);
+        replay = new ReplayService(bus, meters, notes, routes, settings);
+        notes.listen(List.of(replay));
+        replay.listen(vertx, history);
+        dispatch = new Dispatch(self, routes, history, replay.node()::append, startupReplay, retained, this::onRouted);
+        LocalSubscriptions subscriptions =
+                new LocalSubscriptions(vertx, bus, meters, routes, retained, localDelivery, replay.node()::start);
         subscriptions.listen();
         new RoutingInspector(vertx, routes, subscriptions.interest(), history, retainedStore).answerOn(bus, tap);
         confirmations =
@@ -123,6 +138,11 @@ public final class RouterVerticle extends VerticleBase {
                 Lifecycle.FLUSH_ROUTES,
                 flush -> DrainWait.until(vertx, forwarder::inFlight, flush.withinMs())
                         .map(Lifecycle.Flushed::new));
+        bus.answer(
+                Lifecycle.HAND_OVER,
+                flush -> replay.handOver()
+                        .timeout(Math.max(1, flush.withinMs()), TimeUnit.MILLISECONDS)
+                        .map(new Lifecycle.Flushed(0)));
         scheduleReaper(settings.delivery().ttlReaperIntervalMs());
         return Future.succeededFuture();
     }
@@ -133,17 +153,29 @@ public final class RouterVerticle extends VerticleBase {
         bus.answer(Routing.PUBLISH_CONFIRMED, this::onPublishConfirmed);
         bus.answer(Routing.PEER_MESSAGES, this::onPeerMessages);
         bus.on(Routing.REDELIVER, redeliver -> redeliver(redeliver.messages()));
-        bus.answer(Interests.REPLAY, replay -> Future.succeededFuture(replays.of(replay, System.nanoTime())));
+        bus.answer(Interests.REPLAY, wanted -> Future.succeededFuture(replays.of(wanted, System.nanoTime())));
     }
 
     private void listenToMembership() {
         bus.on(Membership.PEER_UP, up -> {
-            routes.addPeer(up.peer().id());
+            if (up.peer().has(Capability.REPLAY)) {
+                unrouted.add(up.peer().id());
+            } else {
+                routes.addPeer(up.peer().id());
+            }
             startupReplay.onMember(up.peer());
         });
         bus.on(Membership.PEER_DOWN, down -> {
+            unrouted.remove(down.id());
             routes.removePeer(down.id());
             retained.onPeerRemoved(down.id());
+        });
+        bus.on(Retention.PEER_RETAINED, peer -> {
+            // Subscriptions learn first that they have missed messages, so that the newest does not overtake the
+            // others.
+            if (!notes.peers().isArriving(peer.id())) {
+                retained.onPeerDiffers(peer);
+            }
         });
         bus.on(Membership.PEER_INTEREST, this::onPeerInterest);
         bus.on(
@@ -153,7 +185,11 @@ public final class RouterVerticle extends VerticleBase {
     }
 
     private void onPeerInterest(Membership.PeerInterest changed) {
+        if (unrouted.remove(changed.id())) {
+            routes.addPeer(changed.id());
+        }
         routes.setPeerInterest(changed.id(), changed.filters());
+        replay.node().onInterest(changed.id());
         bus.publish(Interests.PEER_ROUTES, new Interests.PeerRoutes(changed.id(), changed.filters()));
         List<Forwarding> replayed = startupReplay.replayTo(changed.id(), changed.filters(), System.nanoTime());
         if (!replayed.isEmpty()) {
@@ -171,6 +207,7 @@ public final class RouterVerticle extends VerticleBase {
             vertx.cancelTimer(reaperTimer);
             scheduleReaper(reaperIntervalMs);
         }
+        replay.apply(changed);
         topicMeters.setLimit(changed.metrics().topics());
         history.setLimits(
                 changed.history().messagesPerTopic(), changed.history().maxBytes());
@@ -257,6 +294,7 @@ public final class RouterVerticle extends VerticleBase {
     }
 
     private Future<Received> onPeerMessages(PeerMessages messages) {
+        replay.onPeerMessages(messages.messages());
         DispatchBatch batch = dispatch.peerMessages(messages, bus.spans().maker());
         tap.flush();
         meters.targets(batch.targets());

@@ -2,6 +2,7 @@ package io.nexusd.core.routing;
 
 import io.nexusd.bus.Routing.Forwarding;
 import io.nexusd.bus.Routing.Receiver;
+import io.nexusd.model.Capability;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
@@ -9,13 +10,16 @@ import io.nexusd.model.SharedFilter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
  * The publishes of the first seconds, replayed to nodes that started before this one. This node accepts publishes before it knows the
- * interest of those nodes. They receive these publishes later, so that a restart loses no message for them. Bounded by time, messages and
+ * interest of those nodes. They receive these publishes later, so that a restart loses no message for them. Nodes that read the origin
+ * log get only the messages for their groups. Bounded by time, messages and
  * bytes; the oldest publish is removed first. Not thread-safe.
  */
 final class StartupReplay {
@@ -54,7 +58,7 @@ final class StartupReplay {
     private final long startedAtMs;
     private final Deque<Kept> kept = new ArrayDeque<>();
     /** Older nodes whose interest is not known yet. */
-    private final Set<NodeId> awaited = new HashSet<>();
+    private final Map<NodeId, NodeIdentity> awaited = new HashMap<>();
     /** All nodes that became members. One that leaves and returns gets no replay. */
     private final Set<NodeId> met = new HashSet<>();
 
@@ -93,7 +97,7 @@ final class StartupReplay {
     void onMember(NodeIdentity peer) {
         boolean older = peer.startedAtMs() > 0 && peer.startedAtMs() < startedAtMs;
         if (!ended && met.add(peer.id()) && older) {
-            awaited.add(peer.id());
+            awaited.put(peer.id(), peer);
         }
     }
 
@@ -115,7 +119,8 @@ final class StartupReplay {
 
     /** Called with the first interest of a peer; returns the earlier publishes for it, in order. */
     List<Forwarding> replayTo(NodeId peer, List<String> interest, long nowNs) {
-        if (hasEnded(nowNs) || !awaited.remove(peer)) {
+        NodeIdentity identity = awaited.remove(peer);
+        if (hasEnded(nowNs) || identity == null) {
             return List.of();
         }
         TopicTrie<String> wanted = new TopicTrie<>();
@@ -128,7 +133,8 @@ final class StartupReplay {
             }
             matched.clear();
             wanted.match(publish.envelope.topic(), matched);
-            boolean direct = matched.stream().anyMatch(element -> !SharedFilter.isShared(element));
+            boolean direct = !identity.has(Capability.REPLAY)
+                    && matched.stream().anyMatch(element -> !SharedFilter.isShared(element));
             List<String> sharedFilters = publish.assignTo(matched);
             if (direct || !sharedFilters.isEmpty()) {
                 replayed.add(new Forwarding(publish.envelope, List.of(new Receiver(peer, direct, sharedFilters, 0))));

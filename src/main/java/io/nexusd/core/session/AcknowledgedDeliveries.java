@@ -2,6 +2,7 @@ package io.nexusd.core.session;
 
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.core.session.Acknowledgement.Outcome;
+import io.nexusd.model.Position;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.Meters.Dropped;
 import io.nexusd.telemetry.Meters.Redelivered;
@@ -53,7 +54,16 @@ final class AcknowledgedDeliveries {
                 events.add(event instanceof QueuedMessage message ? inFlight.deliver(message, nowNs) : event);
             }
         }
-        while (backlog.isEmpty() && bytes < maxBytes && hasRoom()) {
+        CatchUp catchUp = session.catchUp();
+        if (backlog.isEmpty() && catchUp.holdsLive() && hasRoom()) {
+            for (SubscriberEvent event : catchUp.next(maxBytes - bytes, rules.maxInFlight() - inFlight.size(), nowNs)) {
+                events.add(event instanceof QueuedMessage message ? inFlight.deliver(message, nowNs) : event);
+            }
+            if (!events.isEmpty()) {
+                return events;
+            }
+        }
+        while (backlog.isEmpty() && !catchUp.holdsLive() && bytes < maxBytes && hasRoom()) {
             QueuedMessage message = queue.poll(nowNs);
             if (message == null) {
                 break;
@@ -195,6 +205,11 @@ final class AcknowledgedDeliveries {
     /** The number of messages that were delivered and not acknowledged, including those that wait for another delivery. */
     int inFlight() {
         return inFlight.size();
+    }
+
+    /** The position from which everything comes again that is not acknowledged. */
+    Position before(Position written) {
+        return written.before(inFlight.lowestNumbers());
     }
 
     /** The number of acknowledged messages. */

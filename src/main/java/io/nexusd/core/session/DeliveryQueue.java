@@ -27,6 +27,7 @@ final class DeliveryQueue implements BackpressureMonitor.Receiver {
 
     private final BooleanSupplier stalled;
     private final BoundedQueue.Recovery<QueuedMessage> recovery;
+    private Predicate<QueuedMessage> isAdmitted = message -> true;
     private long warnedNs;
     private boolean lostWhileStalled;
 
@@ -77,7 +78,7 @@ final class DeliveryQueue implements BackpressureMonitor.Receiver {
     void pollTo(List<QueuedMessage> ready, int maxBytes, long nowNs) {
         int bytes = 0;
         while (bytes < maxBytes) {
-            QueuedMessage message = queue.poll(nowNs);
+            QueuedMessage message = poll(nowNs);
             if (message == null) {
                 return;
             }
@@ -88,7 +89,27 @@ final class DeliveryQueue implements BackpressureMonitor.Receiver {
 
     /** Removes and returns the next message; null when there is none. */
     QueuedMessage poll(long nowNs) {
-        return queue.poll(nowNs);
+        QueuedMessage message = queue.poll(nowNs);
+        while (message != null && !isAdmitted.test(message)) {
+            message = queue.poll(nowNs);
+        }
+        return message;
+    }
+
+    /** Sets the last check of each polled message. It accounts for those that it refuses. */
+    void admitBy(Predicate<QueuedMessage> check) {
+        isAdmitted = check;
+    }
+
+    /** Removes the messages up to a number of their origins, for a subscriber that takes them together with older ones. */
+    List<QueuedMessage> takeThrough(long number) {
+        queue.noteProgress();
+        return queue.removeIf(message -> message.envelope().number() <= number);
+    }
+
+    /** Null when the queue is empty. */
+    QueuedMessage oldest() {
+        return queue.oldest();
     }
 
     /** Removes the messages that match, and returns them in order. */

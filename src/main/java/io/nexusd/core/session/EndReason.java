@@ -9,6 +9,8 @@ public enum EndReason {
     /** The node is starting or stopping, so the router does not answer. */
     NOT_READY,
     DRAINING,
+    /** No node knows the subscription that was to be resumed. */
+    NOT_FOUND,
     /** The access rules no longer allow the subscription. */
     ACCESS_DENIED
 }

@@ -1,11 +1,13 @@
 package io.nexusd.core.session;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.stream.Stream;
 
 /**
  * The messages of one subscription that were delivered and are not acknowledged, and those that wait for another delivery. All of them count
@@ -135,6 +137,18 @@ final class InFlightMessages {
         }
         bytes = 0;
         return messages;
+    }
+
+    /** The lowest number in flight of each origin. */
+    Map<String, Long> lowestNumbers() {
+        Map<String, Long> lowest = new HashMap<>();
+        Stream.concat(
+                        delivered.values().stream().map(Delivery::message),
+                        again.stream().map(Again::message))
+                .filter(message -> message.envelope().number() != 0 && message.kind() != QueuedMessage.Kind.RETAINED)
+                .forEach(message -> lowest.merge(
+                        message.envelope().source(), message.envelope().number(), Math::min));
+        return lowest;
     }
 
     int size() {

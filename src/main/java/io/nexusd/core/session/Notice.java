@@ -1,7 +1,10 @@
 package io.nexusd.core.session;
 
 import io.nexusd.bus.Membership.InformedMembers;
+import io.nexusd.bus.Recovery;
+import io.nexusd.model.Position;
 import java.util.List;
+import java.util.Optional;
 
 /** An event on the stream of a subscriber that is not a message. */
 public sealed interface Notice extends SubscriberEvent {
@@ -12,6 +15,8 @@ public sealed interface Notice extends SubscriberEvent {
      * @param missedMessages the number of those messages, or {@link #UNKNOWN}
      * @param replayStarted whether replayed messages follow
      * @param members the other nodes that know the subscription; none if the application did not wait for them
+     * @param position where the stream begins, for a subscriber that keeps a position
+     * @param node the instance of this node; may be empty
      */
     record SubscriptionInfo(
             String id,
@@ -19,7 +24,9 @@ public sealed interface Notice extends SubscriberEvent {
             boolean gapDetected,
             long missedMessages,
             boolean replayStarted,
-            InformedMembers members)
+            InformedMembers members,
+            Optional<Position> position,
+            String node)
             implements Notice {
         /** The value for an unknown number of missed messages. */
         public static final long UNKNOWN = -1;
@@ -30,17 +37,40 @@ public sealed interface Notice extends SubscriberEvent {
 
         public SubscriptionInfo(
                 String id, List<String> filters, boolean gapDetected, long missedMessages, boolean replayStarted) {
-            this(id, filters, gapDetected, missedMessages, replayStarted, InterestWait.NONE);
+            this(id, filters, gapDetected, missedMessages, replayStarted, InterestWait.NONE, Optional.empty(), "");
         }
 
         /** The same event with the other nodes that know the subscription. */
         SubscriptionInfo with(InformedMembers informed) {
-            return new SubscriptionInfo(id, filters, gapDetected, missedMessages, replayStarted, informed);
+            return new SubscriptionInfo(
+                    id, filters, gapDetected, missedMessages, replayStarted, informed, position, node);
+        }
+
+        /** The same event with another number of missed messages. */
+        public SubscriptionInfo missing(long missed) {
+            return new SubscriptionInfo(id, filters, missed != 0, missed, replayStarted, members, position, node);
+        }
+
+        /** The same event with the place at which the stream begins. */
+        public SubscriptionInfo at(Optional<Position> start, String instance) {
+            return new SubscriptionInfo(
+                    id, filters, gapDetected, missedMessages, replayStarted, members, start, instance);
         }
     }
 
     /** A sign of life on a stream without other events. */
     record Heartbeat() implements Notice {}
+
+    /** The position after all earlier events, for a subscriber that keeps one. */
+    record Checkpoint(Position position) implements Notice {}
+
+    /** An unknown number of messages cannot be recovered. */
+    record Gap(Recovery.Loss reason) implements Notice {
+        /** The form in which subscribers that do not know this event learn of the loss. */
+        public BackpressureWarning asWarning() {
+            return new BackpressureWarning(1, 0, 0, 0, BackpressureWarning.Cause.GAP, 0);
+        }
+    }
 
     /**
      * Messages were lost in the queue of the subscriber since the last warning.
@@ -57,7 +87,9 @@ public sealed interface Notice extends SubscriberEvent {
             /** Messages were dropped although the stream accepted more. */
             BURST,
             /** No message was dropped, but some have expired. */
-            TTL_EXPIRED
+            TTL_EXPIRED,
+            /** See {@link Gap}. */
+            GAP
         }
     }
 

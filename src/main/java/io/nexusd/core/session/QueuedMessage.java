@@ -80,6 +80,11 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
         return this;
     }
 
+    /** The message as part of the replay of one subscription. */
+    QueuedMessage asReplayed() {
+        return new QueuedMessage(envelope, sequence, Kind.REPLAYED, fromPeer, queuedNs).confirmedAs(receipt);
+    }
+
     long receipt() {
         return receipt;
     }

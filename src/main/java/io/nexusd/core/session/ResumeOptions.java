@@ -1,8 +1,11 @@
 package io.nexusd.core.session;
 
+import io.nexusd.model.Position;
+import io.nexusd.model.note.ReplayNote;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A request to resume a subscription.
@@ -12,6 +15,8 @@ import java.util.Map;
  * @param retained whether retained messages are requested
  * @param filters the filters for a subscription that this node does not know; empty for those of the options
  * @param options the other properties for a subscription that this node does not know
+ * @param position what the application has received, in terms that are valid on every node
+ * @param unstated the number of messages after that position that the last message and the numbers do not cover; -1 if it is unknown
  */
 public record ResumeOptions(
         String id,
@@ -20,12 +25,46 @@ public record ResumeOptions(
         Map<String, Long> lastSequences,
         boolean retained,
         List<String> filters,
-        SubscribeOptions options) {
+        SubscribeOptions options,
+        Optional<Position> position,
+        long unstated) {
     public ResumeOptions {
         // Not a copy: the size is not checked yet, and Map.copyOf is slow for keys with similar hashes, which a client
         // can choose.
         lastSequences = Collections.unmodifiableMap(lastSequences);
         filters = List.copyOf(filters);
+    }
+
+    /** A request without a position. */
+    public ResumeOptions(
+            String id,
+            GapRecovery recovery,
+            String lastMessageId,
+            Map<String, Long> lastSequences,
+            boolean retained,
+            List<String> filters,
+            SubscribeOptions options) {
+        this(id, recovery, lastMessageId, lastSequences, retained, filters, options, Optional.empty(), 0);
+    }
+
+    /** The position, if the subscription continues there. An acknowledged one does in every mode. */
+    Optional<Position> replayedFrom() {
+        return position.filter(any ->
+                recovery == GapRecovery.REPLAY || options.acknowledgement().isPresent());
+    }
+
+    /** The request with the filters and the position that a drained node has left. */
+    ResumeOptions at(ReplayNote.Bookmark bookmark) {
+        return new ResumeOptions(
+                id,
+                recovery,
+                lastMessageId,
+                lastSequences,
+                retained,
+                bookmark.filters(),
+                options,
+                position.or(() -> Optional.of(bookmark.position())),
+                unstated);
     }
 
     /** The messages that a resumed subscription receives before live ones. */

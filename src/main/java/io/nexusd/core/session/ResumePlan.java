@@ -32,13 +32,7 @@ final class ResumePlan {
 
     /** Fills the backlog; returns the number of messages that the subscription has missed and that are not replayed. */
     long fillBacklog() {
-        Map<String, TopicReplay> byTopic = new HashMap<>();
-        replayed.topics().forEach(replay -> byTopic.put(replay.topic(), replay));
-        List<QueuedMessage> covered = session.queue().removeIf(message -> {
-            TopicReplay replay = byTopic.get(message.topic());
-            return replay != null && message.sequence() > replay.after() && message.sequence() <= replay.lastSequence();
-        });
-        account(covered);
+        long missing = settle(recovery == GapRecovery.REPLAY ? Meters.Dropped.QUEUE_FULL : Meters.Dropped.DISCONNECTED);
         Set<String> ids = new HashSet<>();
         for (TopicReplay replay : replayed.topics()) {
             replay.messages().forEach(numbered -> ids.add(numbered.envelope().messageId()));
@@ -52,6 +46,19 @@ final class ResumePlan {
             replayed.topics().forEach(session.backlog()::addReplay);
             completeEmptyFilters();
         }
+        return missing;
+    }
+
+    /** Removes the replayed messages from the queue. Returns the number of missed messages that are not replayed, and counts them for the reason. */
+    long settle(Meters.Dropped reason) {
+        Map<String, TopicReplay> byTopic = new HashMap<>();
+        replayed.topics().forEach(replay -> byTopic.put(replay.topic(), replay));
+        List<QueuedMessage> covered = session.queue().removeIf(message -> {
+            TopicReplay replay = byTopic.get(message.topic());
+            return replay != null && message.sequence() > replay.after() && message.sequence() <= replay.lastSequence();
+        });
+        account(covered, reason);
+
         long unanswered = session.missed().countExceptOn(byTopic.keySet());
         return unanswered
                 - answeredWithoutPosition()
@@ -93,7 +100,7 @@ final class ResumePlan {
      * Counts the targets. A missed message that is replayed was counted as a target before. A message that is replayed although it was
      * written, or reported as dropped, is a new target. Missed messages that have left the history are counted first.
      */
-    private void account(List<QueuedMessage> covered) {
+    private void account(List<QueuedMessage> covered, Meters.Dropped reason) {
         Map<String, Long> lost = session.missed().countByTopic();
         covered.forEach(message -> lost.merge(message.topic(), 1L, Long::sum));
         long lostBeyond = session.missed().countBeyondTopics();
@@ -108,8 +115,7 @@ final class ResumePlan {
             again += others - foundBeyond;
         }
         meters.targets(again);
-        Meters.Dropped reason =
-                recovery == GapRecovery.REPLAY ? Meters.Dropped.QUEUE_FULL : Meters.Dropped.DISCONNECTED;
+
         lost.forEach((topic, messages) -> meters.dropped(reason, topic, messages));
         meters.dropped(reason, lostBeyond);
     }

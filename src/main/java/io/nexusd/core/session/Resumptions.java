@@ -7,12 +7,15 @@ import io.nexusd.bus.Interests.Replayed;
 import io.nexusd.bus.Interests.TopicReplay;
 import io.nexusd.core.session.ResumeOptions.GapRecovery;
 import io.nexusd.core.session.SessionException.Reason;
+import io.nexusd.model.Position;
+import io.nexusd.model.note.ReplayNote;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Handles requests to resume subscriptions, known or not. Requests the missed messages from the router. Lives on the event loop of the
@@ -26,8 +29,11 @@ final class Resumptions {
     private final Meters meters;
     private final SessionRegistry registry;
     private final SessionLifecycle lifecycle;
+    private final SessionBookmarks bookmarks;
 
-    Resumptions(Bus bus, Meters meters, SessionRegistry registry, SessionLifecycle lifecycle) {
+    Resumptions(
+            Bus bus, Meters meters, SessionRegistry registry, SessionLifecycle lifecycle, SessionBookmarks bookmarks) {
+        this.bookmarks = bookmarks;
         this.bus = bus;
         this.meters = meters;
         this.registry = registry;
@@ -57,12 +63,13 @@ final class Resumptions {
         Future<Replayed> replayed = shared
                 ? lifecycle.route(session).map(subscribed -> NOTHING_REPLAYED)
                 : bus.request(Interests.REPLAY, replayOfKnown(session, request));
-        start(session, sink, request, replayed, true);
+        start(new ResumeDecision(session, request, true, meters), sink, request.replayedFrom(), replayed);
     }
 
     /** Continues a session that has kept its messages. The only missed messages are those that its queue has lost. */
     private static void continueKept(Session session, ResumeOptions request) {
         long lost = session.queue().takeLosses();
+        session.catchUp().surveyIfDue(System.nanoTime());
         if (request.recovery() == GapRecovery.REPLAY) {
             // Some applications wait for the end of the replay.
             session.options()
@@ -92,31 +99,44 @@ final class Resumptions {
                 Map.of(),
                 hasNothing(request) ? "" : request.lastMessageId(),
                 wantsRetained || request.recovery() == GapRecovery.REPLAY);
-        Future<Replayed> replayed = lifecycle
+        lifecycle
                 .route(session)
-                .compose(subscribed -> options.isShared()
-                        ? Future.succeededFuture(NOTHING_REPLAYED)
-                        : bus.request(Interests.REPLAY, replay));
-        start(session, sink, request, replayed, false);
+                .compose(subscribed -> request.position().isPresent()
+                        ? Future.succeededFuture(request.replayedFrom())
+                        : bookmarks.find(caller, request).map(found -> found.map(ReplayNote.Bookmark::position)))
+                .onSuccess(position -> {
+                    if (session.catchUp().hasPosition() && (session.sink() == sink || session.sink() == null)) {
+                        // At once, so that the position outlasts a stream that breaks meanwhile.
+                        position.ifPresent(found -> session.catchUp().moveTo(found, true));
+                    }
+                    start(
+                            new ResumeDecision(session, request, false, meters),
+                            sink,
+                            position,
+                            options.isShared()
+                                    ? Future.succeededFuture(NOTHING_REPLAYED)
+                                    : bus.request(Interests.REPLAY, replay));
+                })
+                .onFailure(e -> sink.end(EndReason.NOT_READY));
     }
 
     private void start(
-            Session session, SubscriberSink sink, ResumeOptions request, Future<Replayed> replayed, boolean known) {
+            ResumeDecision decision, SubscriberSink sink, Optional<Position> position, Future<Replayed> replayed) {
         replayed.onSuccess(reply -> {
-                    if (lifecycle.isCurrent(session, sink)) {
-                        ResumePlan plan = new ResumePlan(session, request.recovery(), reply, meters);
-                        // Messages that arrived for a group while a member was detached were assigned to others.
-                        long missed = session.options().isShared() ? 0 : plan.fillBacklog();
-                        boolean exact = known && reply.exact();
-                        session.start(plan.info(exact ? missed : Notice.SubscriptionInfo.UNKNOWN), System.nanoTime());
+                    if (lifecycle.isCurrent(decision.session(), sink)) {
+                        decision.start(position, reply, System.nanoTime());
                     }
                 })
                 .onFailure(e -> sink.end(EndReason.NOT_READY));
     }
 
+    static SessionException withoutFilters(ResumeOptions request) {
+        return Sessions.unknown(request.id(), "; give topics to start a new subscription under this id");
+    }
+
     private static void checkUnknown(ResumeOptions request, List<String> filters) {
         if (filters.isEmpty()) {
-            throw Sessions.unknown(request.id(), "; give topics to start a new subscription under this id");
+            throw withoutFilters(request);
         }
         if (SubscriptionIds.isOfMember(request.id()) && !request.options().isShared()) {
             // As a subscription without a group it would process every message that the members process already.
@@ -133,7 +153,7 @@ final class Resumptions {
         return request.lastMessageId().equals(request.id());
     }
 
-    private static Replay replayOfKnown(Session session, ResumeOptions request) {
+    static Replay replayOfKnown(Session session, ResumeOptions request) {
         return positionOfKnown(session, request)
                 .withMissedAfter(session.missed().beforeOtherTopics());
     }
@@ -174,6 +194,10 @@ final class Resumptions {
                 lastMessageId,
                 "",
                 recovery == GapRecovery.REPLAY,
-                retained || recovery == GapRecovery.RETAINED_ONLY);
+                retained
+                        || recovery == GapRecovery.RETAINED_ONLY
+                        || request.position()
+                                .filter(position -> position.is(Position.Flag.LACKS_RETAINED))
+                                .isPresent());
     }
 }

@@ -4,11 +4,13 @@ import io.nexusd.bus.Inspection.SubscriptionState;
 import io.nexusd.bus.Inspection.SubscriptionStatus;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.core.flow.BoundedQueue;
+import io.nexusd.model.Position;
 import io.nexusd.model.Settings;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.Meters;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The session of one subscription. Owns its state and its queue. While it has a sink, messages are written to it. Without a sink, the
@@ -23,6 +25,7 @@ final class Session {
     private final SubscribeOptions options;
     private final DeliveryQueue queue;
     private final Backlog backlog;
+    private final CatchUp catchUp;
     private final SinkWriter writer;
     /** Null for a subscription without acknowledgements. */
     private final AcknowledgedDeliveries acknowledged;
@@ -64,11 +67,13 @@ final class Session {
                 options.maxQueued(),
                 meters,
                 () -> sink() == null || !sink().writable(),
-                (message, loss) -> recovers(message));
+                this::recovers);
+        this.catchUp = new CatchUp(options, queue, meters, outlet, () -> flush(outlet.nowNs()));
+        queue.admitBy(catchUp::admits);
         this.acknowledged = options.acknowledgement()
                 .map(rules -> new AcknowledgedDeliveries(this, rules, backlog, queue, meters, outlet))
                 .orElse(null);
-        this.writer = new SinkWriter(backlog, queue, meters, acknowledged, outlet);
+        this.writer = new SinkWriter(backlog, catchUp, options.positions(), queue, meters, acknowledged, outlet);
         this.outlet = outlet;
     }
 
@@ -77,10 +82,14 @@ final class Session {
         return acknowledged != null && !options.isShared();
     }
 
-    /** A message that the queue loses while the router looks up the missed ones counts as missed too. */
-    private boolean recovers(QueuedMessage message) {
+    /** A message that the queue loses while the router looks up the missed ones counts as missed too. One that had to wait is read from its log. */
+    private boolean recovers(QueuedMessage message, BoundedQueue.Loss loss) {
         if (state instanceof SessionState.Resuming resuming && message.redelivery() == null && !keepsMessages()) {
             resuming.missed().note(message.envelope(), message.sequence());
+            return true;
+        }
+        boolean isAway = !(state instanceof SessionState.Streaming) && options.positions();
+        if (loss == BoundedQueue.Loss.DROPPED && (isAway || catchUp.holdsLive()) && catchUp.recovers(message)) {
             return true;
         }
         settled(message);
@@ -121,8 +130,30 @@ final class Session {
     void start(Notice.SubscriptionInfo info, long nowNs) {
         SubscriberSink sink = sink();
         state = new SessionState.Streaming(sink);
-        writer.notice(sink, info, nowNs);
+        Optional<Position> position = writer.position();
+        writer.notice(
+                sink,
+                info.at(
+                        position.filter(any -> options.positions()),
+                        position.map(Position::home).orElse("")),
+                nowNs);
         flush(nowNs);
+    }
+
+    /** Replays from a position. The first event follows when it is known whether messages are missing. */
+    void recover(ResumeReplay replay, Position position, long nowNs) {
+        state = new SessionState.Recovering(sink(), replay);
+        catchUp.resume(replay, position, nowNs);
+        flush(nowNs);
+    }
+
+    /** Writes the position for the last time, and returns it; empty for a member of a group. */
+    Optional<Position> lastPosition(long nowNs) {
+        if (state instanceof SessionState.Streaming streaming
+                && streaming.sink().writable()) {
+            writer.checkpoint(streaming.sink(), nowNs);
+        }
+        return writer.position();
     }
 
     /**
@@ -155,6 +186,7 @@ final class Session {
         if (keepsMessages()) {
             return unacknowledged;
         }
+        catchUp.reset(Meters.Dropped.SUPERSEDED);
         List<Redelivery> shared = moveQueueTo(missed, outcome);
         shared.addAll(unacknowledged);
         return shared;
@@ -168,6 +200,7 @@ final class Session {
      */
     List<Redelivery> end(Meters.Dropped reason) {
         backlog.drop(reason);
+        catchUp.reset(reason);
         missedSoFar().drop(reason, meters);
         state = new SessionState.Inactive();
         List<Redelivery> shared = new ArrayList<>();
@@ -239,7 +272,13 @@ final class Session {
     /** Writes queued messages while the sink accepts them. */
     void flush(long nowNs) {
         if (state instanceof SessionState.Streaming streaming) {
+            catchUp.advance(nowNs);
             writer.flush(streaming.sink(), nowNs);
+        } else if (state instanceof SessionState.Recovering recovering) {
+            catchUp.advance(nowNs);
+            if (catchUp.canStart()) {
+                start(recovering.replay().info(id, catchUp.takeGaps()), nowNs);
+            }
         }
     }
 
@@ -330,13 +369,17 @@ final class Session {
         return queue;
     }
 
+    CatchUp catchUp() {
+        return catchUp;
+    }
+
     Backlog backlog() {
         return backlog;
     }
 
     /** The number of messages that wait for the sink. */
     int queued() {
-        return queue.size() + backlog.size();
+        return queue.size() + backlog.size() + catchUp.size();
     }
 
     /** The number of messages that were delivered and are not acknowledged; 0 where the application does not acknowledge. */

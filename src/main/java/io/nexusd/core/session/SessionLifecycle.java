@@ -86,8 +86,14 @@ final class SessionLifecycle {
     Future<Interests.Subscribed> route(Session session) {
         SubscribeOptions options = session.options();
         return bus.request(
-                Interests.SUBSCRIBE,
-                new Interests.Subscribe(session.handle(), options.filters(), options.group(), options.retained()));
+                        Interests.SUBSCRIBE,
+                        new Interests.Subscribe(
+                                session.handle(), options.filters(), options.group(), options.retained()))
+                .andThen(added -> {
+                    if (added.succeeded()) {
+                        session.catchUp().begin(added.result().start());
+                    }
+                });
     }
 
     /** Whether the session still exists and has this sink. Both may have changed while the router was asked. */

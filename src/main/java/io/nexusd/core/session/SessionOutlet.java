@@ -1,16 +1,26 @@
 package io.nexusd.core.session;
 
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Recovery;
 import io.nexusd.bus.Routing.Redelivery;
+import io.nexusd.model.Position;
 import io.nexusd.telemetry.Meters.Redelivered;
 import java.util.List;
+import java.util.function.Consumer;
 
-/** The destinations of messages that leave a session other than over its stream. Shared by all sessions. */
+/** The destinations of messages that leave a session other than over its stream, and the source of missed ones. Shared by all sessions. */
 class SessionOutlet {
+    private static final int MIN_PAGE_BYTES = 1024;
+    private static final int MAX_PAGE_BYTES = 256 * 1024;
+    private static final int BYTES_OF_ALL_PAGES = 8 * 1024 * 1024;
+
+    private final Bus bus;
     private final SessionRegistry registry;
     private final Settlements settlements;
     private final DeadLetters deadLetters;
 
-    SessionOutlet(SessionRegistry registry, Settlements settlements, DeadLetters deadLetters) {
+    SessionOutlet(Bus bus, SessionRegistry registry, Settlements settlements, DeadLetters deadLetters) {
+        this.bus = bus;
         this.registry = registry;
         this.settlements = settlements;
         this.deadLetters = deadLetters;
@@ -29,5 +39,30 @@ class SessionOutlet {
     /** The session has delivered the message as often as its subscription allows. Counts the outcome of the message. */
     void giveUp(Session session, QueuedMessage message, Redelivered reason) {
         deadLetters.giveUp(session, message, reason);
+    }
+
+    /** Requests the origins that may have messages after a position. */
+    void survey(Position position, Consumer<Recovery.Surveyed> reply) {
+        bus.request(Recovery.SURVEY, position)
+                .otherwise(new Recovery.Surveyed(List.of(), false))
+                .onSuccess(reply::accept);
+    }
+
+    /** Reads a page of an origin log. */
+    void read(Recovery.Read read, Consumer<Recovery.Found> reply) {
+        bus.request(Recovery.READ, read)
+                .otherwise(Recovery.Found.nothing(Recovery.Progress.AWAY, 0))
+                .onSuccess(reply::accept);
+    }
+
+    /** The size of a page for a session that reads this many logs, so that all sessions can do so at once. */
+    int pageBytes(int logs) {
+        return Math.max(
+                MIN_PAGE_BYTES, Math.min(MAX_PAGE_BYTES, BYTES_OF_ALL_PAGES / Math.max(1, registry.size()) / logs));
+    }
+
+    /** The monotonic clock, for what a reply causes. */
+    long nowNs() {
+        return System.nanoTime();
     }
 }

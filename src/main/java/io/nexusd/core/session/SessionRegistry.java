@@ -293,7 +293,10 @@ final class SessionRegistry {
     void onRetainedFound(RetainedFound found) {
         for (Long handle : found.subscriptions()) {
             Session session = byHandle.get(handle);
-            if (session == null || session.sink() == null) {
+            Kind kind = found.first() ? Kind.RETAINED : Kind.LIVE;
+            if (session == null
+                    || session.sink() == null
+                    || !session.catchUp().admitsRetained(found.envelope(), kind)) {
                 continue;
             }
             if (session.backlog().size() >= settings.get().retained().maxMessages()) {
@@ -301,7 +304,7 @@ final class SessionRegistry {
                 meters.dropped(Meters.Dropped.QUEUE_FULL, found.envelope().topic(), 1);
                 continue;
             }
-            session.backlog().add(found.envelope(), found.first() ? Kind.RETAINED : Kind.LIVE);
+            session.backlog().add(found.envelope(), kind);
             addUnflushed(session);
         }
         scheduleFlush();

@@ -31,6 +31,9 @@ sealed interface SessionState {
     /** The session waits until the router has looked up the missed messages. Nothing is written yet. */
     record Resuming(SubscriberSink sink, MissedMessages missed) implements Attached {}
 
+    /** The first event of a resumed session waits for the first pages of the origin logs. */
+    record Recovering(SubscriberSink sink, ResumeReplay replay) implements Attached {}
+
     /** Messages are written. */
     record Streaming(SubscriberSink sink) implements Attached {}
 

@@ -2,11 +2,13 @@ package io.nexusd.core.session;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Inspection;
+import io.nexusd.bus.Recovery;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.SessionOwner;
 import io.nexusd.core.session.SessionException.Reason;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
+import io.nexusd.model.note.ReplayNote;
 import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
 import io.nexusd.security.Caller;
@@ -41,6 +43,9 @@ public final class Sessions {
     private final SessionRegistry registry;
     private final SessionLifecycle lifecycle;
     private final Resumptions resumptions;
+    private final SessionBookmarks bookmarks;
+    private final NodeId self;
+    private boolean isDraining;
     /** Streams that the node has ended because it is stopping, so the list does not grow for long. */
     private final List<Future<Void>> ended = new ArrayList<>();
 
@@ -76,8 +81,10 @@ public final class Sessions {
         registry = new SessionRegistry(vertx, bus, owner, meters, settings, flushListener, settlements);
         DeadLetters deadLetters = new DeadLetters(vertx, bus, self, meters, rules);
         lifecycle = new SessionLifecycle(
-                bus, meters, settings, registry, new SessionOutlet(registry, settlements, deadLetters));
-        resumptions = new Resumptions(bus, meters, registry, lifecycle);
+                bus, meters, settings, registry, new SessionOutlet(bus, registry, settlements, deadLetters));
+        this.self = self;
+        bookmarks = new SessionBookmarks(bus);
+        resumptions = new Resumptions(bus, meters, registry, lifecycle, bookmarks);
     }
 
     /** Receives deliveries, and answers queries of operators, on the event loop of the calling verticle. */
@@ -85,6 +92,23 @@ public final class Sessions {
         bus.answer(Routing.DELIVER, owner, registry::deliver);
         bus.on(Routing.RETAINED_FOUND, owner, registry::onRetainedFound);
         bus.answer(Inspection.SUBSCRIPTIONS, owner, wanted -> Future.succeededFuture(registry.views()));
+        bus.on(Recovery.INTERRUPTED, event -> {
+            long nowNs = System.nanoTime();
+            for (Session session : List.copyOf(registry.all())) {
+                session.catchUp().onInterrupted(event, nowNs);
+                session.flush(nowNs);
+            }
+        });
+        bus.on(
+                Recovery.FLOOR,
+                floor -> registry.all().stream()
+                        .filter(session -> session.state() instanceof SessionState.Streaming)
+                        .forEach(session -> session.catchUp().onFloor(floor)));
+    }
+
+    /** Lets a client without a position continue a subscription that the drain of another node has ended. */
+    public void useBookmarks() {
+        bookmarks.enable();
     }
 
     /**
@@ -122,18 +146,61 @@ public final class Sessions {
      */
     public void resume(Caller caller, ResumeOptions request, SubscriberSink stream) {
         SubscriptionRules.check(request, settings.get().app());
+        SubscriptionRules.checkCluster(request, settings.get().cluster().id());
         if (registry.isIssuedToAnother(caller, request.id())) {
             throw unknown(request.id(), "");
         }
         Session session = registry.get(caller, request.id());
         SubscribeOptions known = session == null ? request.options() : session.options();
         checkRights(caller, known);
+        boolean hasFilters =
+                !request.filters().isEmpty() || !request.options().filters().isEmpty();
+        if (session == null && !hasFilters && bookmarks.mayServe(request)) {
+            bookmarks.find(caller, request).onSuccess(found -> resumeAt(found, caller, request, stream));
+            return;
+        }
         SubscriberSink sink = InterestWait.before(stream, request.options(), bus);
-        if (session == null) {
-            checkRights(caller, request.filters(), known.group());
+        boolean wasElsewhere = hasFilters
+                && request.position()
+                        .filter(position -> !position.home().equals(self.value()))
+                        .isPresent();
+        if (session == null || wasElsewhere) {
+            checkRights(caller, request.options());
+            checkRights(caller, request.filters(), request.options().group());
+            if (session != null) {
+                replace(session);
+            }
             resumptions.resumeUnknown(caller, request, sink);
         } else {
             resumptions.resumeKnown(session, caller, request, sink);
+        }
+    }
+
+    /** Ends a session that is outdated, because its subscription has been on another node since. */
+    private void replace(Session session) {
+        SubscriberSink before = session.sink();
+        registry.remove(session, Meters.Dropped.SUPERSEDED);
+        if (before != null) {
+            before.end(EndReason.RESUMED_ELSEWHERE);
+        }
+    }
+
+    private void resumeAt(
+            Optional<ReplayNote.Bookmark> bookmark, Caller caller, ResumeOptions request, SubscriberSink stream) {
+        try {
+            if (isDraining) {
+                stream.end(EndReason.DRAINING);
+            } else {
+                resume(caller, request.at(bookmark.orElseThrow(() -> Resumptions.withoutFilters(request))), stream);
+            }
+        } catch (SessionException e) {
+            stream.end(
+                    switch (e.reason()) {
+                        case DENIED -> EndReason.ACCESS_DENIED;
+                        case LIMIT -> EndReason.NOT_READY;
+                        default -> EndReason.NOT_FOUND;
+                    },
+                    e.getMessage());
         }
     }
 
@@ -259,9 +326,23 @@ public final class Sessions {
                 .sum();
     }
 
-    /** Ends the subscriptions for which no message waits, and their streams. */
+    /** Stops routing to all subscriptions, so that their queues run empty. They get later messages on the node where they resume. */
+    public void beginDrain() {
+        isDraining = true;
+        for (Session session : registry.all()) {
+            registry.unroute(session);
+            session.catchUp().stop();
+        }
+    }
+
+    /** Ends the subscriptions to which this node can deliver nothing more, and their streams. */
     public void endIdle(EndReason reason) {
-        end(session -> session.queued() + session.inFlight() == 0, reason);
+        end(
+                session -> session.inFlight() == 0
+                        && (session.queued() == 0
+                                || session.sink() == null
+                                || session.catchUp().holdsLive()),
+                reason);
     }
 
     /** Ends every subscription and every stream. */
@@ -277,6 +358,7 @@ public final class Sessions {
     private void end(Predicate<Session> condition, EndReason reason) {
         for (Session session : registry.all().stream().filter(condition).toList()) {
             SubscriberSink sink = session.sink();
+            bookmarks.leave(session);
             registry.remove(session);
             if (sink != null) {
                 ended.add(sink.end(reason));

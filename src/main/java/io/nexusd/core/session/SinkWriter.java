@@ -1,8 +1,11 @@
 package io.nexusd.core.session;
 
+import io.nexusd.bus.Recovery;
+import io.nexusd.model.Position;
 import io.nexusd.telemetry.Meters;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The writer of one session. It writes as many events as the sink accepts, several in one write. Takes them from the backlog first, then
@@ -15,6 +18,8 @@ final class SinkWriter {
     private static final long HEARTBEAT_INTERVAL_NS = 30_000_000_000L;
 
     private final Backlog backlog;
+    private final CatchUp catchUp;
+    private final boolean keepsPosition;
     private final DeliveryQueue queue;
     private final Meters meters;
     /** Null for a subscription without acknowledgements. */
@@ -26,9 +31,14 @@ final class SinkWriter {
     private String lastMessageId = "";
     private long lastWrittenNs;
     private long delivered;
+    private long checkpointNs;
+    private long checkpointAcknowledged;
+    private boolean lacksRetained;
 
     SinkWriter(
             Backlog backlog,
+            CatchUp catchUp,
+            boolean keepsPosition,
             DeliveryQueue queue,
             Meters meters,
             AcknowledgedDeliveries acknowledged,
@@ -36,6 +46,8 @@ final class SinkWriter {
         this.outlet = outlet;
         this.acknowledged = acknowledged;
         this.backlog = backlog;
+        this.catchUp = catchUp;
+        this.keepsPosition = keepsPosition;
         this.queue = queue;
         this.meters = meters;
     }
@@ -44,6 +56,7 @@ final class SinkWriter {
     void reset(long nowNs) {
         lastWrittenNs = nowNs;
         queue.resetWarning(nowNs);
+        checkpointNs = nowNs;
     }
 
     void notice(SubscriberSink sink, Notice notice, long nowNs) {
@@ -53,25 +66,75 @@ final class SinkWriter {
 
     /** Writes queued events while the sink accepts them. If a write finds the stream closed, the session is detached when it returns. */
     void flush(SubscriberSink sink, long nowNs) {
+        reportGaps(sink, nowNs);
         if (acknowledged == null) {
             writeAll(sink, nowNs);
         } else {
             writeUnacknowledged(sink, nowNs);
         }
+        if (sink.writable() && (catchUp.takeNewPosition() || (lacksRetained && backlog.isEmpty()))) {
+            checkpoint(sink, nowNs);
+        }
         queue.releaseProducers(nowNs);
+    }
+
+    private void reportGaps(SubscriberSink sink, long nowNs) {
+        if (sink.writable()) {
+            for (Recovery.Loss loss : catchUp.takeGaps()) {
+                Notice.Gap gap = new Notice.Gap(loss);
+                notice(sink, keepsPosition ? gap : gap.asWarning(), nowNs);
+            }
+        }
+    }
+
+    /** The position after what was written, or acknowledged where the application acknowledges; empty for a member of a group. */
+    Optional<Position> position() {
+        if (!catchUp.hasPosition()) {
+            return Optional.empty();
+        }
+        Position position = (acknowledged == null ? catchUp.position() : acknowledged.before(catchUp.position()))
+                .limitedTo(Position.MAX_ORIGINS);
+        lacksRetained = backlog.size() > 0;
+        return Optional.of(lacksRetained ? position.with(Position.Flag.LACKS_RETAINED) : position);
+    }
+
+    /** Writes the position, if the subscriber keeps one. */
+    void checkpoint(SubscriberSink sink, long nowNs) {
+        checkpointNs = nowNs;
+        checkpointAcknowledged = delivered();
+        if (keepsPosition) {
+            position().ifPresent(position -> sink.notice(new Notice.Checkpoint(position)));
+        }
     }
 
     private void writeAll(SubscriberSink sink, long nowNs) {
         while (!backlog.isEmpty() && sink.writable()) {
             List<SubscriberEvent> events = backlog.next(WRITE_BYTES, nowNs);
             if (!events.isEmpty()) {
+                for (SubscriberEvent event : events) {
+                    if (event instanceof QueuedMessage message) {
+                        catchUp.pass(message);
+                    }
+                }
                 sink.writeBacklog(events);
                 lastWrittenNs = nowNs;
                 lastMessageId = backlog.lastMessageId().isEmpty() ? lastMessageId : backlog.lastMessageId();
             }
         }
+        while (backlog.isEmpty() && catchUp.holdsLive() && sink.writable()) {
+            List<SubscriberEvent> events = catchUp.next(WRITE_BYTES, Integer.MAX_VALUE, nowNs);
+            if (events.isEmpty()) {
+                break;
+            }
+            write(sink, events, nowNs);
+            for (SubscriberEvent event : events) {
+                if (event instanceof QueuedMessage message) {
+                    countMerged(message);
+                }
+            }
+        }
         List<QueuedMessage> ready = new ArrayList<>();
-        while (backlog.isEmpty() && sink.writable()) {
+        while (backlog.isEmpty() && !catchUp.holdsLive() && sink.writable()) {
             warnIfDue(sink, nowNs);
             queue.pollTo(ready, WRITE_BYTES, nowNs);
             if (ready.isEmpty()) {
@@ -92,21 +155,39 @@ final class SinkWriter {
             if (events.isEmpty()) {
                 return;
             }
-            List<QueuedMessage> live = new ArrayList<>(events.size());
-            for (SubscriberEvent event : events) {
-                if (event instanceof QueuedMessage message) {
-                    lastMessageId = message.envelope().messageId();
-                    if (message.kind() == QueuedMessage.Kind.LIVE) {
-                        live.add(message);
-                    }
+            write(sink, events, nowNs);
+        }
+    }
+
+    private void write(SubscriberSink sink, List<SubscriberEvent> events, long nowNs) {
+        List<QueuedMessage> live = new ArrayList<>(events.size());
+        for (SubscriberEvent event : events) {
+            if (event instanceof QueuedMessage message) {
+                lastMessageId = message.envelope().messageId();
+                if (message.kind() == QueuedMessage.Kind.LIVE) {
+                    live.add(message);
                 }
             }
-            if (live.size() == events.size()) {
-                sink.write(live);
-            } else {
-                sink.writeBacklog(events);
-            }
-            lastWrittenNs = nowNs;
+        }
+        if (live.size() == events.size()) {
+            sink.write(live);
+        } else {
+            sink.writeBacklog(events);
+        }
+        lastWrittenNs = nowNs;
+    }
+
+    private void countMerged(QueuedMessage message) {
+        meters.delivered(message.deliveryType(), 1);
+        if (message.kind() == QueuedMessage.Kind.LIVE) {
+            delivered++;
+            start.onWritten(message);
+        }
+        if (message.span() != null) {
+            message.span().end();
+        }
+        if (message.receipt() != 0) {
+            outlet.settled(message, true);
         }
     }
 
@@ -114,6 +195,23 @@ final class SinkWriter {
     void tick(SubscriberSink sink, long nowNs) {
         if (sink.writable()) {
             warnIfDue(sink, nowNs);
+            long expired = catchUp.takeExpired();
+            if (expired > 0) {
+                notice(
+                        sink,
+                        new Notice.BackpressureWarning(
+                                0,
+                                expired,
+                                queue.size(),
+                                queue.limit(),
+                                Notice.BackpressureWarning.Cause.TTL_EXPIRED,
+                                0),
+                        nowNs);
+            }
+            if (nowNs - checkpointNs >= HEARTBEAT_INTERVAL_NS
+                    || (acknowledged != null && checkpointAcknowledged != delivered())) {
+                checkpoint(sink, nowNs);
+            }
             if (nowNs - lastWrittenNs >= HEARTBEAT_INTERVAL_NS) {
                 notice(sink, new Notice.Heartbeat(), nowNs);
             }

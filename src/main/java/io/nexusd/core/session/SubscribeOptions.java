@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param acknowledgement the rules for acknowledgements; empty if messages count as delivered once they are written
  * @param backpressure the policy for a full queue; empty for that of the daemon
  * @param awaitInterestMs how long its first event waits until the other nodes know the subscription, 0 for not at all
+ * @param positions whether the subscriber keeps a position
  */
 public record SubscribeOptions(
         String clientId,
@@ -26,9 +27,34 @@ public record SubscribeOptions(
         boolean retained,
         Optional<AcknowledgementRules> acknowledgement,
         Optional<BackpressurePolicy> backpressure,
-        int awaitInterestMs) {
+        int awaitInterestMs,
+        boolean positions) {
     public SubscribeOptions {
         filters = List.copyOf(filters);
+    }
+
+    /** The options of a subscriber that keeps no position. */
+    public SubscribeOptions(
+            String clientId,
+            List<String> filters,
+            String group,
+            int maxQueued,
+            boolean batches,
+            boolean retained,
+            Optional<AcknowledgementRules> acknowledgement,
+            Optional<BackpressurePolicy> backpressure,
+            int awaitInterestMs) {
+        this(
+                clientId,
+                filters,
+                group,
+                maxQueued,
+                batches,
+                retained,
+                acknowledgement,
+                backpressure,
+                awaitInterestMs,
+                false);
     }
 
     /** Options without acknowledgements, with the backpressure policy of the daemon, and without a wait for other nodes. */
@@ -49,7 +75,8 @@ public record SubscribeOptions(
                 wantsRetained,
                 acknowledgement,
                 backpressure,
-                awaitInterestMs);
+                awaitInterestMs,
+                positions);
     }
 
     boolean isShared() {

@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 final class SubscriptionIds {
     private static final int RANDOM_BYTES = 17;
     private static final int MEMBER_BIT = 0x80;
+    private static final Pattern ISSUED = Pattern.compile("sub-.*-[0-9a-f]{16}-[0-9a-f]{34}");
     private static final Pattern OF_MEMBER = Pattern.compile("sub-.*-[0-9a-f]{16}-[89a-f][0-9a-f]{33}");
 
     private final SecureRandom random;
@@ -45,5 +46,10 @@ final class SubscriptionIds {
     /** Whether an id belongs to a member of a group, on this node or another. */
     static boolean isOfMember(String id) {
         return OF_MEMBER.matcher(id).matches();
+    }
+
+    /** Whether a node has made an id, as opposed to an application. */
+    static boolean isIssued(String id) {
+        return ISSUED.matcher(id).matches();
     }
 }

@@ -65,6 +65,16 @@ final class SubscriptionRules {
         }
     }
 
+    /** Refuses the position of another cluster. */
+    static void checkCluster(ResumeOptions resume, String clusterId) {
+        if (resume.position()
+                .filter(position -> position.cluster() != clusterId.hashCode())
+                .isPresent()) {
+            throw invalid("position was not made in the cluster '" + clusterId
+                    + "' of this node; connect to its own cluster, or resume without it");
+        }
+    }
+
     private static void checkOptions(SubscribeOptions options, Settings.App limits) {
         checkFilters(options.filters(), limits);
         if (options.maxQueued() < 0) {

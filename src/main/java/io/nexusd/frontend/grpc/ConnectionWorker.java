@@ -197,13 +197,19 @@ final class ConnectionWorker {
         loop.execute(() -> readiness = changed);
     }
 
-    /** Refuses new calls, and ends the open publishing calls as soon as their requests are answered. */
+    /** Refuses new calls, and stops reading the open publishing calls. */
     void drain() {
         loop.execute(() -> {
             calls.drain();
             http.drain();
-            List.copyOf(publishCalls).forEach(call -> call.drain(GrpcStatus.UNAVAILABLE, StatusTexts.DRAINING));
+            publishCalls.forEach(PublishCall::halt);
         });
+    }
+
+    /** Ends the open publishing calls as soon as their requests are answered. */
+    void releasePublishers() {
+        loop.execute(() ->
+                List.copyOf(publishCalls).forEach(call -> call.drain(GrpcStatus.UNAVAILABLE, StatusTexts.DRAINING)));
     }
 
     /** Completes when every accepted publish is routed or the time has passed, with the number of calls that have unrouted ones. */

@@ -9,6 +9,7 @@ import io.nexusd.core.session.SubscriberSink;
 import io.nexusd.frontend.SessionStatus;
 import io.nexusd.transport.grpc.ServerCall;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.List;
@@ -32,6 +33,10 @@ final class GrpcSink implements SubscriberSink {
         batches = options.batches();
         call.onClosed(reason -> listener.onClosed());
         call.onWritable(listener::onWritable);
+        if (call.isOver()) {
+            // It ended while the session was looked up on other nodes.
+            Vertx.currentContext().runOnContext(v -> listener.onClosed());
+        }
     }
 
     @Override

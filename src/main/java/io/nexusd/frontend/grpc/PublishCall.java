@@ -60,6 +60,7 @@ final class PublishCall {
 
     private boolean paused;
     private boolean halfClosed;
+    private boolean isHalted;
     /** The status that ends the call after the responses to all requests; empty unless the node is draining. */
     private Optional<GrpcStatusException> draining = Optional.empty();
 
@@ -181,6 +182,12 @@ final class PublishCall {
         return unanswered.stream().allMatch(PublishBurst::isSettled);
     }
 
+    /** Stops reading, so that the client neither publishes here nor moves to another node yet. */
+    void halt() {
+        isHalted = true;
+        pauseIfBehind();
+    }
+
     /** Stops reading, and ends the call with the status after the responses to all requests. */
     void drain(GrpcStatus status, String text) {
         if (unanswered.isEmpty()) {
@@ -214,6 +221,7 @@ final class PublishCall {
         // Responses that the client does not read have the smaller limit.
         boolean areHeld = !unanswered.isEmpty() && !unanswered.peek().isSettled();
         return draining.isPresent()
+                || isHalted
                 || outOfMemory
                 || unsettledMessages >= WINDOW_MESSAGES
                 || unsettledBytes >= WINDOW_BYTES

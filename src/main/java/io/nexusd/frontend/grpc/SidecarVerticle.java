@@ -96,10 +96,12 @@ public final class SidecarVerticle extends VerticleBase {
                 random,
                 encoder);
         sessions.start();
+        sessions.useBookmarks();
         acknowledgements = new AcknowledgeCalls(sessions);
         admin = new AdminCalls(vertx, bus, meters, () -> access, audit);
         bus.on(Lifecycle.READINESS_CHANGED, this::onReadiness);
         bus.on(Lifecycle.DRAINING, draining -> onDraining());
+        bus.on(Lifecycle.SEALED, () -> workers.forEach(ConnectionWorker::releasePublishers));
         bus.answer(Lifecycle.FLUSH_PUBLISHES, this::onFlushPublishes);
         bus.answer(Lifecycle.FLUSH_STREAMS, this::onFlushStreams);
         bus.on(
@@ -204,6 +206,7 @@ public final class SidecarVerticle extends VerticleBase {
 
     private Future<Flushed> onFlushStreams(Flush flush) {
         long deadlineNs = System.nanoTime() + flush.withinMs() * 1_000_000L;
+        sessions.beginDrain();
         return DrainWait.until(vertx, this::stillQueued, flush.withinMs()).compose(left -> {
             sessions.endAll(EndReason.DRAINING);
             acknowledgements.endAll(GrpcStatus.UNAVAILABLE, StatusTexts.DRAINING);

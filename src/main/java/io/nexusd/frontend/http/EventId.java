@@ -15,17 +15,31 @@ import java.util.regex.Pattern;
  * @param session the session to which the number belongs, empty for none
  * @param number the number of the last message in that session
  * @param messageId the last message, for a node that does not know the session; may be empty
+ * @param position the text of a position for every node, or empty. It follows the message after {@code %00}, where older nodes overlook it
  */
-record EventId(String subscription, String session, long number, String messageId) {
+record EventId(String subscription, String session, long number, String messageId, String position) {
     private static final Pattern WITH_POSITION =
             Pattern.compile("(.+)/([0-9a-z]{1,13})\\.([0-9]{1,18})/([0-9A-Za-z%*+._-]*)", Pattern.DOTALL);
 
+    private static final String SEPARATOR = "%00";
+
+    EventId(String subscription, String session, long number, String messageId) {
+        this(subscription, session, number, messageId, "");
+    }
+
     static EventId parse(String text) {
         Matcher matcher = WITH_POSITION.matcher(text);
-        return matcher.matches()
-                ? new EventId(
-                        matcher.group(1), matcher.group(2), Long.parseLong(matcher.group(3)), decoded(matcher.group(4)))
-                : new EventId(text, "", 0, "");
+        if (!matcher.matches()) {
+            return new EventId(text, "", 0, "");
+        }
+        String rest = matcher.group(4);
+        int at = rest.lastIndexOf(SEPARATOR);
+        return new EventId(
+                matcher.group(1),
+                matcher.group(2),
+                Long.parseLong(matcher.group(3)),
+                decoded(at < 0 ? rest : rest.substring(0, at)),
+                at < 0 ? "" : rest.substring(at + SEPARATOR.length()));
     }
 
     private static String decoded(String messageId) {
@@ -42,6 +56,7 @@ record EventId(String subscription, String session, long number, String messageI
         return session.isEmpty()
                 ? subscription
                 : subscription + "/" + session + "." + number + "/"
-                        + URLEncoder.encode(messageId, StandardCharsets.UTF_8);
+                        + URLEncoder.encode(messageId, StandardCharsets.UTF_8)
+                        + (position.isEmpty() && messageId.indexOf(0) < 0 ? "" : SEPARATOR + position);
     }
 }

@@ -34,6 +34,10 @@ final class EventSink implements SubscriberSink {
     /** Where a resumed subscription continues; empty for a new one. */
     private final Optional<Position> resumed;
 
+    /** Whether the session has resumed by a position, so that it knows all that is missing. */
+    private final boolean isPositioned;
+
+    private final EventPosition anywhere = new EventPosition();
     private Listener listener;
     /** Null for a subscription that acknowledges messages, and so resumes without a position. */
     private EventCursor cursor;
@@ -54,7 +58,9 @@ final class EventSink implements SubscriberSink {
             Executor connectionLoop,
             EventWriter writer,
             Optional<Position> resumed,
-            String lastMessageId) {
+            String lastMessageId,
+            boolean isPositioned) {
+        this.isPositioned = isPositioned;
         this.sessionLoop = sessionLoop;
         this.connectionLoop = connectionLoop;
         this.writer = writer;
@@ -106,7 +112,11 @@ final class EventSink implements SubscriberSink {
 
     private StreamEvent numbered(QueuedMessage message) {
         lastMessageId = message.envelope().messageId();
-        if (cursor != null) {
+        anywhere.onWritten(message);
+        boolean isFromLog = message.sequence() == 0
+                && message.envelope().number() != 0
+                && message.kind() != QueuedMessage.Kind.RETAINED;
+        if (cursor != null && !isFromLog) {
             cursor.written(message.envelope().topic(), message.sequence());
         }
         return new StreamEvent.Message(
@@ -120,8 +130,18 @@ final class EventSink implements SubscriberSink {
 
     @Override
     public void notice(Notice notice) {
-        StreamEvent event = notice instanceof SubscriptionInfo info ? started(info) : new StreamEvent.Other("", notice);
-        send(List.of(event), NOTICE_BYTES);
+        if (notice instanceof Notice.Checkpoint checkpoint) {
+            anywhere.set(Optional.of(checkpoint.position()));
+        } else if (notice instanceof SubscriptionInfo info) {
+            anywhere.set(info.position());
+            send(List.of(started(info.at(Optional.empty(), info.node()))), NOTICE_BYTES);
+        } else {
+            send(
+                    List.of(new StreamEvent.Other(
+                            notice instanceof Notice.Heartbeat ? id() : "",
+                            notice instanceof Notice.Gap gap ? gap.asWarning() : notice)),
+                    NOTICE_BYTES);
+        }
     }
 
     /** The first event: its id resumes where the stream began, with what is missing by then. */
@@ -135,17 +155,17 @@ final class EventSink implements SubscriberSink {
         long lost = isShared ? position.behind() : position.missing();
         boolean isKnown = position.isKnown() && info.missedMessages() != SubscriptionInfo.UNKNOWN;
         long missed = isKnown ? info.missedMessages() + lost : SubscriptionInfo.UNKNOWN;
+        missed = isPositioned ? info.missedMessages() : missed;
         cursor.missing(missed);
-        return new StreamEvent.Other(
-                id(),
-                new SubscriptionInfo(
-                        info.id(), info.filters(), missed != 0, missed, info.replayStarted(), info.members()));
+        return new StreamEvent.Other(id(), info.missing(missed));
     }
 
     private String id() {
-        return cursor == null
-                ? subscription
-                : new EventId(subscription, cursor.session(), cursor.last(), lastMessageId).toString();
+        String position = anywhere.text();
+        if (cursor == null) {
+            return position.isEmpty() ? subscription : new EventId(subscription, "0", 0, "", position).toString();
+        }
+        return new EventId(subscription, cursor.session(), cursor.last(), lastMessageId, position).toString();
     }
 
     private void send(List<StreamEvent> events, int bytes) {

@@ -46,10 +46,13 @@ public final class Subscriptions {
             Caller caller, SubscribeRequest request, String lastEventId, EventWriter writer, Executor connectionLoop) {
         sessionLoop.execute(() -> {
             try {
-                SubscribeOptions options = SubscriptionRequests.options(request);
+                SubscribeOptions options = SubscriptionRequests.options(
+                        request.toBuilder().setAcceptPositions(true).build());
                 if (lastEventId.isEmpty()) {
                     sessions.subscribe(
-                            caller, options, new EventSink(sessionLoop, connectionLoop, writer, Optional.empty(), ""));
+                            caller,
+                            options,
+                            new EventSink(sessionLoop, connectionLoop, writer, Optional.empty(), "", false));
                 } else {
                     resume(caller, options, EventId.parse(lastEventId), writer, connectionLoop);
                 }
@@ -74,11 +77,19 @@ public final class Subscriptions {
                 position.isKnown() ? position.lastSequences() : Map.of(),
                 position.lacksRetained(),
                 options.filters(),
-                options);
+                options,
+                SubscriptionRequests.position(last.position(), Map.of()),
+                position.isKnown() ? position.missing() : -1);
         sessions.resume(
                 caller,
                 resume,
-                new EventSink(sessionLoop, connectionLoop, writer, Optional.of(position), last.messageId()));
+                new EventSink(
+                        sessionLoop,
+                        connectionLoop,
+                        writer,
+                        Optional.of(position),
+                        last.messageId(),
+                        resume.position().isPresent()));
     }
 
     /** Ends a subscription. */

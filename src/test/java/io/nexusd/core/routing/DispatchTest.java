@@ -34,6 +34,7 @@ class DispatchTest {
             SELF,
             routes,
             new History(10, 1_000_000),
+            (envelope, nowNs) -> envelope,
             new StartupReplay(0, 10, 1_000_000),
             new RetainedPublishes() {
                 @Override

@@ -70,12 +70,15 @@ class RouterVerticleTest {
                         Routing.PUBLISH, new Routing.Publish(List.of(envelope("1", "a/b"), envelope("2", "x")))))
                 .onComplete(context.succeeding(published -> context.verify(() -> {
                     assertThat(published.receivers()).containsExactly(2, 0);
+                    long number = deliveries.get(0).envelope().number();
+                    assertThat(number).isPositive();
                     assertThat(deliveries)
-                            .containsExactly(
-                                    new Routing.Delivery(envelope("1", "a/b"), 1, List.of(7L), List.of(), false));
+                            .containsExactly(new Routing.Delivery(
+                                    envelope("1", "a/b").numbered(number), 1, List.of(7L), List.of(), false));
                     assertThat(forwardings)
                             .containsExactly(new Routing.Forwarding(
-                                    envelope("1", "a/b"), List.of(new Routing.Receiver(PEER, true, List.of(), 0))));
+                                    envelope("1", "a/b").numbered(number),
+                                    List.of(new Routing.Receiver(PEER, true, List.of(), 0))));
                     context.completeNow();
                 })));
     }

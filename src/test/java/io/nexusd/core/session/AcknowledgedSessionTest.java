@@ -116,7 +116,7 @@ class AcknowledgedSessionTest {
         }
 
         private Life(int seed, Random random, AcknowledgementRules fixed, boolean shared) {
-            super(null, null, null);
+            super(null, null, null, null);
             this.seed = seed;
             this.random = random;
             this.shared = shared;

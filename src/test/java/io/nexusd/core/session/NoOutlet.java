@@ -9,7 +9,7 @@ final class NoOutlet extends SessionOutlet {
     static final NoOutlet INSTANCE = new NoOutlet();
 
     private NoOutlet() {
-        super(null, null, null);
+        super(null, null, null, null);
     }
 
     @Override

@@ -26,6 +26,7 @@ class EventStreamIT {
         daemon = TestDaemon.onLoopback("event-stream")
                 .environment("NEXUSD_HISTORY_LINGER_MS", "600000")
                 .environment("NEXUSD_HISTORY_MESSAGES_PER_TOPIC", String.valueOf(KEPT))
+                .environment("NEXUSD_HISTORY_LOG_BYTES", "0")
                 .start()
                 .awaitReady();
         url = url(daemon);

@@ -1,0 +1,137 @@
+package io.nexusd.bus;
+
+import static io.nexusd.bus.Component.CORE_ROUTING;
+import static io.nexusd.bus.Component.FRONTEND_GRPC;
+
+import io.nexusd.model.Envelope;
+import io.nexusd.model.Position;
+import io.nexusd.model.note.ReplayNote.Bookmark;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** How subscriptions get the messages that they have missed from the logs of the origins. */
+public final class Recovery {
+    /** Requests the origins that a resumed subscription has to read. On a node that has just started, the reply waits for its peers. */
+    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
+    public static final Query<Position, Surveyed> SURVEY = Query.patient("recovery.survey");
+
+    /** Reads a page of a log, wherever it is. A subscription has one request in flight for each origin. */
+    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
+    public static final Query<Read, Found> READ = Query.patient("recovery.read");
+
+    /** Messages of an origin may be missing. In order with DELIVER, so it precedes every later message of that origin. */
+    @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
+    public static final Address<Interrupted> INTERRUPTED = new Address<>("recovery.interrupted");
+
+    /** The position before which every message was routed, or announced by INTERRUPTED. Sent every few seconds. */
+    @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
+    public static final Address<Position> FLOOR = new Address<>("recovery.floor");
+
+    /** The drain has ended a subscription at this position. */
+    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
+    public static final Address<Bookmark> BOOKMARK = new Address<>("recovery.bookmark");
+
+    /** Asks all members for the bookmark of a subscription. */
+    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
+    public static final Query<LookUp, LookedUp> LOOK_UP = Query.patient("recovery.look-up");
+
+    private Recovery() {}
+
+    /** The reason why messages cannot be recovered. */
+    public enum Loss {
+        /** They have left the log of their origin. */
+        EVICTED,
+        /** The node with the log was killed, or has not returned in time. */
+        NODE_LOST,
+        /** A node of the mesh keeps no log. */
+        OLDER_NODE,
+        /** The mesh cannot tell what the subscription has received. */
+        UNKNOWN_POSITION
+    }
+
+    /**
+     * The origins that may have messages after a position.
+     *
+     * @param isComplete false if the mesh has forgotten one of them
+     */
+    public record Surveyed(List<String> origins, boolean isComplete) {
+        public Surveyed {
+            origins = List.copyOf(origins);
+        }
+    }
+
+    /**
+     * A request for the matching messages of an origin with numbers above {@code after}.
+     *
+     * @param awayNs for how long the log has been out of reach; 0 while the subscription holds back other messages for it
+     */
+    public record Read(String origin, List<String> filters, long after, int maxBytes, long awayNs) {
+        public Read {
+            filters = List.copyOf(filters);
+        }
+    }
+
+    /** How a read has ended. */
+    public enum Progress {
+        /** The log has to be read again. */
+        MORE,
+        /** Later messages arrive as they are published. */
+        LIVE,
+        /** The origin has drained, and has no later messages. */
+        SEALED,
+        /** The log is out of reach at present. */
+        AWAY,
+        /** The log cannot be read any more. */
+        LOST
+    }
+
+    /**
+     * The result of a read.
+     *
+     * @param through the number up to which the log was read; for a lost one the clock of the mesh, or 0 if the loss may recur
+     * @param lostThrough with an eviction, the last matching number that has left the log
+     */
+    public record Found(
+            Progress progress, List<Envelope> messages, long through, Optional<Loss> loss, long lostThrough) {
+        public Found {
+            messages = List.copyOf(messages);
+        }
+
+        /** A result without messages and without a loss. */
+        public static Found nothing(Progress progress, long through) {
+            return new Found(progress, List.of(), through, Optional.empty(), 0);
+        }
+
+        public static Found lost(Loss loss, long clock) {
+            return new Found(Progress.LOST, List.of(), clock, Optional.of(loss), 0);
+        }
+    }
+
+    /**
+     * An origin of which messages may be missing.
+     *
+     * @param topics filters that cover these messages
+     * @param intactThrough the last number that this node has received from it, 0 for none
+     * @param absentSince where it returns after the floor may have passed its messages, the clock before it was lost; otherwise the largest number
+     */
+    public record Interrupted(String origin, List<String> topics, long intactThrough, long absentSince) {
+        public Interrupted {
+            topics = List.copyOf(topics);
+        }
+    }
+
+    /**
+     * A request for a bookmark, with what the application states to have received.
+     *
+     * @param awaitsPeers whether a node that has just started waits until another one dials it
+     */
+    public record LookUp(String key, String lastMessageId, Map<String, Long> lastSequences, boolean awaitsPeers) {
+        public LookUp {
+            lastSequences = Map.copyOf(lastSequences);
+        }
+    }
+
+    /** The newest bookmark, if a member has one. */
+    public record LookedUp(Optional<Bookmark> bookmark) {}
+}

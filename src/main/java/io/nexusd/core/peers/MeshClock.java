@@ -1,0 +1,70 @@
+package io.nexusd.core.peers;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.LongSupplier;
+
+/**
+ * The clock that numbers messages, in nanoseconds. It starts at the wall clock, runs with the monotonic one, and jumps forward to any
+ * later reading of another node. So the nodes of a mesh agree within the delay of a note, whatever their wall clocks do. Not thread-safe.
+ */
+public final class MeshClock {
+    private static final long LARGE_JUMP_NS = 1_000_000_000L;
+    private static final int MAX_JUMPS = 64;
+    /** The year 2200. Later readings are ignored, so that no peer can make the numbers overflow. */
+    private static final long LATEST = 7_258_118_400L * 1_000_000_000L;
+
+    private record Jump(long atNs, long byNs) {}
+
+    private final LongSupplier monotonic;
+    private final Deque<Jump> jumps = new ArrayDeque<>();
+    private long offsetNs;
+    private long last;
+
+    public MeshClock(LongSupplier monotonic, long wallNs) {
+        this.monotonic = monotonic;
+        offsetNs = wallNs - monotonic.getAsLong();
+    }
+
+    /** The monotonic clock of this process, for durations. */
+    public long nowNs() {
+        return monotonic.getAsLong();
+    }
+
+    /** A reading that is greater than all earlier ones. */
+    public long next() {
+        return next(nowNs());
+    }
+
+    /** As {@link #next()}, for callers that read the monotonic clock once for many messages. */
+    public long next(long nowNs) {
+        last = Math.max(last + 1, nowNs + offsetNs);
+        return last;
+    }
+
+    /** Makes later readings greater than that of another node. */
+    public void observe(long reading) {
+        long nowNs = nowNs();
+        long aheadNs = reading - nowNs - offsetNs;
+        if (reading > 0 && reading < LATEST && aheadNs > 0) {
+            offsetNs += aheadNs;
+            last = Math.max(last, reading);
+            if (aheadNs > LARGE_JUMP_NS) {
+                jumps.add(new Jump(nowNs, aheadNs));
+                if (jumps.size() > MAX_JUMPS) {
+                    jumps.remove();
+                }
+            }
+        }
+    }
+
+    /** The reading of some time ago. A jump since then does not make messages look older. */
+    public long ago(long durationNs) {
+        long thenNs = nowNs() - durationNs;
+        long reading = thenNs + offsetNs;
+        for (Jump jump : jumps) {
+            reading -= jump.atNs() - thenNs > 0 ? jump.byNs() : 0;
+        }
+        return Math.max(0, reading);
+    }
+}

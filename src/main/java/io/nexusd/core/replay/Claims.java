@@ -1,0 +1,115 @@
+package io.nexusd.core.replay;
+
+import io.nexusd.bus.Recovery.LookUp;
+import io.nexusd.core.peers.NotePeers;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.note.ReplayNote.Bookmark;
+import io.nexusd.model.note.ReplayNote.Claim;
+import io.nexusd.model.note.ReplayNote.Claimed;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** The searches for bookmarks: those of this node, which ask every member, and its answers to others. Does no I/O. Not thread-safe. */
+final class Claims {
+    /** A client can be here before its draining node has ended its subscription. That node delays its answer this long. */
+    private static final long DRAIN_WAIT_NS = 1_000_000_000L;
+
+    private static final int MAX_DELAYED = 16_384;
+
+    private static final class Search {
+        private final Claim claim;
+        private final Consumer<Optional<Bookmark>> reply;
+        private final long untilNs;
+        private final Set<NodeId> asked = new HashSet<>();
+        private final Set<NodeId> awaited = new HashSet<>();
+        private final List<Bookmark> found = new ArrayList<>();
+
+        Search(Claim claim, Consumer<Optional<Bookmark>> reply, long untilNs) {
+            this.claim = claim;
+            this.reply = reply;
+            this.untilNs = untilNs;
+        }
+    }
+
+    private record Delayed(NodeId from, Claim claim, long untilNs) {}
+
+    private final NotePeers peers;
+    private final Bookmarks bookmarks;
+    private final Map<Long, Search> searches = new LinkedHashMap<>();
+    private final List<Delayed> delayed = new ArrayList<>();
+    private long lastId;
+
+    Claims(NotePeers peers, Bookmarks bookmarks) {
+        this.peers = peers;
+        this.bookmarks = bookmarks;
+    }
+
+    void search(LookUp wanted, Consumer<Optional<Bookmark>> reply) {
+        Claim claim = new Claim(++lastId, wanted.key(), wanted.lastMessageId(), wanted.lastSequences());
+        searches.put(claim.id(), new Search(claim, reply, peers.clock().nowNs() + NotePeers.PATIENCE_NS));
+    }
+
+    void onClaim(NodeId from, Claim claim) {
+        boolean mayCome = peers.isDraining(peers.self()) && delayed.size() < MAX_DELAYED;
+        delayed.add(new Delayed(from, claim, peers.clock().nowNs() + (mayCome ? DRAIN_WAIT_NS : 0)));
+    }
+
+    void onClaimed(NodeId from, Claimed answer) {
+        Search search = searches.get(answer.id());
+        if (search != null && search.awaited.remove(from)) {
+            answer.bookmark().ifPresent(search.found::add);
+        }
+    }
+
+    /** Asks all members again, because notes were lost or bookmarks have moved. */
+    void repeat() {
+        searches.values().forEach(search -> search.asked.clear());
+    }
+
+    /**
+     * Sends and answers what the present state allows; returns whether anything remains.
+     *
+     * @param expectsPeers whether further members will be reachable in a moment
+     */
+    boolean advance(BooleanSupplier expectsPeers) {
+        long nowNs = peers.clock().nowNs();
+        delayed.removeIf(one -> {
+            Optional<Bookmark> bookmark = bookmarks.take(one.claim());
+            boolean isDue = bookmark.isPresent() || one.untilNs() - nowNs <= 0;
+            if (isDue) {
+                peers.send(one.from(), new Claimed(one.claim().id(), bookmark));
+            }
+            return isDue;
+        });
+        if (!searches.isEmpty()) {
+            List<NodeId> reachable = peers.reachable();
+            boolean isMoreExpected = expectsPeers.getAsBoolean();
+            searches.values().removeIf(search -> isAnswered(search, reachable, isMoreExpected, nowNs));
+        }
+        return !searches.isEmpty() || !delayed.isEmpty();
+    }
+
+    private boolean isAnswered(Search search, List<NodeId> reachable, boolean isMoreExpected, long nowNs) {
+        bookmarks.take(search.claim).ifPresent(search.found::add);
+        search.awaited.removeIf(id -> !peers.isReachable(id));
+        for (NodeId id : reachable) {
+            if (search.asked.add(id)) {
+                search.awaited.add(id);
+                peers.send(id, search.claim);
+            }
+        }
+        boolean isDone = search.untilNs - nowNs <= 0
+                || (search.awaited.isEmpty() && !(isMoreExpected && search.found.isEmpty()));
+        if (isDone) {
+            search.reply.accept(search.found.stream().reduce(Bookmarks::newer));
+        }
+        return isDone;
+    }
+}

@@ -1,0 +1,99 @@
+package io.nexusd.core.replay;
+
+import io.nexusd.bus.Recovery.Interrupted;
+import io.nexusd.model.Position;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The {@link Position} of a subscription while it receives messages. Not thread-safe. */
+public final class Cursor {
+    /** Changes with each message, without a new entry in the map. */
+    private static final class Last {
+        private long number;
+    }
+
+    private final Map<String, Last> byOrigin = new HashMap<>();
+    private final Map<String, Long> reported;
+    private final long start;
+    private long floor;
+    /** The origin of the last message, and its entry; most messages follow one of the same origin. */
+    private String origin = "";
+
+    private Last last;
+
+    public Cursor(Position position) {
+        start = position.floor();
+        floor = start;
+        reported = new HashMap<>(position.reported());
+        position.numbers().forEach(this::advance);
+    }
+
+    /** Moves past a number; false if the subscription has it already. */
+    public boolean advance(String source, long number) {
+        if (last == null || !source.equals(origin)) {
+            origin = source;
+            last = byOrigin.computeIfAbsent(source, unknown -> new Last());
+        }
+        boolean isNew = number > last.number;
+        if (isNew) {
+            last.number = number;
+        }
+        return isNew;
+    }
+
+    /** Moves back, so that the messages after a number are new. */
+    public void rewind(String source, long number) {
+        if (from(source) > number) {
+            byOrigin.computeIfAbsent(source, unknown -> new Last()).number = number;
+        }
+    }
+
+    /** The number after which the subscription needs the messages of an origin. */
+    public long from(String source) {
+        Last known = byOrigin.get(source);
+        return known == null ? floor : known.number;
+    }
+
+    /** The number after which the messages of an interrupted origin have not been offered to the subscription. */
+    public long from(Interrupted event) {
+        long own = byOrigin.containsKey(event.origin())
+                ? from(event.origin())
+                : Math.max(start, Math.min(floor, event.absentSince()));
+        return Math.max(own, event.intactThrough());
+    }
+
+    /** Whether the loss of an origin was reported. */
+    public boolean isReported(String source) {
+        return reported.containsKey(source);
+    }
+
+    /** Notes the report of a lost origin at this reading of the clock, or with 0 that it has returned. */
+    public void setReported(String source, long clock) {
+        if (clock > 0) {
+            reported.put(source, clock);
+        } else {
+            reported.remove(source);
+        }
+    }
+
+    /** Replaces the entries up to a number, which the subscription must have passed for every origin. */
+    public void raiseFloor(long number) {
+        if (number > floor) {
+            floor = number;
+            byOrigin.values().removeIf(entry -> entry.number <= number);
+            reported.values().removeIf(clock -> clock <= number);
+            last = null;
+        }
+    }
+
+    public long floor() {
+        return floor;
+    }
+
+    /** The position, with the cluster, home and flags of {@code node}. */
+    public Position position(Position node) {
+        Map<String, Long> numbers = new HashMap<>();
+        byOrigin.forEach((source, entry) -> numbers.put(source, entry.number));
+        return new Position(node.cluster(), node.home(), floor, numbers, reported, node.flags());
+    }
+}

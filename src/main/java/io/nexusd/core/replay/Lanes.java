@@ -1,0 +1,187 @@
+package io.nexusd.core.replay;
+
+import io.nexusd.bus.Recovery.Found;
+import io.nexusd.bus.Recovery.Progress;
+import io.nexusd.model.Envelope;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * The logs that one subscription is reading, a lane for each origin. Messages are released up to the frontier, the number through which
+ * every lane has been read, so they can be merged by number and a publisher that has moved keeps its order. A lane reads its next page
+ * when the last one is released, so the subscriber sets the pace. Does no I/O. Not thread-safe.
+ */
+public final class Lanes {
+    private static final long RETRY_NS = 250_000_000L;
+
+    private enum State {
+        /** Newer messages of all origins wait for this lane. */
+        BEHIND,
+        /** Its later messages arrive live. */
+        CAUGHT_UP,
+        /** Its log is out of reach. Other origins continue. */
+        AWAY
+    }
+
+    private static final class Lane {
+        private final String origin;
+        private final long start;
+        private final Deque<Envelope> page = new ArrayDeque<>();
+        private State state = State.BEHIND;
+        private long through;
+        private long lostThrough;
+        private boolean isReading;
+        /** Whether live messages went missing during the read, so that its answer cannot end the lane. */
+        private boolean isOutdated;
+        /** Whether the position moves to the end of the lane, because the log could not answer the same question again. */
+        private boolean skips;
+
+        private long awaySinceNs;
+        private long askedNs;
+
+        Lane(String origin, long start) {
+            this.origin = origin;
+            this.start = start;
+            through = start;
+        }
+    }
+
+    /** Reads a page, and passes on the result in a later turn. */
+    @FunctionalInterface
+    public interface Reader {
+        void read(String origin, long after, long awayNs, Consumer<Found> reply);
+    }
+
+    /** Notified of each result after it was applied. */
+    @FunctionalInterface
+    public interface Observer {
+        void onFound(String origin, Found found, boolean isNewLoss);
+    }
+
+    private final Map<String, Lane> lanes = new LinkedHashMap<>();
+    private final Reader reader;
+    private final Observer observer;
+
+    public Lanes(Reader reader, Observer observer) {
+        this.reader = reader;
+        this.observer = observer;
+    }
+
+    /** Makes sure that the messages of an origin after this number are read, up to the present. */
+    public void open(String origin, long after) {
+        Lane lane = lanes.get(origin);
+        if (lane == null || after < lane.start) {
+            lanes.put(origin, new Lane(origin, after));
+        } else {
+            lane.state = State.BEHIND;
+            lane.isOutdated = true;
+        }
+    }
+
+    /** Reads every lane from its start again. */
+    public void restart() {
+        lanes.replaceAll((origin, lane) -> new Lane(origin, lane.start));
+    }
+
+    public void clear() {
+        lanes.clear();
+    }
+
+    public boolean isEmpty() {
+        return lanes.isEmpty();
+    }
+
+    public int size() {
+        return lanes.size();
+    }
+
+    public boolean has(String origin) {
+        return lanes.containsKey(origin);
+    }
+
+    /** Whether live messages have to wait. */
+    public boolean isActive() {
+        return !lanes.isEmpty() && lanes.values().stream().anyMatch(lane -> lane.state != State.AWAY);
+    }
+
+    /** Whether a live message would overtake earlier ones of its origin. The lane reads it later. */
+    public boolean isPremature(Envelope message) {
+        Lane lane = lanes.isEmpty() ? null : lanes.get(message.source());
+        return lane != null && lane.state == State.AWAY && message.number() > lane.through;
+    }
+
+    /** Requests the pages that are due. */
+    public void request(long nowNs) {
+        for (Lane lane : lanes.values()) {
+            boolean isAway = lane.state == State.AWAY;
+            if (!lane.isReading
+                    && lane.page.isEmpty()
+                    && (isAway ? nowNs - lane.askedNs >= RETRY_NS : lane.state == State.BEHIND)) {
+                lane.isReading = true;
+                lane.isOutdated = false;
+                lane.askedNs = nowNs;
+                lane.awaySinceNs = isAway ? lane.awaySinceNs : nowNs;
+                reader.read(lane.origin, lane.through, nowNs - lane.awaySinceNs, found -> onFound(lane, found));
+            }
+        }
+    }
+
+    private void onFound(Lane lane, Found found) {
+        if (lanes.get(lane.origin) != lane) {
+            return;
+        }
+        boolean isNewLoss = found.loss().isPresent();
+        boolean isFinal = !lane.isOutdated;
+        if (found.progress() != Progress.AWAY && found.progress() != Progress.LOST) {
+            isNewLoss &= found.lostThrough() > lane.lostThrough;
+            isFinal &= lane.state != State.AWAY && found.progress() != Progress.MORE;
+            lane.lostThrough = found.lostThrough();
+            lane.skips |= isNewLoss || found.progress() == Progress.SEALED;
+            lane.page.addAll(found.messages());
+            lane.through = found.through();
+        } else {
+            isNewLoss &= isFinal;
+        }
+        lane.isReading = false;
+        lane.state = !isFinal ? State.BEHIND : found.progress() == Progress.AWAY ? State.AWAY : State.CAUGHT_UP;
+        observer.onFound(lane.origin, found, isNewLoss);
+    }
+
+    /** The number up to which no lane lacks a message; the largest one when all have caught up. */
+    public long frontier() {
+        return lanes.values().stream()
+                .filter(lane -> lane.state == State.BEHIND)
+                .mapToLong(lane -> lane.through)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Removes the messages up to the frontier. */
+    public List<Envelope> release(long frontier) {
+        List<Envelope> released = new ArrayList<>();
+        for (Lane lane : lanes.values()) {
+            while (!lane.page.isEmpty() && lane.page.peek().number() <= frontier) {
+                released.add(lane.page.remove());
+            }
+        }
+        return released;
+    }
+
+    /** Closes the lanes that have caught up. Returns the numbers to which the position moves after their messages, by origin. */
+    public Map<String, Long> close() {
+        Map<String, Long> ends = new HashMap<>();
+        lanes.values().removeIf(lane -> {
+            if (lane.state == State.CAUGHT_UP && lane.skips) {
+                ends.put(lane.origin, lane.through);
+            }
+            return lane.state == State.CAUGHT_UP;
+        });
+        return ends;
+    }
+}

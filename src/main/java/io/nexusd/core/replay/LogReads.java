@@ -1,0 +1,179 @@
+package io.nexusd.core.replay;
+
+import io.nexusd.bus.Recovery.Found;
+import io.nexusd.bus.Recovery.Loss;
+import io.nexusd.bus.Recovery.Progress;
+import io.nexusd.bus.Recovery.Read;
+import io.nexusd.core.peers.MeshClock;
+import io.nexusd.core.peers.NotePeers;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.Packed;
+import io.nexusd.model.note.ReplayNote.Fetch;
+import io.nexusd.model.note.ReplayNote.Page;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The reads of local subscriptions. Sends each to a holder of its log, or decides that the log is away or lost. Does no I/O. Not thread-safe. */
+final class LogReads {
+    /** The unanswered fetches from one origin. They bound what its holder queues for this node. */
+    private static final int WINDOW = 16;
+
+    private static final class Pending {
+        private final Read read;
+        private final Consumer<Found> reply;
+        private NodeId askedOf;
+
+        Pending(Read read, Consumer<Found> reply) {
+            this.read = read;
+            this.reply = reply;
+        }
+    }
+
+    /** The reads of one origin; at most one for each subscription. */
+    private static final class Reads {
+        private final Deque<Pending> waiting = new ArrayDeque<>();
+        private final Map<Long, Pending> asked = new LinkedHashMap<>();
+        private long progressNs;
+    }
+
+    private final NotePeers peers;
+    private final MeshClock clock;
+    private final Origins origins;
+    private final LogStore logs;
+    private final Supplier<ReplayLimits> limits;
+    private final Map<String, Reads> byOrigin = new LinkedHashMap<>();
+    private long lastId;
+
+    LogReads(NotePeers peers, Origins origins, LogStore logs, Supplier<ReplayLimits> limits) {
+        this.peers = peers;
+        this.clock = peers.clock();
+        this.origins = origins;
+        this.logs = logs;
+        this.limits = limits;
+    }
+
+    void read(Read read, Consumer<Found> reply) {
+        Reads reads = byOrigin.computeIfAbsent(read.origin(), id -> new Reads());
+        reads.waiting.add(new Pending(read, reply));
+        if (!advance(read.origin(), reads)) {
+            byOrigin.remove(read.origin());
+        }
+    }
+
+    void onPage(NodeId from, Page page) {
+        for (Reads reads : byOrigin.values()) {
+            Pending pending = reads.asked.get(page.id());
+            if (pending != null && from.equals(pending.askedOf)) {
+                reads.asked.remove(page.id());
+                reads.progressNs = clock.nowNs();
+                pending.reply.accept(found(pending.read, page));
+                return;
+            }
+        }
+    }
+
+    /** Repeats the fetches from a member, because notes were lost. */
+    void onReset(NodeId peer) {
+        byOrigin.values()
+                .forEach(reads -> reads.asked
+                        .values()
+                        .removeIf(pending -> peer.equals(pending.askedOf) && reads.waiting.add(pending)));
+    }
+
+    /** Sends and answers what the present state allows; returns whether reads remain. */
+    boolean advance() {
+        byOrigin.entrySet().removeIf(entry -> !advance(entry.getKey(), entry.getValue()));
+        return !byOrigin.isEmpty();
+    }
+
+    private boolean advance(String id, Reads reads) {
+        long stalledNs = clock.nowNs() - reads.progressNs;
+        reads.asked
+                .values()
+                .removeIf(pending -> peers.isReachable(pending.askedOf)
+                        ? isTimedOut(pending, stalledNs)
+                        : reads.waiting.add(pending));
+        Origin origin = origins.get(id);
+        Optional<NodeId> holder = origin == null
+                ? Optional.empty()
+                : origin.holders.stream().filter(peers::isReachable).min(Comparator.comparing(peers::isDraining));
+        for (int left = reads.waiting.size(); left > 0 && reads.asked.size() < WINDOW; left--) {
+            Pending pending = reads.waiting.remove();
+            Optional<Found> known = withoutFetch(origin, pending.read, holder.isPresent());
+            if (known.isPresent()) {
+                pending.reply.accept(known.get());
+            } else if (holder.isEmpty()) {
+                reads.waiting.add(pending);
+            } else {
+                reads.progressNs = reads.asked.isEmpty() ? clock.nowNs() : reads.progressNs;
+                pending.askedOf = holder.get();
+                reads.asked.put(++lastId, pending);
+                peers.send(pending.askedOf, fetch(pending.read));
+            }
+        }
+        return !reads.waiting.isEmpty() || !reads.asked.isEmpty();
+    }
+
+    /** Answers a read whose holder does not. One that holds back no other messages waits longer, for the sake of slow links. */
+    private boolean isTimedOut(Pending pending, long stalledNs) {
+        boolean isOver = stalledNs
+                > (pending.read.awayNs() == 0
+                        ? NotePeers.PATIENCE_NS
+                        : limits.get().floorLagNs());
+        if (isOver) {
+            pending.reply.accept(unreachable(pending.read.awayNs() + stalledNs));
+        }
+        return isOver;
+    }
+
+    private Optional<Found> withoutFetch(Origin origin, Read read, boolean isReachable) {
+        if (origin == null) {
+            return Optional.of(Found.lost(Loss.NODE_LOST, clock.next()));
+        }
+        if (origin.holders.contains(peers.self())) {
+            return Optional.of(found(read, logs.read(fetch(read), true)));
+        }
+        boolean isExpected = origins.isExpected(origin);
+        boolean hasEnded = origin.sealedAt > 0 || (origin.isGivenUp && !isExpected);
+        if (hasEnded && (read.after() >= origin.end() || !origin.mayMatch(read.filters()))) {
+            return Optional.of(Found.nothing(Progress.LIVE, read.after()));
+        }
+        if (origin.isOlder) {
+            return Optional.of(Found.lost(Loss.OLDER_NODE, origin.isGivenUp ? clock.next() : 0));
+        }
+        if (isReachable || (isExpected && origin.mayMatch(read.filters()))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                origin.isGivenUp && !isExpected
+                        ? Found.lost(Loss.NODE_LOST, clock.next())
+                        : unreachable(read.awayNs()));
+    }
+
+    private Found unreachable(long awayNs) {
+        return awayNs > limits.get().floorLagNs() ? Found.lost(Loss.NODE_LOST, 0) : Found.nothing(Progress.AWAY, 0);
+    }
+
+    private Fetch fetch(Read read) {
+        return new Fetch(lastId, read.origin(), read.filters(), read.after(), read.maxBytes());
+    }
+
+    private Found found(Read read, Page page) {
+        Origin origin = origins.get(read.origin());
+        boolean isSealed = origin != null && origin.sealedAt > 0;
+        Progress progress = !page.isComplete() ? Progress.MORE : isSealed ? Progress.SEALED : Progress.LIVE;
+        Optional<Loss> loss = page.evictedThrough() > read.after() ? Optional.of(Loss.EVICTED) : Optional.empty();
+        return new Found(
+                progress,
+                page.messages().stream().map(Packed::unpack).toList(),
+                page.through(),
+                loss,
+                page.evictedThrough());
+    }
+}

@@ -1,0 +1,128 @@
+package io.nexusd.core.replay;
+
+import io.nexusd.core.peers.MeshClock;
+import io.nexusd.core.peers.NotePeers;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.note.ReplayNote.Fetch;
+import io.nexusd.model.note.ReplayNote.Hole;
+import io.nexusd.model.note.ReplayNote.Page;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiPredicate;
+
+/** The logs that this node holds, its own and inherited ones, and the fetches of other nodes from them. Does no I/O. Not thread-safe. */
+final class LogStore {
+    private static final int MAX_PAGE_BYTES = 1024 * 1024;
+    /** A fetch waits this long for the interest of its node. Then it is answered, and repeated. */
+    private static final long INTEREST_WAIT_NS = 500_000_000L;
+
+    private static final int MAX_WAITING = 16_384;
+
+    private record Request(NodeId from, Fetch fetch, long untilNs) {}
+
+    private final NotePeers peers;
+    private final MeshClock clock;
+    private final BiPredicate<NodeId, List<String>> isRouted;
+    private final Map<String, OriginLog> inherited = new LinkedHashMap<>();
+    private final List<Request> waiting = new ArrayList<>();
+    /** Fetches that were answered as complete just now, perhaps by an interest that an outdated one is about to replace. */
+    private final Deque<Request> completed = new ArrayDeque<>();
+
+    private OriginLog own;
+
+    /** Creates a store that asks {@code isRouted} whether this node forwards the messages of filters to a peer. */
+    LogStore(NotePeers peers, BiPredicate<NodeId, List<String>> isRouted) {
+        this.peers = peers;
+        this.clock = peers.clock();
+        this.isRouted = isRouted;
+        clear();
+    }
+
+    void clear() {
+        own = new OriginLog(peers.self().value());
+        inherited.clear();
+    }
+
+    OriginLog own() {
+        return own;
+    }
+
+    Map<String, OriginLog> inherited() {
+        return inherited;
+    }
+
+    /** Reads a log of this node. One that it no longer holds has lost everything. */
+    Page read(Fetch fetch, boolean isLive) {
+        OriginLog log = fetch.origin().equals(peers.self().value()) ? own : inherited.get(fetch.origin());
+        long head = clock.next();
+        return log == null ? new Page(fetch.id(), List.of(), head, head, true) : log.read(fetch, head, isLive);
+    }
+
+    void onFetch(NodeId from, Fetch asked) {
+        Fetch fetch = new Fetch(
+                asked.id(), asked.origin(), asked.filters(), asked.after(), Math.min(MAX_PAGE_BYTES, asked.maxBytes()));
+        Request request = new Request(from, fetch, clock.nowNs() + INTEREST_WAIT_NS);
+        if (!answer(request, waiting.size() >= MAX_WAITING)) {
+            waiting.add(request);
+        }
+    }
+
+    private boolean answer(Request request, boolean isDue) {
+        boolean isOwn = request.fetch().origin().equals(peers.self().value());
+        boolean isLive = !isOwn || isRouted.test(request.from(), request.fetch().filters());
+        if (isLive || isDue) {
+            Page page = read(request.fetch(), isLive);
+            peers.send(request.from(), page);
+            if (isOwn && page.isComplete()) {
+                completed.add(new Request(request.from(), request.fetch(), clock.nowNs() + NotePeers.PATIENCE_NS));
+                if (completed.size() > MAX_WAITING) {
+                    completed.remove();
+                }
+            }
+        }
+        return isLive || isDue;
+    }
+
+    /** The routes to a peer have changed. */
+    void onInterest(NodeId peer) {
+        if (completed.removeIf(request -> request.from().equals(peer)
+                && !isRouted.test(peer, request.fetch().filters()))) {
+            peers.send(peer, new Hole());
+        }
+        waiting.removeIf(request -> request.from().equals(peer) && answer(request, false));
+    }
+
+    /** Answers the fetches that have waited long enough; returns whether others wait. */
+    boolean answerDue() {
+        waiting.removeIf(request -> request.untilNs() - clock.nowNs() <= 0 && answer(request, true));
+        return !waiting.isEmpty();
+    }
+
+    /** Applies the limits of age and size. */
+    void trim(ReplayLimits limits) {
+        completed.removeIf(request -> request.untilNs() - clock.nowNs() <= 0);
+        long oldest = clock.ago(limits.logAgeNs());
+        own.removeThrough(oldest);
+        inherited.values().forEach(log -> log.removeThrough(oldest));
+        shrink(List.of(own), limits.logBytes());
+        shrink(inherited.values(), limits.logBytes());
+    }
+
+    /** Takes from the largest of some logs until they fit together. */
+    static void shrink(Collection<OriginLog> logs, long maxBytes) {
+        while (bytes(logs) > maxBytes) {
+            Collections.max(logs, Comparator.comparingLong(OriginLog::bytes)).displace();
+        }
+    }
+
+    static long bytes(Collection<OriginLog> logs) {
+        return logs.stream().mapToLong(OriginLog::bytes).sum();
+    }
+}

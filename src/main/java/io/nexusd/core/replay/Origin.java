@@ -1,0 +1,61 @@
+package io.nexusd.core.replay;
+
+import io.nexusd.model.NodeId;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** What this node knows about one origin. {@link Origins} changes it. */
+final class Origin {
+    /** Each new element of the cover costs a note to every member. */
+    private static final int ANNOUNCED_TOPICS = 128;
+
+    final String id;
+    final TopicCover topics = new TopicCover(ANNOUNCED_TOPICS);
+    /** The nodes that have its log; two during a handover. */
+    final Set<NodeId> holders = new LinkedHashSet<>();
+
+    /** The last number that was forwarded to this node. */
+    long received;
+    /** The end of its log if it has drained, otherwise 0. */
+    long sealedAt;
+    /** The clock of the mesh when it lost its last holder, 0 while it has one. */
+    long lostAt;
+    /** See {@link io.nexusd.bus.Recovery.Interrupted#absentSince}. */
+    long absentSince = Long.MAX_VALUE;
+
+    long endedNs;
+    /** When it last gained or lost a holder. */
+    long changedNs;
+    /** Until then, subscriptions hold back newer messages, because its log will probably come within reach. */
+    long expectedUntilNs;
+
+    boolean isOlder;
+    /** Whether it fell silent on an open connection, so that it may have published on topics that it could not announce. */
+    boolean isSilent;
+    /** Whether its host has refused a connection, so that its process has probably ended. */
+    boolean isRefused;
+
+    boolean isGivenUp;
+    /** Whether another member's report of it was acted on since it last had a holder. */
+    boolean isVouchedFor;
+
+    Origin(String id, long nowNs) {
+        this.id = id;
+        changedNs = nowNs;
+        expectedUntilNs = nowNs;
+    }
+
+    /** A number that its messages are taken not to exceed; the largest one while it runs. */
+    long end() {
+        return sealedAt > 0 ? sealedAt : isGivenUp ? lostAt : Long.MAX_VALUE;
+    }
+
+    boolean hasUnknownTopics() {
+        return isOlder || (isSilent && sealedAt == 0);
+    }
+
+    boolean mayMatch(List<String> filters) {
+        return hasUnknownTopics() || topics.highest(filters) > 0;
+    }
+}

@@ -1,0 +1,302 @@
+package io.nexusd.core.replay;
+
+import io.nexusd.bus.Membership;
+import io.nexusd.bus.Recovery.Found;
+import io.nexusd.bus.Recovery.Interrupted;
+import io.nexusd.bus.Recovery.LookUp;
+import io.nexusd.bus.Recovery.Read;
+import io.nexusd.bus.Recovery.Surveyed;
+import io.nexusd.core.peers.MeshClock;
+import io.nexusd.core.peers.NotePeers;
+import io.nexusd.model.Envelope;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.Packed;
+import io.nexusd.model.Position;
+import io.nexusd.model.note.ReplayNote;
+import io.nexusd.model.note.ReplayNote.Bequest;
+import io.nexusd.model.note.ReplayNote.Bookmark;
+import io.nexusd.model.note.ReplayNote.Claim;
+import io.nexusd.model.note.ReplayNote.Claimed;
+import io.nexusd.model.note.ReplayNote.Fetch;
+import io.nexusd.model.note.ReplayNote.Hole;
+import io.nexusd.model.note.ReplayNote.Inherited;
+import io.nexusd.model.note.ReplayNote.Page;
+import io.nexusd.model.note.ReplayNote.Status;
+import io.nexusd.model.note.ReplayNote.Step;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+
+/**
+ * The part of a node in the recovery of messages: it numbers and keeps what is published here, serves the logs that it holds, and reads
+ * those of others for local subscriptions. After each input the caller invokes {@link #advance}. Callbacks must not call back into this
+ * class. Does no I/O. Not thread-safe.
+ */
+public final class ReplayNode {
+    /** Monotonic clocks drift by a few milliseconds in this time at most. */
+    private static final long CLOCK_INTERVAL_NS = 30_000_000_000L;
+
+    private record AfterStart(boolean expectsPeers, Runnable action) {}
+
+    private final NotePeers peers;
+    private final MeshClock clock;
+    private final Origins origins;
+    private final LogStore logs;
+    private final LogReads reads;
+    private final Bookmarks bookmarks = new Bookmarks();
+    private final Claims claims;
+    private final LogHandover handover;
+    /** The members whose interest is known. */
+    private final Set<NodeId> routed = new HashSet<>();
+    /** The members that have not yet repeated the seal of this node. */
+    private final Set<NodeId> unaware = new HashSet<>();
+    /** At most one for each subscription. */
+    private final List<AfterStart> afterStart = new ArrayList<>();
+
+    private ReplayLimits limits;
+    private int cluster;
+    private long lastNumber;
+    private long clockSentNs;
+
+    /**
+     * Creates the state of a node that has just started.
+     *
+     * @param isRouted whether this node forwards the messages of all these filters to a peer
+     */
+    public ReplayNode(
+            NotePeers peers,
+            String clusterId,
+            ReplayLimits limits,
+            BiPredicate<NodeId, List<String>> isRouted,
+            Consumer<Interrupted> interruptions) {
+        this.peers = peers;
+        this.clock = peers.clock();
+        this.limits = limits;
+        cluster = clusterId.hashCode();
+        origins = new Origins(peers, interruptions);
+        logs = new LogStore(peers, isRouted);
+        reads = new LogReads(peers, origins, logs, () -> this.limits);
+        claims = new Claims(peers, bookmarks);
+        handover = new LogHandover(peers, origins, logs, bookmarks);
+        clockSentNs = clock.nowNs();
+    }
+
+    public void setLimits(ReplayLimits changed) {
+        limits = changed;
+    }
+
+    /** Sets the cluster. The messages of one cluster are never replayed in another. */
+    public void setCluster(String clusterId) {
+        if (cluster != clusterId.hashCode()) {
+            cluster = clusterId.hashCode();
+            logs.clear();
+            origins.clear();
+            bookmarks.removeBefore(Long.MAX_VALUE);
+        }
+    }
+
+    /** Numbers a message that is published here, and keeps it. */
+    public Envelope append(Envelope message, long nowNs) {
+        lastNumber = clock.next(nowNs);
+        Envelope numbered = message.numbered(lastNumber);
+        if (logs.own().append(numbered, limits.logBytes())) {
+            origins.onOwnTopic(message.topic());
+        }
+        return numbered;
+    }
+
+    /** The matching messages of this node after a number, as far as its log has them. */
+    public List<Packed> publishedAfter(long number, String filter) {
+        return logs.read(new Fetch(0, peers.self().value(), List.of(filter), number, Integer.MAX_VALUE), true)
+                .messages();
+    }
+
+    /** Notes the last numbered message of a burst that its origin has forwarded. */
+    public void onForwarded(Envelope message) {
+        clock.observe(message.number());
+        Origin origin = origins.get(message.source());
+        if (origin != null) {
+            origin.received = Math.max(origin.received, message.number());
+        }
+    }
+
+    /** The position of a subscription that begins now. */
+    public Position start() {
+        return position(clock.next());
+    }
+
+    /** The position before which a subscription that is up to date needs no entries. */
+    public Position floor() {
+        return position(clock.ago(limits.floorLagNs()));
+    }
+
+    private Position position(long floor) {
+        return new Position(
+                cluster,
+                peers.self().value(),
+                floor,
+                Map.of(),
+                Map.of(),
+                peers.hasMet() ? Set.of(Position.Flag.MESHED) : Set.of());
+    }
+
+    public void survey(Position position, Consumer<Surveyed> reply) {
+        Runnable action = () -> reply.accept(origins.survey(position));
+        if (position.home().equals(peers.self().value())) {
+            action.run();
+        } else {
+            afterStart.add(new AfterStart(position.is(Position.Flag.MESHED), action));
+        }
+    }
+
+    public void read(Read read, Consumer<Found> reply) {
+        reads.read(read, reply);
+    }
+
+    public void lookUp(LookUp wanted, Consumer<Optional<Bookmark>> reply) {
+        afterStart.add(new AfterStart(wanted.awaitsPeers(), () -> claims.search(wanted, reply)));
+    }
+
+    /** Keeps the position of a subscription that the drain has ended. */
+    public void addBookmark(Bookmark made) {
+        bookmarks.add(new Bookmark(made.key(), made.filters(), made.position(), made.lastMessageId(), clock.next()));
+    }
+
+    /** Keeps the last messages that this node has delivered, by which bookmarks are rewound. */
+    public void setTrail(List<Step> trail) {
+        bookmarks.addTrail(peers.self().value(), trail);
+    }
+
+    public void onUp(NodeIdentity peer) {
+        origins.onUp(peer);
+    }
+
+    /** A member was removed. To be called before the table of peers forgets it. */
+    public void onDown(NodeId id, Membership.Reason reason) {
+        routed.remove(id);
+        origins.onDown(id, reason);
+        handover.onDown(id);
+        claims.repeat();
+    }
+
+    /** A member has become silent, or was heard again. */
+    public void onSuspected(NodeId id, boolean isSuspected) {
+        Optional.ofNullable(origins.get(id.value()))
+                .ifPresent(origin -> origin.isSilent = isSuspected && peers.isLinked(id));
+    }
+
+    /** The host of a member has refused a connection to it, or has accepted one. */
+    public void onDialed(NodeId id, boolean isRefused) {
+        Optional.ofNullable(origins.get(id.value())).ifPresent(origin -> origin.isRefused = isRefused);
+    }
+
+    /** The routes to a member have changed. To be called before messages are forwarded by them. */
+    public void onInterest(NodeId id) {
+        if (routed.add(id)) {
+            peers.send(id, origins.greeting());
+        }
+        logs.onInterest(id);
+    }
+
+    /** Notes to or from a member may have been lost. */
+    public void onReset(NodeId id) {
+        if (routed.contains(id)) {
+            peers.send(id, origins.greeting());
+        }
+        reads.onReset(id);
+        claims.repeat();
+        handover.onReset(id);
+    }
+
+    public void onNote(NodeId from, ReplayNote note) {
+        if (note instanceof Status status) {
+            origins.onStatus(from, status);
+            if (status.facts().stream()
+                    .anyMatch(fact -> fact.sealedAt() > 0
+                            && fact.origin().equals(peers.self().value()))) {
+                unaware.remove(from);
+            }
+        } else if (note instanceof Hole) {
+            Optional.ofNullable(origins.get(from.value())).ifPresent(origins::interrupt);
+        } else if (note instanceof Fetch fetch) {
+            logs.onFetch(from, fetch);
+        } else if (note instanceof Page page) {
+            reads.onPage(from, page);
+        } else if (note instanceof Bequest part) {
+            handover.onBequest(from, part, limits);
+        } else if (note instanceof Inherited inherited) {
+            handover.onInherited(from, inherited);
+        } else if (note instanceof Claim claim) {
+            claims.onClaim(from, claim);
+        } else if (note instanceof Claimed claimed) {
+            claims.onClaimed(from, claimed);
+        }
+    }
+
+    /** Announces that applications publish no more on this node. */
+    public void seal() {
+        peers.onDraining(peers.self());
+        origins.seal();
+        if (!origins.own().topics.isEmpty()) {
+            unaware.addAll(peers.reachable());
+        }
+    }
+
+    /** The number of members on which a publisher of this node could still overtake its own messages. */
+    public long unaware() {
+        return unaware.stream().filter(peers::isReachable).count();
+    }
+
+    /** Hands logs and bookmarks to a member. {@code done} learns whether one has taken them. */
+    public void handOver(Consumer<Boolean> done) {
+        // Dead letters can follow the seal.
+        if (lastNumber >= origins.own().sealedAt) {
+            seal();
+        }
+        handover.begin(done);
+    }
+
+    /** Does what the last inputs allow; returns whether something waits for a timeout. */
+    public boolean advance() {
+        afterStart.removeIf(waiting -> {
+            boolean isDue = peers.isSettled(waiting.expectsPeers());
+            if (isDue) {
+                waiting.action().run();
+            }
+            return isDue;
+        });
+        boolean waits = logs.answerDue();
+        waits |= reads.advance();
+        waits |= claims.advance(origins::expectsPeers);
+        waits |= handover.advance();
+        return waits || !afterStart.isEmpty();
+    }
+
+    /** To be called about once a second. */
+    public void tick() {
+        origins.tick(limits);
+        logs.inherited().keySet().removeIf(id -> origins.get(id) == null);
+        logs.trim(limits);
+        bookmarks.removeBefore(clock.ago(limits.memoryNs()));
+        if (clock.nowNs() - clockSentNs >= CLOCK_INTERVAL_NS) {
+            clockSentNs = clock.nowNs();
+            origins.announce(List.of());
+        }
+    }
+
+    /** How far back the log of this node is complete for every topic. */
+    public long coveredNs() {
+        return Math.min(limits.logAgeNs(), clock.next() - logs.own().displacedThrough());
+    }
+
+    /** The size of all logs that this node holds. */
+    public long bytes() {
+        return logs.own().bytes() + LogStore.bytes(logs.inherited().values());
+    }
+}

@@ -1,0 +1,167 @@
+package io.nexusd.core.routing;
+
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Lifecycle;
+import io.nexusd.bus.Links;
+import io.nexusd.bus.Membership;
+import io.nexusd.bus.Notes;
+import io.nexusd.bus.Routing;
+import io.nexusd.codec.NoteCodec;
+import io.nexusd.core.peers.MeshClock;
+import io.nexusd.core.peers.NotePeers;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.note.Note;
+import io.nexusd.telemetry.RateLimitedLog;
+import io.nexusd.telemetry.SafeText;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects the protocols between routers to the bus. In: members, links, notes. Out: notes. Lets the protocols advance after each input, and
+ * by a timer while they wait for a timeout. Lives on the event loop of the router.
+ */
+final class NoteExchange {
+    private static final Logger LOG = LoggerFactory.getLogger(NoteExchange.class);
+    private static final long POLL_MS = 20;
+    private static final long TICK_MS = 1000;
+
+    /** One of the protocols. */
+    interface Protocol {
+        void onNote(NodeId from, Note note);
+
+        /** A member is new, or notes to or from it may have been lost. */
+        void onReset(NodeId peer);
+
+        /** A member was removed. The table of peers still has it. */
+        void onDown(Membership.PeerDown down);
+
+        /** Does what the last inputs allow; returns whether something waits for a timeout. */
+        boolean advance();
+
+        /** Called once a second. */
+        void tick();
+    }
+
+    private final Vertx vertx;
+    private final Bus bus;
+    private final NotePeers peers;
+    private final RateLimitedLog log;
+    private final List<Protocol> protocols = new ArrayList<>();
+    private boolean isAdvanceScheduled;
+    private boolean isPolling;
+
+    NoteExchange(Vertx vertx, Bus bus, NodeId self) {
+        this.vertx = vertx;
+        this.bus = bus;
+        MeshClock clock = new MeshClock(System::nanoTime, ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now()));
+        peers = new NotePeers(
+                self,
+                clock,
+                (to, note) ->
+                        bus.publish(Notes.SEND, new Notes.Encoded(to, NoteCodec.encode(note, System.nanoTime()))));
+        log = new RateLimitedLog(vertx, 10, 60_000, suppressed -> LOG.warn("more invalid notes count={}", suppressed));
+    }
+
+    NotePeers peers() {
+        return peers;
+    }
+
+    void listen(List<Protocol> all) {
+        protocols.addAll(all);
+        bus.answer(Notes.RECEIVED, received -> {
+            decode(received).ifPresent(note -> onNote(received.peer(), note));
+            return Future.succeededFuture(Routing.Received.WITHOUT_RECEIPTS);
+        });
+        bus.on(Notes.RESET, id -> {
+            peers.send(id, new Note.Hello());
+            onNote(id, new Note.Hello());
+        });
+        bus.on(Membership.PEER_UP, up -> peers.onUp(up.peer()));
+        bus.on(Membership.PEER_DOWN, down -> {
+            protocols.forEach(protocol -> protocol.onDown(down));
+            peers.onDown(down.id());
+            wake();
+        });
+        bus.on(Membership.PEER_SUSPECTED, changed -> {
+            peers.setSuspected(changed.id(), changed.suspected());
+            wake();
+        });
+        bus.on(Links.LINK_UP, up -> {
+            peers.setLinked(up.peer().id(), true);
+            wake();
+        });
+        bus.on(Links.LINK_DOWN, down -> {
+            peers.setLinked(down.id(), false);
+            wake();
+        });
+        bus.on(Links.LOCAL_HEARTBEAT, own -> peers.setHost(own.self().mesh().host()));
+        bus.on(Lifecycle.FIRST_ROUND_DONE, peers::onFirstRoundDone);
+        vertx.setPeriodic(TICK_MS, timer -> {
+            protocols.forEach(Protocol::tick);
+            wake();
+        });
+    }
+
+    private Optional<Note> decode(Notes.Encoded received) {
+        try {
+            return NoteCodec.decode(received.note(), System.nanoTime());
+        } catch (IllegalArgumentException e) {
+            if (log.tryAcquire()) {
+                LOG.warn(
+                        "invalid note ignored peer={} error={}",
+                        received.peer(),
+                        SafeText.excerpt(String.valueOf(e.getMessage())));
+            }
+            return Optional.empty();
+        }
+    }
+
+    private void onNote(NodeId from, Note note) {
+        if (!(note instanceof Note.Hello)) {
+            protocols.forEach(protocol -> protocol.onNote(from, note));
+        } else if (peers.isMember(from)) {
+            protocols.forEach(protocol -> protocol.onReset(from));
+        }
+        wake();
+    }
+
+    /** Lets the protocols advance at the end of this turn of the event loop. */
+    void wake() {
+        if (!isAdvanceScheduled) {
+            isAdvanceScheduled = true;
+            vertx.runOnContext(v -> advance());
+        }
+    }
+
+    private void advance() {
+        isAdvanceScheduled = false;
+        boolean waits = false;
+        for (Protocol protocol : protocols) {
+            waits |= protocol.advance();
+        }
+        if (waits && !isPolling) {
+            isPolling = true;
+            vertx.setTimer(POLL_MS, timer -> {
+                isPolling = false;
+                wake();
+            });
+        }
+    }
+
+    /** Starts an operation of a protocol, and returns its result. */
+    <T> Future<T> ask(Consumer<Consumer<T>> operation) {
+        Promise<T> result = Promise.promise();
+        operation.accept(result::tryComplete);
+        wake();
+        return result.future();
+    }
+}

@@ -1,0 +1,197 @@
+package io.nexusd.core.routing;
+
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Lifecycle;
+import io.nexusd.bus.Links;
+import io.nexusd.bus.Membership;
+import io.nexusd.bus.Recovery;
+import io.nexusd.bus.Recovery.Found;
+import io.nexusd.bus.Recovery.LookedUp;
+import io.nexusd.bus.Routing;
+import io.nexusd.codec.EventSize;
+import io.nexusd.core.flow.DrainWait;
+import io.nexusd.core.history.History;
+import io.nexusd.core.replay.ReplayLimits;
+import io.nexusd.core.replay.ReplayNode;
+import io.nexusd.model.BoundedMap;
+import io.nexusd.model.Endpoint;
+import io.nexusd.model.Envelope;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.Position;
+import io.nexusd.model.Settings;
+import io.nexusd.model.note.Note;
+import io.nexusd.model.note.ReplayNote;
+import io.nexusd.model.note.ReplayNote.Bookmark;
+import io.nexusd.telemetry.MeterId;
+import io.nexusd.telemetry.Meters;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects the {@link ReplayNode} to the sessions, the drain and the meters. Lives on the event loop of the router. */
+final class ReplayService implements NoteExchange.Protocol {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplayService.class);
+    private static final int PART_OF_HEAP = 4;
+    private static final int TICKS_PER_FLOOR = 5;
+    private static final int TRAIL_MESSAGES = 4096;
+
+    private final Bus bus;
+    private final Meters meters;
+    private final NoteExchange notes;
+    private final ReplayNode node;
+    /** Where each member answered last. */
+    private final Map<NodeId, Endpoint> dialed = new BoundedMap<>(Position.MAX_ORIGINS);
+    /** Read by metrics scrapes on other threads. */
+    private final AtomicLong coveredSeconds = new AtomicLong();
+
+    private final AtomicLong bytes = new AtomicLong();
+    private long maxEventBytes;
+    private long ticks;
+    private boolean hasTrail;
+
+    ReplayService(Bus bus, Meters meters, NoteExchange notes, RouteTable routes, Settings settings) {
+        this.bus = bus;
+        this.meters = meters;
+        this.notes = notes;
+        node = new ReplayNode(
+                notes.peers(),
+                settings.cluster().id(),
+                limits(settings),
+                routes::isRouted,
+                event -> bus.publish(Recovery.INTERRUPTED, event));
+        apply(settings);
+        meters.gauge(MeterId.ORIGIN_LOG_COVERED, coveredSeconds);
+        meters.gauge(MeterId.ORIGIN_LOG_BYTES, bytes);
+        measure();
+    }
+
+    private static ReplayLimits limits(Settings settings) {
+        Settings.History history = settings.history();
+        long logBytes = Math.min(history.logBytes(), Runtime.getRuntime().maxMemory() / PART_OF_HEAP);
+        return new ReplayLimits(history.lingerMs() == 0 ? 0 : logBytes, history.lingerMs() * 1_000_000L);
+    }
+
+    void apply(Settings settings) {
+        node.setLimits(limits(settings));
+        node.setCluster(settings.cluster().id());
+        maxEventBytes = EventSize.limit(settings.app().maxPayloadBytes());
+    }
+
+    ReplayNode node() {
+        return node;
+    }
+
+    void listen(Vertx vertx, History history) {
+        bus.answer(Recovery.SURVEY, position -> notes.ask(reply -> node.survey(position, reply)));
+        bus.answer(
+                Recovery.READ,
+                read -> notes.<Found>ask(reply -> node.read(read, reply)).map(this::withoutOversized));
+        bus.answer(
+                Recovery.LOOK_UP,
+                wanted -> notes.<Optional<Bookmark>>ask(reply -> node.lookUp(wanted, reply))
+                        .map(LookedUp::new));
+        bus.on(Recovery.BOOKMARK, bookmark -> {
+            // A drain stops routing to all subscriptions before it ends the first, so the history is final.
+            if (!hasTrail) {
+                hasTrail = true;
+                node.setTrail(history.trail(TRAIL_MESSAGES));
+            }
+            node.addBookmark(bookmark);
+            notes.wake();
+        });
+        bus.on(Membership.PEER_UP, up -> node.onUp(up.peer()));
+        bus.on(Membership.PEER_SUSPECTED, changed -> node.onSuspected(changed.id(), changed.suspected()));
+        bus.on(Links.LINK_UP, up -> {
+            dialed.put(up.peer().id(), up.dialed());
+            node.onDialed(up.peer().id(), false);
+        });
+        bus.on(
+                Links.DIAL_REFUSED,
+                refused -> dialed.forEach((id, endpoint) -> {
+                    if (endpoint.equals(refused)) {
+                        node.onDialed(id, true);
+                    }
+                }));
+        bus.answer(Lifecycle.SEAL, flush -> {
+            node.seal();
+            notes.wake();
+            return DrainWait.until(vertx, node::unaware, flush.withinMs()).map(Lifecycle.Flushed::new);
+        });
+    }
+
+    /** Leaves out what a link would refuse too: messages of a node with a higher limit, which would end the stream of the subscriber. */
+    private Found withoutOversized(Found found) {
+        List<Envelope> fitting = new ArrayList<>();
+        for (Envelope message : found.messages()) {
+            if (EventSize.of(message) <= maxEventBytes) {
+                fitting.add(message);
+            } else {
+                meters.refused(Meters.Refused.OVERSIZED);
+            }
+        }
+        return new Found(found.progress(), fitting, found.through(), found.loss(), found.lostThrough());
+    }
+
+    /** Notes how far the messages of a peer have arrived. */
+    void onPeerMessages(List<Routing.Incoming> messages) {
+        for (int i = messages.size() - 1; i >= 0; i--) {
+            if (messages.get(i).envelope().number() != 0) {
+                node.onForwarded(messages.get(i).envelope());
+                return;
+            }
+        }
+    }
+
+    /** Completes when another node has the logs, or none can take them. */
+    Future<?> handOver() {
+        return notes.ask(node::handOver).onSuccess(isTaken -> {
+            if (!isTaken && notes.peers().hasMet()) {
+                LOG.info("no member can take over the origin log bytes={}", node.bytes());
+            }
+        });
+    }
+
+    @Override
+    public void onNote(NodeId from, Note note) {
+        if (note instanceof ReplayNote replay) {
+            node.onNote(from, replay);
+        }
+    }
+
+    @Override
+    public void onReset(NodeId peer) {
+        node.onReset(peer);
+    }
+
+    @Override
+    public void onDown(Membership.PeerDown down) {
+        dialed.remove(down.id());
+        node.onDown(down.id(), down.reason());
+    }
+
+    @Override
+    public boolean advance() {
+        return node.advance();
+    }
+
+    @Override
+    public void tick() {
+        node.tick();
+        measure();
+        if (++ticks % TICKS_PER_FLOOR == 0) {
+            bus.publish(Recovery.FLOOR, node.floor());
+        }
+    }
+
+    private void measure() {
+        coveredSeconds.set(TimeUnit.NANOSECONDS.toSeconds(node.coveredNs()));
+        bytes.set(node.bytes());
+    }
+}

@@ -1,0 +1,23 @@
+package io.nexusd.model;
+
+/** An addition to protocol version 2 that a node announces in its hello. Nodes ignore those that they do not know. */
+public enum Capability {
+    /** The node numbers its messages, keeps an origin log, and exchanges notes. */
+    REPLAY(1),
+    /** The node keeps jobs until workers have done them, and its workers pull jobs. */
+    JOBS(2);
+
+    /** The capabilities of this software. */
+    public static final long ALL = REPLAY.flag | JOBS.flag;
+
+    private final long flag;
+
+    Capability(long flag) {
+        this.flag = flag;
+    }
+
+    /** Whether this capability is among the flags of a hello. */
+    public boolean isIn(long flags) {
+        return (flags & flag) != 0;
+    }
+}

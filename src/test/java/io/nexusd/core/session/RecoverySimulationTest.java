@@ -1,0 +1,213 @@
+package io.nexusd.core.session;
+
+import static io.nexusd.core.peers.SimulatedMesh.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.nexusd.core.peers.SimulatedMesh;
+import io.nexusd.core.peers.SimulatedNode;
+import io.nexusd.model.Envelope;
+import io.nexusd.model.Topic;
+import io.nexusd.telemetry.Meters;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs the state machines of recovery under random failures, and compares what publishers had confirmed with what subscribers received. */
+class RecoverySimulationTest {
+    private record Sent(String topic, int publisher, int serial, long atNs) {}
+
+    private final Meters meters = new Meters(new SimpleMeterRegistry());
+    private final Map<String, Sent> confirmed = new LinkedHashMap<>();
+    private final SimulatedDaemon[] publishers = new SimulatedDaemon[2];
+    /** The nodes that have no messages, neither their own nor inherited ones. */
+    private final Set<SimulatedDaemon> empty = new LinkedHashSet<>();
+
+    private SimulatedMesh mesh;
+    private List<SimulatedSubscriber> subscribers;
+    private long logBytes = 1_000_000;
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("io.nexusd.core.peers.SimulatedMesh#seeds")
+    void shouldDeliverOnceAndInOrderWithoutAGapWithinThePromise(long seed) {
+        begin(seed);
+        for (int i = 0; i < 10; i++) {
+            failWithinThePromise();
+        }
+        mesh.run(80 * SECOND, this::subscribe);
+        for (SimulatedSubscriber subscriber : subscribers) {
+            assertThat(subscriber.gapsNs).as(story(subscriber)).isEmpty();
+            assertThat(missing(subscriber)).as(story(subscriber)).isEmpty();
+            assertOrdered(
+                    subscriber, message -> confirmed.get(message.messageId()).publisher());
+        }
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("io.nexusd.core.peers.SimulatedMesh#seeds")
+    void shouldReportEveryLossAndRepeatNothingBeyondThePromise(long seed) {
+        logBytes = seed % 3 == 0 ? 10_000 : logBytes;
+        begin(seed);
+        for (int i = mesh.random.nextInt(10); i >= 0; i--) {
+            ready().ifPresent(this::failAnyhow);
+            traffic(mesh.random.nextLong(mesh.random.nextBoolean() ? SECOND / 2 : 15 * SECOND));
+        }
+        traffic(10 * SECOND);
+        mesh.run(200 * SECOND, this::subscribe);
+        for (SimulatedSubscriber subscriber : subscribers) {
+            long lastGapNs = subscriber.gapsNs.stream().max(Long::compare).orElse(0L);
+            assertThat(missing(subscriber))
+                    .as(story(subscriber))
+                    .filteredOn(sent -> sent.atNs() > lastGapNs)
+                    .isEmpty();
+            assertOrdered(subscriber, Envelope::source);
+        }
+    }
+
+    private void failWithinThePromise() {
+        SimulatedSubscriber subscriber = mesh.any(subscribers.stream()).orElseThrow();
+        SimulatedDaemon node = ready().orElseThrow();
+        long forNs = mesh.random.nextLong(25 * SECOND);
+        switch (mesh.random.nextInt(7)) {
+            case 0 -> {
+                drain(node);
+                traffic(mesh.random.nextLong(SECOND / 3));
+                ready().ifPresent(this::drain);
+                forNs = 0;
+            }
+            case 1 -> {
+                subscriber.disconnect(forNs);
+                drain(node);
+            }
+            case 2 -> {
+                mesh.any(empty.stream()).ifPresent(this::kill);
+                forNs = 0;
+            }
+            case 3 -> {
+                mesh.freeze(node, forNs);
+                traffic(forNs / 2);
+                ready().ifPresent(this::drain);
+                forNs /= 2;
+            }
+            case 4 -> mesh.isolate(node, forNs);
+            case 5 -> mesh.cut(node, ready().orElseThrow(), forNs);
+            default -> subscriber.disconnect(forNs);
+        }
+        // The next move comes during the replay.
+        traffic(forNs + mesh.random.nextLong(SECOND));
+        subscriber.disconnect(0);
+        traffic(7 * SECOND);
+    }
+
+    private void failAnyhow(SimulatedDaemon node) {
+        long forNs = mesh.random.nextLong(mesh.random.nextBoolean() ? 10 * SECOND : 90 * SECOND);
+        switch (mesh.random.nextInt(7)) {
+            case 0 -> drain(node);
+            case 1 -> kill(node);
+            case 2 -> {
+                drain(node);
+                traffic(mesh.random.nextLong(SECOND / 3));
+                mesh.any(daemons().filter(SimulatedNode::isRunning)).ifPresent(this::kill);
+            }
+            case 3 -> mesh.freeze(node, forNs);
+            case 4 -> mesh.isolate(node, forNs);
+            case 5 -> mesh.cut(node, ready().orElseThrow(), forNs);
+            default -> mesh.any(subscribers.stream()).orElseThrow().disconnect(forNs);
+        }
+    }
+
+    private void begin(long seed) {
+        mesh = new SimulatedMesh(seed);
+        for (int i = 3 + mesh.random.nextInt(2); i > 0; i--) {
+            start();
+        }
+        subscribers = Stream.of("t/#", "t/0", "+/1")
+                .map(filter -> new SimulatedSubscriber(mesh, filter))
+                .toList();
+        mesh.run(5 * SECOND, this::subscribe);
+        traffic(2 * SECOND);
+    }
+
+    private void start() {
+        SimulatedDaemon node = new SimulatedDaemon(mesh, meters, logBytes);
+        mesh.start(node);
+        empty.add(node);
+    }
+
+    private void drain(SimulatedDaemon node) {
+        node.drain();
+        start();
+        empty.clear();
+    }
+
+    private void kill(SimulatedDaemon node) {
+        mesh.end(node, false);
+        empty.remove(node);
+        start();
+    }
+
+    private Stream<SimulatedDaemon> daemons() {
+        return mesh.nodes.stream().map(SimulatedDaemon.class::cast);
+    }
+
+    private Optional<SimulatedDaemon> ready() {
+        return mesh.any(daemons().filter(SimulatedNode::isReady));
+    }
+
+    private void subscribe() {
+        subscribers.forEach(subscriber -> subscriber.step(this::ready));
+    }
+
+    private void traffic(long forNs) {
+        mesh.run(forNs, () -> {
+            subscribe();
+            int publisher = mesh.random.nextInt(publishers.length);
+            SimulatedDaemon node = publishers[publisher];
+            if (node == null || !node.isAlive || node.hasReleasedClients) {
+                publishers[publisher] = ready().orElse(null);
+                mesh.log("publisher " + publisher + " connects to " + publishers[publisher]);
+            } else if (node.isReady()) {
+                Sent sent = new Sent("t/" + mesh.random.nextInt(3), publisher, confirmed.size(), mesh.nowNs);
+                confirmed.put("m" + sent.serial(), sent);
+                empty.remove(node);
+                node.publish("m" + sent.serial(), sent.topic());
+            }
+        });
+    }
+
+    private List<Sent> missing(SimulatedSubscriber subscriber) {
+        Map<String, Sent> missing = new LinkedHashMap<>(confirmed);
+        subscriber.received.forEach(message -> missing.remove(message.messageId()));
+        return missing.values().stream()
+                .filter(sent -> Topic.matches(subscriber.filter, sent.topic()))
+                .toList();
+    }
+
+    /** Strictly ascending, so no message came twice. */
+    private void assertOrdered(SimulatedSubscriber subscriber, Function<Envelope, Object> within) {
+        Map<Object, Sent> last = new HashMap<>();
+        List<String> disordered = new ArrayList<>();
+        for (Envelope message : subscriber.received) {
+            Sent sent = confirmed.get(message.messageId());
+            Sent before = last.put(within.apply(message), sent);
+            if (before != null && before.serial() >= sent.serial()) {
+                disordered.add(sent + " after " + before);
+            }
+        }
+        assertThat(subscriber.received).isNotEmpty();
+        assertThat(disordered).as(story(subscriber)).isEmpty();
+    }
+
+    private String story(SimulatedSubscriber subscriber) {
+        return subscriber.filter + " after " + String.join("; ", mesh.events);
+    }
+}
