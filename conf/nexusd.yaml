@@ -250,6 +250,24 @@ retained:
   # Maximum size of all retained messages. Bytes, 0 to 1099511627776. 0: none.
   max-bytes: 67108864
 
+# Messages for acknowledged groups.
+jobs:
+  # Maximum size of the open jobs that were published on this node; at most a third of the heap.
+  # Bytes, 1024 to 1099511627776.
+  backlog-bytes: 67108864
+  # Whether another node gets a copy of each job before its publish is confirmed.
+  # true or false.
+  standby: true
+  # Time for which a group keeps and collects jobs after its last worker has left.
+  # Milliseconds, 0 to 315360000000.
+  group-linger-ms: 300000
+  # Groups that collect jobs even without a worker, each as name/filter.
+  # A list, such as [workers/jobs/#]. Not set: none.
+  groups:
+  # Handling of a job of a declared group when the backlog is full.
+  # drop-oldest, drop-newest, block or refuse.
+  when-full: refuse
+
 metrics:
   # Number of topics with metrics of their own, in the order of their first message, 0 to 10000; the others are counted
   # together. 0: none.

@@ -8,8 +8,10 @@ import static io.nexusd.bus.Component.GOSSIP;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Position;
+import io.nexusd.model.Settings;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The subscriptions of applications, the messages that a resumed one has missed, and the interest of this node and its peers. */
 public final class Interests {
@@ -61,10 +63,23 @@ public final class Interests {
      *
      * @param group the group that shares the messages, empty for none
      * @param wantsRetained whether it gets retained messages
+     * @param acknowledges whether a member of a group is a worker
+     * @param whenFull the policy that it has chosen
      */
-    public record Subscribe(long handle, List<String> filters, String group, boolean wantsRetained) {
+    public record Subscribe(
+            long handle,
+            List<String> filters,
+            String group,
+            boolean wantsRetained,
+            boolean acknowledges,
+            Optional<Settings.BackpressurePolicy> whenFull) {
         public Subscribe {
             filters = List.copyOf(filters);
+        }
+
+        /** A subscription without acknowledgements. */
+        public Subscribe(long handle, List<String> filters, String group, boolean wantsRetained) {
+            this(handle, filters, group, wantsRetained, false, Optional.empty());
         }
     }
 

@@ -81,7 +81,7 @@ public final class Lifecycle {
     @Flow(from = LAUNCH, to = FRONTEND_GRPC)
     public static final Query<Flush, Flushed> FLUSH_PUBLISHES = Query.patient("lifecycle.flush-publishes");
 
-    /** Waits until every routed message is in the outbound queues or the time has passed. */
+    /** Waits until every routed message is in the outbound queues or the time has passed. After SEAL, also until the workers have the jobs that no member can take over. */
     @Flow(from = LAUNCH, to = CORE_ROUTING)
     public static final Query<Flush, Flushed> FLUSH_ROUTES = Query.patient("lifecycle.flush-routes");
 

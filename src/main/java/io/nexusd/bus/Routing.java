@@ -94,12 +94,21 @@ public final class Routing {
      * @param receivers for each publish of the request, in order, the number of matching local subscriptions and interested peers
      * @param overflows counts by the index of the publish; an index may occur more than once
      */
-    public record Published(List<Integer> receivers, List<OverflowCount> overflows) {
+    public record Published(List<Integer> receivers, List<OverflowCount> overflows, List<Refused> refused) {
         public Published {
             receivers = List.copyOf(receivers);
             overflows = List.copyOf(overflows);
+            refused = List.copyOf(refused);
+        }
+
+        /** An outcome without refusals. */
+        public Published(List<Integer> receivers, List<OverflowCount> overflows) {
+            this(receivers, overflows, List.of());
         }
     }
+
+    /** A publish, by its index, that has reached nobody because the backlog of a group is full. */
+    public record Refused(int index, String reason) {}
 
     /** An accepted publish whose publisher waits for receipts, and the maximum wait. */
     public record PublishConfirmed(Envelope envelope, int timeoutMs) {}

@@ -5,6 +5,7 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Topic;
+import io.nexusd.model.note.JobNote;
 import io.nexusd.model.note.Note;
 import io.nexusd.model.note.ReplayNote;
 import io.nexusd.proto.notes.Wire;
@@ -21,6 +22,8 @@ public final class NoteCodec {
         Wire.Note.Builder out = Wire.Note.newBuilder();
         if (note instanceof ReplayNote replay) {
             ReplayNoteCodec.encode(replay, out, nowNs);
+        } else if (note instanceof JobNote job) {
+            JobNoteCodec.encode(job, out, nowNs);
         } else {
             out.setHello(true);
         }
@@ -37,7 +40,8 @@ public final class NoteCodec {
             Wire.Note in = Wire.Note.parser().parseFrom(bytes.array(), bytes.offset(), bytes.size());
             return in.hasHello()
                     ? Optional.of(new Note.Hello())
-                    : Optional.<Note>ofNullable(ReplayNoteCodec.decode(in, nowNs));
+                    : Optional.<Note>ofNullable(ReplayNoteCodec.decode(in, nowNs))
+                            .or(() -> Optional.ofNullable(JobNoteCodec.decode(in, nowNs)));
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
@@ -78,7 +82,7 @@ public final class NoteCodec {
     }
 
     static String origin(String id) {
-        return new NodeId(id).value();
+        return new NodeId(id).value().intern();
     }
 
     static String topic(String topic) {

@@ -44,7 +44,7 @@ final class DeliveryKeys {
     static final Key<Integer> BLOCK_TIMEOUT_MS = Key.of(
                     "delivery.block-timeout-ms",
                     integer(0, Settings.Delivery.MAX_BLOCK_TIMEOUT_MS),
-                    "dialer, frontend.grpc",
+                    "core.routing, dialer, frontend.grpc",
                     "Maximum time that a publish waits for a slow receiver; with the policy block, the oldest message is dropped then.")
             .defaultsTo(5 * SECOND)
             .flag("--block-timeout-ms")

@@ -38,7 +38,7 @@ final class HttpKeys {
 
     private HttpKeys() {}
 
-    private static ValueType<List<String>> list(String rule, String problem, Predicate<String> isValid) {
+    static ValueType<List<String>> list(String rule, String problem, Predicate<String> isValid) {
         return new ValueType<>() {
             @Override
             public ParseResult<List<String>> parse(String text) {

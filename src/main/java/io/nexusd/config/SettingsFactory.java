@@ -85,6 +85,12 @@ final class SettingsFactory {
                         v.get(DeliveryKeys.LOG_BYTES)),
                 new Settings.Retained(
                         v.get(DeliveryKeys.RETAINED_MAX_MESSAGES), v.get(DeliveryKeys.RETAINED_MAX_BYTES)),
+                new Settings.Jobs(
+                        v.get(JobKeys.BACKLOG_BYTES),
+                        v.get(JobKeys.STANDBY),
+                        v.get(JobKeys.GROUP_LINGER_MS),
+                        v.get(JobKeys.GROUPS),
+                        v.get(JobKeys.WHEN_FULL)),
                 new Settings.Metrics(v.get(Keys.METRICS_TOPICS)),
                 new Settings.Tracing(v.get(Keys.TRACING_ENABLED), v.get(Keys.TRACING_ENDPOINT)),
                 new Settings.Log(v.get(Keys.LOG_LEVEL), v.get(Keys.LOG_FORMAT)));

@@ -48,6 +48,7 @@ public final class NoticeMessages {
                 .setReplayStarted(info.replayStarted())
                 .setPosition(info.position().map(Position::text).orElse(""))
                 .setNodeId(info.node())
+                .setLeases(true)
                 .setMembersTotal(info.members().total())
                 .setMembersInformed(info.members().informed());
     }

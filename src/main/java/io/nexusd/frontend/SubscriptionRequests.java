@@ -14,6 +14,7 @@ import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Translates requests of the SidecarService, and their default values, for the sessions. All protocols of the application port use them. */
 public final class SubscriptionRequests {
@@ -47,10 +48,13 @@ public final class SubscriptionRequests {
             case ACK_NONE -> Optional.empty();
             case ACK_EXPLICIT ->
                 Optional.of(new AcknowledgementRules(
-                        request.getMaxInFlight() == 0 ? DEFAULT_IN_FLIGHT : request.getMaxInFlight(),
+                        request.getMaxInFlight() == 0
+                                ? Math.max(DEFAULT_IN_FLIGHT, request.getConcurrency())
+                                : request.getMaxInFlight(),
                         request.hasAckTimeoutMs() ? request.getAckTimeoutMs() : DEFAULT_ACK_TIMEOUT_MS,
                         request.getMaxDeliveries(),
-                        request.getDeadLetterTopic()));
+                        request.getDeadLetterTopic(),
+                        request.getConcurrency()));
             case UNRECOGNIZED ->
                 throw new SessionException(
                         SessionException.Reason.INVALID,
@@ -127,7 +131,10 @@ public final class SubscriptionRequests {
 
     /** Returns what an application reports about deliveries. */
     public static Acknowledgement acknowledgement(AckRequest request) {
-        int deliveries = request.getDeliveryIdsCount() + request.getRejectedCount();
+        int deliveries = request.getDeliveryIdsCount()
+                + request.getRejectedCount()
+                + request.getReleasedCount()
+                + request.getExtendedCount();
         if (deliveries > MAX_DELIVERIES) {
             throw new SessionException(
                     SessionException.Reason.INVALID,
@@ -139,6 +146,12 @@ public final class SubscriptionRequests {
                 request.getDeliveryIdsList(),
                 request.getUpTo(),
                 request.getRejectedList(),
-                request.getRedeliveryDelayMs());
+                request.getRedeliveryDelayMs(),
+                new Acknowledgement.LeaseChanges(
+                        request.getReleasedList(),
+                        request.getExtendedList(),
+                        request.getExtensionMs(),
+                        request.hasConcurrency() ? OptionalInt.of(request.getConcurrency()) : OptionalInt.empty(),
+                        request.hasPrefetch() ? OptionalInt.of(request.getPrefetch()) : OptionalInt.empty()));
     }
 }

@@ -46,6 +46,8 @@ final class DrainPlan {
                 .compose(v -> bus.request(Lifecycle.SEAL, brief()).otherwiseEmpty())
                 .andThen(v -> bus.publish(Lifecycle.SEALED))
                 .compose(v -> vertx.timer(PEERS_NOTICE_MS, TimeUnit.MILLISECONDS))
+                // Without a member to take them over, jobs are done here while there is time.
+                .compose(v -> flush("jobs", 0.6, limit -> bus.request(Lifecycle.FLUSH_ROUTES, limit)))
                 .compose(v -> flush("streams", 0.7, limit -> bus.request(Lifecycle.FLUSH_STREAMS, limit)))
                 .compose(v -> flush("handover", 0.8, limit -> bus.request(Lifecycle.HAND_OVER, limit)))
                 .andThen(v -> bus.publish(Lifecycle.LEAVING))

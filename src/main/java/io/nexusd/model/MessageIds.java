@@ -13,6 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class MessageIds {
     private static final int COUNTER_BITS = 12;
+    private static final int OF_APPLICATIONS = 7;
+    private static final int OF_DEAD_LETTERS = 8;
 
     private static final byte[] DIGITS = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
@@ -23,6 +25,7 @@ public final class MessageIds {
 
     private final AtomicLong newest;
     private final SplittableRandom random;
+    private final int version;
     /** The text of the last id, and its time. The next id of the same millisecond replaces only the counter and 32 random bits. */
     private byte[] text;
 
@@ -34,6 +37,11 @@ public final class MessageIds {
      * @param newest time and counter of the newest id of the node, shared by its generators; 0 at first
      */
     public MessageIds(AtomicLong newest, long seed) {
+        this(newest, seed, OF_APPLICATIONS);
+    }
+
+    private MessageIds(AtomicLong newest, long seed, int version) {
+        this.version = version;
         this.newest = newest;
         random = new SplittableRandom(seed);
     }
@@ -41,6 +49,16 @@ public final class MessageIds {
     /** Creates a generator that shares no counter, so its ids are in order with those of others by the millisecond only. */
     public MessageIds() {
         this(new AtomicLong(), UUID.randomUUID().getLeastSignificantBits());
+    }
+
+    /** Creates a generator whose ids have version 8. No publisher chooses an id, so this marks what a daemon has published. */
+    public static MessageIds ofDeadLetters() {
+        return new MessageIds(new AtomicLong(), UUID.randomUUID().getLeastSignificantBits(), OF_DEAD_LETTERS);
+    }
+
+    /** Whether an id was given to the message of an application. */
+    public static boolean isOfApplication(String id) {
+        return id.length() > COUNTER_AT && id.charAt(COUNTER_AT - 1) == DIGITS[OF_APPLICATIONS];
     }
 
     /** The next id. It is greater than all earlier ones, even after a backward step of the clock. */
@@ -56,7 +74,7 @@ public final class MessageIds {
     }
 
     private void beginMillisecond(long ms) {
-        long high = ms << 16 | 0x7000L;
+        long high = ms << 16 | (long) version << COUNTER_BITS;
         long low = random.nextLong() & 0x3FFF_FFFF_FFFF_FFFFL | 0x8000_0000_0000_0000L;
         text = new UUID(high, low).toString().getBytes(StandardCharsets.US_ASCII);
         textMs = ms;

@@ -19,6 +19,7 @@ public record Settings(
         Delivery delivery,
         History history,
         Retained retained,
+        Jobs jobs,
         Metrics metrics,
         Tracing tracing,
         Log log) {
@@ -250,6 +251,38 @@ public record Settings(
 
     /** Section {@code retained}. */
     public record Retained(int maxMessages, long maxBytes) {}
+
+    /**
+     * The backlog of acknowledged groups.
+     *
+     * @param groups the declared groups, each as {@code name/filter}
+     * @param whenFull the policy of the declared groups
+     */
+    public record Jobs(
+            long backlogBytes, boolean standby, long groupLingerMs, List<String> groups, BacklogPolicy whenFull) {
+        public Jobs {
+            groups = List.copyOf(groups);
+        }
+    }
+
+    /** What happens to a job for which the backlog has no room. */
+    public enum BacklogPolicy {
+        DROP_OLDEST,
+        DROP_NEWEST,
+        BLOCK,
+        /** The publish fails, and reaches no subscriber. */
+        REFUSE;
+
+        /** The policy that treats a backlog as another one treats a queue. */
+        public static BacklogPolicy of(BackpressurePolicy policy) {
+            return valueOf(policy.name());
+        }
+
+        /** The name in the configuration. */
+        public String text() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
 
     /**
      * Section {@code metrics}.

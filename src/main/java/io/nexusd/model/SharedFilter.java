@@ -33,6 +33,11 @@ public record SharedFilter(String group, String filter) {
         return valid ? Optional.of(shared) : Optional.empty();
     }
 
+    /** Parses the form {@code group/filter} of the configuration; empty when it is not valid. */
+    public static Optional<SharedFilter> declared(String text) {
+        return of(isShared(text) ? text : PREFIX + text);
+    }
+
     /** The filter of an element of an interest, whether it is shared or not. */
     public static String filterOf(String interest) {
         return of(interest).map(SharedFilter::filter).orElse(interest);

@@ -40,6 +40,29 @@ public enum MeterId {
             "nexusd.origin.log.bytes",
             Kind.GAUGE,
             "Size of the origin log and of the logs that drained nodes have handed over"),
+    JOBS_BACKLOG("nexusd.jobs.backlog", Kind.GAUGE, "Jobs of this node that wait for a worker", "group", "filter"),
+    JOBS_RUNNING("nexusd.jobs.running", Kind.GAUGE, "Jobs of this node that a worker has", "group", "filter"),
+    JOBS_OLDEST_AGE_SECONDS(
+            "nexusd.jobs.oldest.age.seconds",
+            Kind.GAUGE,
+            "Age of the oldest waiting job of this node",
+            "group",
+            "filter"),
+    JOBS_WORKERS("nexusd.jobs.workers", Kind.GAUGE, "Workers on this node", "group", "filter"),
+    JOBS_REDELIVERED(
+            "nexusd.jobs.redelivered",
+            Kind.COUNTER,
+            "Jobs of this node that came back after they were started",
+            "group",
+            "filter"),
+    JOBS_DEAD_LETTERS(
+            "nexusd.jobs.dead.letters", Kind.COUNTER, "Jobs of this node that were given up", "group", "filter"),
+    JOBS_BYTES("nexusd.jobs.bytes", Kind.GAUGE, "Memory of the open jobs of this node"),
+    JOBS_LIMIT_BYTES("nexusd.jobs.limit.bytes", Kind.GAUGE, "The limit of that memory"),
+    JOBS_COPIES(
+            "nexusd.jobs.copies",
+            Kind.GAUGE,
+            "Nodes that have a job when this node confirms it: 2 with a standby, otherwise 1"),
     MESSAGE_SIZE("nexusd.message.size.bytes", Kind.SUMMARY, "Payload size of accepted publishes"),
     MESSAGE_LATENCY(
             "nexusd.message.latency",

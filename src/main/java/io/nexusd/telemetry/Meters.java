@@ -31,7 +31,9 @@ public final class Meters {
         /** It waited for a subscription when the application ended it. */
         UNSUBSCRIBED,
         /** Another copy of the message takes its place, such as one from an origin log. This is no loss. */
-        SUPERSEDED
+        SUPERSEDED,
+        /** An operator has purged or deleted its group. */
+        PURGED
     }
 
     /** The reason why a message is delivered again. */

@@ -43,6 +43,7 @@ class ReceiptIT {
         here = node("here")
                 .environment("NEXUSD_MESH_PORT", String.valueOf(MESH_PORT))
                 .environment("NEXUSD_HISTORY_LINGER_MS", "0")
+                .environment("NEXUSD_JOBS_GROUP_LINGER_MS", "0")
                 .start()
                 .awaitReady();
         there = node("there").start().awaitReady();

@@ -116,6 +116,11 @@ class CheckConfigTest {
             history.log-bytes: 58720256  # default
             retained.max-messages: 100000  # default
             retained.max-bytes: 67108864  # default
+            jobs.backlog-bytes: 67108864  # default
+            jobs.standby: true  # default
+            jobs.group-linger-ms: 300000  # default
+            jobs.groups:   # default, none
+            jobs.when-full: refuse  # default
             metrics.topics: 0  # default
             tracing.enabled: false  # default
             tracing.endpoint: http://127.0.0.1:4318/v1/traces  # default

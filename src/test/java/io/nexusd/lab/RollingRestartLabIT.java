@@ -132,7 +132,7 @@ class RollingRestartLabIT {
         }
     }
 
-    /** Reconnects the application of the restarted node, which is informed of missed messages. */
+    /** Reconnects the application of the restarted node, which continues without a gap. */
     private static void restart(Host host, LabDaemonRef node, Host.Options options) {
         ForeignSubscription before = node.client().subscribe("load/+");
         before.awaitMessages(1);
@@ -146,7 +146,7 @@ class RollingRestartLabIT {
                         .addTopics("load/+")
                         .setGapRecoveryMode(GapRecoveryMode.GAP_RECOVERY_REPLAY_BUFFER)
                         .build());
-        assertThat(after.info().getGapDetected()).isTrue();
+        assertThat(after.info().getGapDetected()).isFalse();
         after.awaitMessages(1);
         assertThat(node.client().unsubscribe(after.id()).getSuccess()).isTrue();
     }

@@ -173,6 +173,17 @@ public final class NotePeers {
         return isSettled || (hasDialed && !expectsPeers && !hasMet && linked.isEmpty());
     }
 
+    public List<NodeId> members(Capability capability) {
+        return peers.keySet().stream().filter(id -> has(id, capability)).toList();
+    }
+
+    /** The name of a member, or its id if there is none. */
+    public String name(NodeId id) {
+        return find(id).map(peer -> peer.identity.name())
+                .filter(name -> !name.isEmpty())
+                .orElse(id.value());
+    }
+
     public List<NodeId> reachable() {
         return peers.keySet().stream().filter(this::isReachable).toList();
     }

@@ -58,7 +58,8 @@ final class Confirmations {
         Map<NodeId, Integer> targets = new LinkedHashMap<>();
         targets.put(
                 self,
-                batch.deliveries().stream().mapToInt(Routing.Delivery::targets).sum());
+                batch.deliveries().stream().mapToInt(Routing.Delivery::targets).sum()
+                        + batch.jobs().size());
         for (Forwarding forwarding : batch.forwardings()) {
             for (Receiver receiver : forwarding.receivers()) {
                 targets.merge(receiver.id(), 1, Integer::sum);
@@ -88,6 +89,14 @@ final class Confirmations {
         if (receipt != 0) {
             receipts.settle(receipt, self, 1, 0, 1, true);
         }
+    }
+
+    /** A job was done or dropped on this node, or was leased to another one. */
+    void onJobSettled(long receipt, NodeId node, boolean isDelivered) {
+        if (!node.equals(self)) {
+            receipts.move(receipt, self, node);
+        }
+        receipts.settle(receipt, node, 1, isDelivered ? 1 : 0, isDelivered ? 0 : 1, true);
     }
 
     private void settle(Settlement settled) {

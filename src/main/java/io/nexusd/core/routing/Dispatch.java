@@ -40,7 +40,20 @@ final class Dispatch {
         Envelope append(Envelope envelope, long nowNs);
     }
 
+    /** The backlogs of the groups whose workers pull jobs. */
+    interface Backlogs {
+        /** The shared filters for which a message on this topic is a job. */
+        List<String> groupsOf(String topic);
+
+        /** The reason to refuse a message for these groups; empty if it may be published. */
+        Optional<String> refusal(List<String> groups, Envelope envelope);
+
+        /** Makes jobs of the numbered message with this index in the batch, and returns their number. */
+        int add(List<String> groups, Envelope envelope, boolean hasOtherReceivers, int index, DispatchBatch batch);
+    }
+
     private final NodeId self;
+    private final Backlogs backlogs;
     private final Log log;
     private final RouteTable routes;
     private final History history;
@@ -54,6 +67,7 @@ final class Dispatch {
             RouteTable routes,
             History history,
             Log log,
+            Backlogs backlogs,
             StartupReplay startupReplay,
             RetainedPublishes retained,
             Listener listener) {
@@ -61,6 +75,7 @@ final class Dispatch {
         this.routes = routes;
         this.history = history;
         this.log = log;
+        this.backlogs = backlogs;
         this.startupReplay = startupReplay;
         this.retained = retained;
         this.listener = listener;
@@ -75,10 +90,17 @@ final class Dispatch {
         DispatchBatch batch = new DispatchBatch(accepted.size());
         for (int i = 0; i < accepted.size(); i++) {
             Envelope envelope = accepted.get(i);
+            List<String> jobGroups = backlogs.groupsOf(envelope.topic());
+            Optional<String> refusal = jobGroups.isEmpty() ? Optional.empty() : backlogs.refusal(jobGroups, envelope);
+            if (refusal.isPresent()) {
+                batch.refuse(i, refusal.get());
+                continue;
+            }
             Spans.Span span = spans == null ? null : spans.begin(Spans.Step.ROUTE, envelope);
             publish(
                     i,
                     log.append(envelope.retain() ? retained.onPublish(envelope) : envelope, nowNs),
+                    jobGroups,
                     nowNs,
                     span,
                     batch);
@@ -86,14 +108,15 @@ final class Dispatch {
         return batch;
     }
 
-    private void publish(int index, Envelope envelope, long nowNs, Spans.Span span, DispatchBatch batch) {
+    private void publish(
+            int index, Envelope envelope, List<String> jobGroups, long nowNs, Spans.Span span, DispatchBatch batch) {
         RouteTable.Route route = routes.route(envelope.topic());
         List<Assignment> assignments = List.of();
         List<Receiver> receivers = route.receivers();
         int interestedPeers = receivers.size();
         if (envelope.retain() || !route.sharedFilters().isEmpty()) {
             ReceiverList peers = new ReceiverList(route.peers());
-            assignments = assignToGroups(route.sharedFilters(), peers);
+            assignments = assignToGroups(route.sharedFilters(), jobGroups, peers);
             interestedPeers = peers.size();
             if (envelope.retain()) {
                 peers.addAll(routes.peers());
@@ -101,7 +124,10 @@ final class Dispatch {
             receivers = peers.receivers();
         }
         int subscriptions = route.subscriptions().size() + assignments.size();
-        batch.countReceivers(subscriptions + interestedPeers);
+        int jobs = jobGroups.isEmpty()
+                ? 0
+                : backlogs.add(jobGroups, envelope, subscriptions + interestedPeers > 0, index, batch);
+        batch.countReceivers(subscriptions + interestedPeers + jobs);
         if (subscriptions > 0) {
             batch.deliver(
                     index, new Delivery(envelope, history.record(envelope), route.subscriptions(), assignments, false));
@@ -113,13 +139,16 @@ final class Dispatch {
             span.put("nexusd.peers", receivers.size());
             span.end();
         }
-        listener.onRouted(envelope, false, subscriptions, receivers.size());
+        listener.onRouted(envelope, false, subscriptions + jobs, receivers.size());
     }
 
-    /** Chooses a member of each group. Returns those on this node, and adds the nodes of the others to the peers. */
-    private List<Assignment> assignToGroups(List<String> sharedFilters, ReceiverList peers) {
+    /** Chooses a member of each group that does not pull. Returns those on this node, and adds the nodes of the others to the peers. */
+    private List<Assignment> assignToGroups(List<String> sharedFilters, List<String> jobGroups, ReceiverList peers) {
         List<Assignment> assignments = new ArrayList<>();
         for (String sharedFilter : sharedFilters) {
+            if (jobGroups.contains(sharedFilter)) {
+                continue;
+            }
             Optional<Long> member = routes.groups().assignMember(sharedFilter);
             if (member.isPresent()) {
                 DispatchBatch.assign(assignments, new Assignment(member.get(), sharedFilter, 0));

@@ -1,5 +1,6 @@
 package io.nexusd.core.routing;
 
+import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.Assignment;
 import io.nexusd.bus.Routing.Delivery;
 import io.nexusd.bus.Routing.Forwarding;
@@ -10,9 +11,11 @@ import io.nexusd.bus.Routing.Receiver;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.bus.Routing.SubscriberCount;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.note.JobNote;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The decisions of {@link Dispatch} for a burst of messages: deliveries to local subscriptions and forwardings to peers, in order. */
 final class DispatchBatch {
@@ -26,6 +29,10 @@ final class DispatchBatch {
     private final List<Integer> receivers;
 
     private List<Redelivery> unassigned = List.of();
+    private final List<JobNote.JobId> jobs = new ArrayList<>(0);
+    private final List<OverflowCount> atBacklogs = new ArrayList<>(0);
+    private final List<Routing.Refused> refused = new ArrayList<>(0);
+    private long receipt;
     private long targets;
 
     /**
@@ -65,12 +72,52 @@ final class DispatchBatch {
         unassigned.add(redelivery);
     }
 
+    /** Adds a job, which its backlog counts as a target. */
+    void addJob(int index, JobNote.JobId job, boolean hasDropped, boolean isUnattended) {
+        jobs.add(job);
+        if (hasDropped || isUnattended) {
+            atBacklogs.add(new OverflowCount(index, hasDropped ? 1 : 0, 0, isUnattended ? 1 : 0));
+        }
+    }
+
+    /** Adds a publish that is not routed. */
+    void refuse(int index, String reason) {
+        receivers.add(0);
+        refused.add(new Routing.Refused(index, reason));
+    }
+
+    List<JobNote.JobId> jobs() {
+        return jobs;
+    }
+
+    List<Routing.Refused> refused() {
+        return refused;
+    }
+
+    long receipt() {
+        return receipt;
+    }
+
+    /** The outcome of the publishes, with the counts of the subscribers and the links by message. */
+    Routing.Published published(List<OverflowCount> here, List<OverflowCount> there) {
+        boolean isOnlyHere = there.isEmpty() && atBacklogs.isEmpty();
+        return new Routing.Published(
+                receivers,
+                isOnlyHere
+                        ? here
+                        : Stream.of(here, there, atBacklogs)
+                                .flatMap(List::stream)
+                                .toList(),
+                refused);
+    }
+
     void countReceivers(int count) {
         receivers.add(count);
     }
 
     /** Requests the outcomes of all messages under this number. */
     void confirmAs(long receipt) {
+        this.receipt = receipt;
         deliveries.replaceAll(one -> new Delivery(
                 one.envelope(), one.sequence(), one.subscriptions(), one.assignments(), one.fromPeer(), receipt));
         forwardings.replaceAll(one -> new Forwarding(one.envelope(), one.receivers(), receipt));

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The assignment of messages to group members, round-robin for each shared filter. A member on this node is preferred to one on another
@@ -89,6 +90,12 @@ final class GroupAssignment {
     Optional<NodeId> nextNode(String sharedFilter) {
         Holders holders = holdersBySharedFilter.get(sharedFilter);
         return holders == null ? Optional.empty() : atTurn(holders.nodes, holders.turn);
+    }
+
+    /** Whether a node with members meets a condition. */
+    boolean hasNode(String sharedFilter, Predicate<NodeId> condition) {
+        Holders holders = holdersBySharedFilter.get(sharedFilter);
+        return holders != null && holders.nodes.stream().anyMatch(condition);
     }
 
     List<Long> members(String sharedFilter) {

@@ -26,6 +26,7 @@ final class LocalSubscriptions {
     private final RetainedMessages retained;
     private final LocalDelivery localDelivery;
     private final Supplier<Position> start;
+    private final JobService jobs;
     private final Interest interest = new Interest();
     private final AnnouncementThrottle announcements = new AnnouncementThrottle();
     /** Read by metrics scrapes on other threads. */
@@ -40,7 +41,9 @@ final class LocalSubscriptions {
             RouteTable routes,
             RetainedMessages retained,
             LocalDelivery localDelivery,
-            Supplier<Position> start) {
+            Supplier<Position> start,
+            JobService jobs) {
+        this.jobs = jobs;
         this.start = start;
         this.vertx = vertx;
         this.bus = bus;
@@ -71,6 +74,9 @@ final class LocalSubscriptions {
                         .toList()
                 : subscribe.filters();
         routes.addSubscription(subscribe.handle(), added);
+        if (isMember) {
+            jobs.onJoined(subscribe, added);
+        }
         boolean changed = false;
         for (String filter : added) {
             changed |= interest.add(filter);
@@ -87,6 +93,7 @@ final class LocalSubscriptions {
 
     private void onUnsubscribe(long handle) {
         retained.onUnsubscribe(handle);
+        jobs.onLeft(handle);
         boolean changed = false;
         for (String filter : routes.removeSubscription(handle)) {
             changed |= interest.remove(filter);

@@ -19,8 +19,11 @@ import io.vertx.core.Vertx;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,10 +59,13 @@ final class NoteExchange {
     private final NotePeers peers;
     private final RateLimitedLog log;
     private final List<Protocol> protocols = new ArrayList<>();
+    private final Map<Promise<Void>, BooleanSupplier> conditions = new LinkedHashMap<>();
+    private final Runnable onAdvanced;
     private boolean isAdvanceScheduled;
     private boolean isPolling;
 
-    NoteExchange(Vertx vertx, Bus bus, NodeId self) {
+    NoteExchange(Vertx vertx, Bus bus, NodeId self, Runnable onAdvanced) {
+        this.onAdvanced = onAdvanced;
         this.vertx = vertx;
         this.bus = bus;
         MeshClock clock = new MeshClock(System::nanoTime, ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now()));
@@ -148,13 +154,28 @@ final class NoteExchange {
         for (Protocol protocol : protocols) {
             waits |= protocol.advance();
         }
-        if (waits && !isPolling) {
+        onAdvanced.run();
+        for (Promise<Void> waiting : List.copyOf(conditions.keySet())) {
+            if (conditions.get(waiting).getAsBoolean()) {
+                conditions.remove(waiting);
+                waiting.complete();
+            }
+        }
+        if ((waits || !conditions.isEmpty()) && !isPolling) {
             isPolling = true;
             vertx.setTimer(POLL_MS, timer -> {
                 isPolling = false;
                 wake();
             });
         }
+    }
+
+    /** Completes when a condition holds that inputs or time will bring about. */
+    Future<Void> when(BooleanSupplier condition) {
+        Promise<Void> met = Promise.promise();
+        conditions.put(met, condition);
+        wake();
+        return met.future();
     }
 
     /** Starts an operation of a protocol, and returns its result. */

@@ -7,7 +7,6 @@ import io.nexusd.bus.Membership;
 import io.nexusd.bus.Retention;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.Confirmed;
-import io.nexusd.bus.Routing.Forwarding;
 import io.nexusd.bus.Routing.NodeReceipt;
 import io.nexusd.bus.Routing.OverflowCount;
 import io.nexusd.bus.Routing.PeerMessages;
@@ -22,27 +21,20 @@ import io.nexusd.core.history.History;
 import io.nexusd.core.history.ReplayQuery;
 import io.nexusd.core.retained.RetainedMessages;
 import io.nexusd.core.retained.RetainedStore;
-import io.nexusd.model.Capability;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The router. Owns the interest of the local subscriptions ({@link LocalSubscriptions}) and of every peer, the history and the retained
  * messages. {@link Dispatch} decides where messages go; the router delivers them to the local subscriptions and forwards them to peers.
  */
 public final class RouterVerticle extends VerticleBase {
-    private static final Logger LOG = LoggerFactory.getLogger(RouterVerticle.class);
 
     private static final Future<List<OverflowCount>> NO_OVERFLOWS = Future.succeededFuture(List.of());
 
@@ -62,8 +54,7 @@ public final class RouterVerticle extends VerticleBase {
     private Dispatch dispatch;
     private NoteExchange notes;
     private ReplayService replay;
-    /** The members with an origin log whose interest is not known yet. They get no message before the greeting. */
-    private final Set<NodeId> unrouted = new HashSet<>();
+    private JobService jobs;
 
     private Confirmations confirmations;
     private GroupMessages groupMessages;
@@ -102,18 +93,24 @@ public final class RouterVerticle extends VerticleBase {
                 retainedStore,
                 EventSize.limit(settings.app().maxPayloadBytes()));
         tap = new MessageTap(vertx, bus);
-        notes = new NoteExchange(vertx, bus, self);
-        replay = new ReplayService(bus, meters, notes, routes, settings);
-        notes.listen(List.of(replay));
-        replay.listen(vertx, history);
-        dispatch = new Dispatch(self, routes, history, replay.node()::append, startupReplay, retained, this::onRouted);
-        LocalSubscriptions subscriptions =
-                new LocalSubscriptions(vertx, bus, meters, routes, retained, localDelivery, replay.node()::start);
-        subscriptions.listen();
-        new RoutingInspector(vertx, routes, subscriptions.interest(), history, retainedStore).answerOn(bus, tap);
         confirmations =
                 new Confirmations(vertx, bus, self, () -> settings.node().name());
         confirmations.listen();
+        notes = new NoteExchange(vertx, bus, self, tap::flush);
+        replay = new ReplayService(bus, meters, notes, routes, settings);
+        JobOutlet outlet = new JobOutlet(
+                bus, meters, notes.peers(), routes, history, replay.node(), confirmations, this::onRouted);
+        jobs = new JobService(notes, routes, outlet, meters, settings, this::redeliver);
+        notes.listen(List.of(jobs, replay));
+        jobs.listen(bus);
+        replay.listen(vertx, history);
+        dispatch = new Dispatch(
+                self, routes, history, replay.node()::append, jobs, startupReplay, retained, this::onRouted);
+        LocalSubscriptions subscriptions =
+                new LocalSubscriptions(vertx, bus, meters, routes, retained, localDelivery, replay.node()::start, jobs);
+        subscriptions.listen();
+        new RoutingInspector(vertx, routes, subscriptions.interest(), history, retainedStore).answerOn(bus, tap);
+
         groupMessages = new GroupMessages(
                 vertx,
                 meters,
@@ -136,13 +133,13 @@ public final class RouterVerticle extends VerticleBase {
         });
         bus.answer(
                 Lifecycle.FLUSH_ROUTES,
-                flush -> DrainWait.until(vertx, forwarder::inFlight, flush.withinMs())
+                flush -> DrainWait.until(vertx, () -> forwarder.inFlight() + jobs.unhandable(), flush.withinMs())
                         .map(Lifecycle.Flushed::new));
         bus.answer(
                 Lifecycle.HAND_OVER,
-                flush -> replay.handOver()
-                        .timeout(Math.max(1, flush.withinMs()), TimeUnit.MILLISECONDS)
-                        .map(new Lifecycle.Flushed(0)));
+                flush -> jobs.handOver()
+                        .compose(left -> replay.handOver().map(new Lifecycle.Flushed(left)))
+                        .timeout(Math.max(1, flush.withinMs()), TimeUnit.MILLISECONDS));
         scheduleReaper(settings.delivery().ttlReaperIntervalMs());
         return Future.succeededFuture();
     }
@@ -157,19 +154,8 @@ public final class RouterVerticle extends VerticleBase {
     }
 
     private void listenToMembership() {
-        bus.on(Membership.PEER_UP, up -> {
-            if (up.peer().has(Capability.REPLAY)) {
-                unrouted.add(up.peer().id());
-            } else {
-                routes.addPeer(up.peer().id());
-            }
-            startupReplay.onMember(up.peer());
-        });
-        bus.on(Membership.PEER_DOWN, down -> {
-            unrouted.remove(down.id());
-            routes.removePeer(down.id());
-            retained.onPeerRemoved(down.id());
-        });
+        new PeerInterests(bus, meters, routes, startupReplay, forwarder, notes, replay.node(), jobs).listen();
+        bus.on(Membership.PEER_DOWN, down -> retained.onPeerRemoved(down.id()));
         bus.on(Retention.PEER_RETAINED, peer -> {
             // Subscriptions learn first that they have missed messages, so that the newest does not overtake the
             // others.
@@ -177,26 +163,6 @@ public final class RouterVerticle extends VerticleBase {
                 retained.onPeerDiffers(peer);
             }
         });
-        bus.on(Membership.PEER_INTEREST, this::onPeerInterest);
-        bus.on(
-                Membership.INTEREST_AWAITED,
-                awaited -> bus.publish(
-                        Interests.INTEREST_APPLIED, new Interests.InterestApplied(awaited.id(), awaited.revision())));
-    }
-
-    private void onPeerInterest(Membership.PeerInterest changed) {
-        if (unrouted.remove(changed.id())) {
-            routes.addPeer(changed.id());
-        }
-        routes.setPeerInterest(changed.id(), changed.filters());
-        replay.node().onInterest(changed.id());
-        bus.publish(Interests.PEER_ROUTES, new Interests.PeerRoutes(changed.id(), changed.filters()));
-        List<Forwarding> replayed = startupReplay.replayTo(changed.id(), changed.filters(), System.nanoTime());
-        if (!replayed.isEmpty()) {
-            LOG.info("replaying startup publishes to peer peer={} messages={}", changed.id(), replayed.size());
-            meters.targets(replayed.size());
-            forwarder.forward(replayed);
-        }
     }
 
     private void apply(Settings changed) {
@@ -208,6 +174,7 @@ public final class RouterVerticle extends VerticleBase {
             scheduleReaper(reaperIntervalMs);
         }
         replay.apply(changed);
+        jobs.apply(changed);
         topicMeters.setLimit(changed.metrics().topics());
         history.setLimits(
                 changed.history().messagesPerTopic(), changed.history().maxBytes());
@@ -245,6 +212,7 @@ public final class RouterVerticle extends VerticleBase {
     private Future<Confirmed> onPublishConfirmed(PublishConfirmed publish) {
         DispatchBatch batch = route(List.of(publish.envelope()));
         Future<List<NodeReceipt>> receipts = confirmations.track(batch, publish.timeoutMs());
+        jobs.track(batch);
         return send(batch).compose(published -> receipts.map(all -> new Confirmed(published, all)));
     }
 
@@ -252,7 +220,7 @@ public final class RouterVerticle extends VerticleBase {
         DispatchBatch batch =
                 dispatch.publishes(envelopes, System.nanoTime(), bus.spans().maker());
         tap.flush();
-        meters.published(envelopes.size());
+        meters.published(envelopes.size() - batch.refused().size());
         meters.targets(batch.targets());
         return batch;
     }
@@ -260,8 +228,8 @@ public final class RouterVerticle extends VerticleBase {
     private Future<Published> send(DispatchBatch batch) {
         Future<List<OverflowCount>> atSubscribers = deliver(batch);
         Future<List<OverflowCount>> atLinks = forward(batch);
-        return atSubscribers.compose(here ->
-                atLinks.map(there -> new Published(batch.receivers(), there.isEmpty() ? here : concat(here, there))));
+        Future<Published> queued = atSubscribers.compose(here -> atLinks.map(there -> batch.published(here, there)));
+        return jobs.confirmed(batch, queued);
     }
 
     private Future<List<OverflowCount>> deliver(DispatchBatch batch) {
@@ -285,12 +253,6 @@ public final class RouterVerticle extends VerticleBase {
                 .map(forwarded -> batch.byMessageOfForwardings(forwarded.overflows()))
                 .otherwise(List.of());
         return wait ? queued : NO_OVERFLOWS;
-    }
-
-    private static List<OverflowCount> concat(List<OverflowCount> some, List<OverflowCount> others) {
-        List<OverflowCount> all = new ArrayList<>(some);
-        all.addAll(others);
-        return all;
     }
 
     private Future<Received> onPeerMessages(PeerMessages messages) {

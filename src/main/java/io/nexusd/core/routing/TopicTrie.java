@@ -30,7 +30,7 @@ public final class TopicTrie<T> {
     }
 
     /** Removes a holder from a filter, and branches that become empty; false if the holder was not there. */
-    boolean remove(String filter, T holder) {
+    public boolean remove(String filter, T holder) {
         boolean removed = remove(root, levels(filter), 0, holder);
         size -= removed ? 1 : 0;
         return removed;

@@ -1,13 +1,18 @@
 package io.nexusd.core.session;
 
+import io.nexusd.bus.Jobs;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.core.session.Acknowledgement.Outcome;
 import io.nexusd.model.Position;
+import io.nexusd.model.note.JobNote.Result;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.Meters.Dropped;
 import io.nexusd.telemetry.Meters.Redelivered;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The deliveries of one acknowledged subscription. Takes messages from its backlog and its queue while few enough are in flight, and decides
@@ -23,6 +28,11 @@ final class AcknowledgedDeliveries {
     private final Meters meters;
     private final SessionOutlet outlet;
     private final InFlightMessages inFlight;
+    private final HandlerSlots slots;
+    /** Jobs that are not written yet. The credit bounds them. */
+    private final Deque<QueuedMessage> jobs = new ArrayDeque<>();
+
+    private int credit;
     private long acknowledged;
     private long redelivered;
 
@@ -41,29 +51,30 @@ final class AcknowledgedDeliveries {
         this.queue = queue;
         this.meters = meters;
         this.outlet = outlet;
-        inFlight = new InFlightMessages(rules.timeoutMs());
+        slots = new HandlerSlots(rules);
+        inFlight = new InFlightMessages(rules.timeoutMs(), slots);
     }
 
     /** Returns the events to write next, of approximately the given size. The messages are in flight from now on. */
     List<SubscriberEvent> next(int maxBytes, long nowNs) {
         List<SubscriberEvent> events = new ArrayList<>();
-        int bytes = isShared ? 0 : takeDue(events, maxBytes, nowNs);
+        int bytes = isShared ? takeJobs(events, maxBytes, nowNs) : takeDue(events, maxBytes, nowNs);
         if (!backlog.isEmpty()) {
-            int room = hasRoom() ? rules.maxInFlight() - inFlight.size() : 0;
+            int room = room();
             for (SubscriberEvent event : backlog.next(maxBytes - bytes, room, nowNs)) {
                 events.add(event instanceof QueuedMessage message ? inFlight.deliver(message, nowNs) : event);
             }
         }
         CatchUp catchUp = session.catchUp();
-        if (backlog.isEmpty() && catchUp.holdsLive() && hasRoom()) {
-            for (SubscriberEvent event : catchUp.next(maxBytes - bytes, rules.maxInFlight() - inFlight.size(), nowNs)) {
+        if (backlog.isEmpty() && catchUp.holdsLive() && room() > 0) {
+            for (SubscriberEvent event : catchUp.next(maxBytes - bytes, room(), nowNs)) {
                 events.add(event instanceof QueuedMessage message ? inFlight.deliver(message, nowNs) : event);
             }
             if (!events.isEmpty()) {
                 return events;
             }
         }
-        while (backlog.isEmpty() && !catchUp.holdsLive() && bytes < maxBytes && hasRoom()) {
+        while (backlog.isEmpty() && !catchUp.holdsLive() && bytes < maxBytes && room() > 0) {
             QueuedMessage message = queue.poll(nowNs);
             if (message == null) {
                 break;
@@ -74,10 +85,44 @@ final class AcknowledgedDeliveries {
         return events;
     }
 
-    /** Takes messages that are delivered again. They are in flight already, so they need no room. */
+    void addJob(QueuedMessage job) {
+        jobs.add(job);
+    }
+
+    private int takeJobs(List<SubscriberEvent> events, int maxBytes, long nowNs) {
+        int bytes = 0;
+        while (bytes < maxBytes && !jobs.isEmpty()) {
+            QueuedMessage job = jobs.remove();
+            if (job.envelope().expiredAt(nowNs)) {
+                expired(job);
+            } else if (inFlight.freeSlots() <= 0) {
+                outlet.leaseEnded(job, Result.RETURNED, 0);
+            } else {
+                events.add(inFlight.deliver(job, nowNs));
+                bytes += job.bytes();
+            }
+        }
+        return bytes;
+    }
+
+    /** Reports to the router how many jobs a worker may hold, if that has changed. */
+    void updateCredit() {
+        int now = Math.max(0, inFlight.freeSlots() + inFlight.jobs());
+        if (isShared && now != credit) {
+            credit = now;
+            outlet.credit(session.handle(), now);
+        }
+    }
+
+    /** Sets the concurrency of a new stream. */
+    void setConcurrency(int concurrency) {
+        slots.reset(concurrency);
+    }
+
+    /** Takes messages that are delivered again. They are in flight already, so they need only a free handler. */
     private int takeDue(List<SubscriberEvent> events, int maxBytes, long nowNs) {
         int bytes = 0;
-        while (bytes < maxBytes) {
+        while (bytes < maxBytes && inFlight.freeSlots() > 0) {
             QueuedMessage message = inFlight.pollDue(nowNs);
             if (message == null) {
                 break;
@@ -93,19 +138,25 @@ final class AcknowledgedDeliveries {
     }
 
     /** Messages in flight are also limited by their size, to the byte limit of the queue. A single message may exceed it. */
-    private boolean hasRoom() {
+    private int room() {
         int size = inFlight.size();
-        return size == 0 || size < rules.maxInFlight() && inFlight.bytes() < queue.byteLimit();
+        return size > 0 && inFlight.bytes() >= queue.byteLimit()
+                ? 0
+                : Math.max(0, Math.min(inFlight.freeSlots(), rules.maxInFlight() - size));
     }
 
     /** Applies the report of the application. Rejected messages may go to other members of the group or to the dead letter topic. */
     Outcome apply(Acknowledgement report, long nowNs) {
-        int accepted = 0;
+        long oldest = inFlight.oldestId();
+        Acknowledgement.LeaseChanges changes = report.leases();
+        int accepted = apply(changes, nowNs);
         List<QueuedMessage> rejected = new ArrayList<>();
         for (Long id : report.rejected()) {
             QueuedMessage message = inFlight.remove(id);
             if (message != null) {
                 rejected.add(message);
+            } else {
+                inFlight.removeOverdue(id);
             }
         }
         accepted += rejected.size();
@@ -114,14 +165,63 @@ final class AcknowledgedDeliveries {
             if (message != null) {
                 processed(message);
                 accepted++;
+            } else if (processedLate(id)) {
+                accepted++;
             }
         }
-        int unknown = report.rejected().size() + report.processed().size() - accepted;
+        int unknown = report.rejected().size()
+                + report.processed().size()
+                + changes.released().size()
+                + changes.extended().size()
+                - accepted;
         List<QueuedMessage> through = inFlight.removeThrough(report.upTo());
         through.forEach(this::processed);
+        for (long id : inFlight.overdueThrough(report.upTo())) {
+            accepted += processedLate(id) ? 1 : 0;
+        }
+        inFlight.onReported(oldest, nowNs);
         outlet.reassign(
                 fail(rejected, Redelivered.REJECTED, nowNs + InFlightMessages.toNs(report.redeliveryDelayMs()), nowNs));
         return new Outcome(accepted + through.size(), unknown);
+    }
+
+    /** Returns the number of deliveries that were outstanding. */
+    private int apply(Acknowledgement.LeaseChanges changes, long nowNs) {
+        slots.apply(changes);
+        int known = 0;
+        List<Redelivery> shared = new ArrayList<>(0);
+        for (long id : changes.released()) {
+            QueuedMessage message = inFlight.release(id);
+            if (message == null) {
+                inFlight.removeOverdue(id);
+            } else {
+                deliverAgain(message, nowNs, nowNs, shared);
+                known++;
+            }
+        }
+        outlet.reassign(shared);
+        for (long id : changes.extended()) {
+            known += inFlight.extend(id, changes.extensionMs(), nowNs) ? 1 : 0;
+        }
+        return known;
+    }
+
+    /** Applies an acknowledgement that comes after the time limit; false if it has no effect. */
+    private boolean processedLate(long deliveryId) {
+        InFlightMessages.Overdue late = inFlight.removeOverdue(deliveryId);
+        if (late != null && late.lease() != 0) {
+            // The job has left the ledger of this session, and its owner counts the copy that is no longer needed.
+            acknowledged++;
+            meters.targets(1);
+            meters.delivered(late.type(), 1);
+            outlet.leaseEnded(new Jobs.LeaseEnd(late.lease(), Result.DONE, 0, 0));
+            return true;
+        }
+        QueuedMessage repetition = late == null ? null : inFlight.removeRepetition(late.messageId());
+        if (repetition != null) {
+            processed(repetition);
+        }
+        return repetition != null;
     }
 
     private void processed(QueuedMessage message) {
@@ -136,7 +236,9 @@ final class AcknowledgedDeliveries {
     }
 
     private void settled(QueuedMessage message, boolean isDelivered) {
-        if (message.receipt() != 0) {
+        if (message.lease() != 0) {
+            outlet.leaseEnded(message, isDelivered ? Result.DONE : Result.GIVEN_UP, 0);
+        } else if (message.receipt() != 0) {
             outlet.settled(message, isDelivered);
         }
     }
@@ -166,7 +268,12 @@ final class AcknowledgedDeliveries {
      * @return messages for other members of the group
      */
     List<Redelivery> restart(long nowNs) {
+        List<QueuedMessage> unstarted = inFlight.releaseUnstarted();
         List<Redelivery> shared = fail(inFlight.removeThrough(Long.MAX_VALUE), Redelivered.DISCONNECTED, nowNs, nowNs);
+        Stream.concat(unstarted.stream(), jobs.stream())
+                .forEach(message -> deliverAgain(message, nowNs, nowNs, shared));
+        jobs.clear();
+        credit = 0;
         if (isShared) {
             inFlight.drain().forEach(delayed -> shared.add(delayed.redelivery()));
         }
@@ -188,23 +295,31 @@ final class AcknowledgedDeliveries {
             }
             if (rules.maxDeliveries() > 0 && message.deliveries() >= rules.maxDeliveries()) {
                 outlet.giveUp(session, message, reason);
-                settled(message, false);
+                if (message.lease() == 0) {
+                    settled(message, false);
+                }
                 continue;
             }
             meters.redelivered(reason);
             redelivered++;
-            if (isShared && dueNs - nowNs <= 0) {
-                shared.add(message.redelivery());
-            } else {
-                inFlight.redeliver(message, dueNs);
-            }
+            deliverAgain(message, dueNs, nowNs, shared);
         }
         return shared;
     }
 
+    private void deliverAgain(QueuedMessage message, long dueNs, long nowNs, List<Redelivery> shared) {
+        if (message.lease() != 0) {
+            outlet.leaseEnded(message, Result.RETURNED, (dueNs - nowNs) / 1_000_000);
+        } else if (isShared && dueNs - nowNs <= 0) {
+            shared.add(message.redelivery());
+        } else {
+            inFlight.redeliver(message, dueNs);
+        }
+    }
+
     /** The number of messages that were delivered and not acknowledged, including those that wait for another delivery. */
     int inFlight() {
-        return inFlight.size();
+        return inFlight.size() + jobs.size();
     }
 
     /** The position from which everything comes again that is not acknowledged. */

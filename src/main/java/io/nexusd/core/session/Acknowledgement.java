@@ -1,6 +1,7 @@
 package io.nexusd.core.session;
 
 import java.util.List;
+import java.util.OptionalInt;
 
 /**
  * The report of an application about deliveries of one subscription.
@@ -11,11 +12,39 @@ import java.util.List;
  * @param rejected the deliveries whose messages are to be delivered again
  * @param redeliveryDelayMs the time before rejected messages are delivered again
  */
-public record Acknowledgement(String id, List<Long> processed, long upTo, List<Long> rejected, long redeliveryDelayMs) {
+public record Acknowledgement(
+        String id, List<Long> processed, long upTo, List<Long> rejected, long redeliveryDelayMs, LeaseChanges leases) {
     public Acknowledgement {
         processed = List.copyOf(processed);
         rejected = List.copyOf(rejected);
     }
+
+    /** A report that changes no lease. */
+    public Acknowledgement(String id, List<Long> processed, long upTo, List<Long> rejected, long redeliveryDelayMs) {
+        this(
+                id,
+                processed,
+                upTo,
+                rejected,
+                redeliveryDelayMs,
+                new LeaseChanges(List.of(), List.of(), 0, OptionalInt.empty(), OptionalInt.empty()));
+    }
+
+    /**
+     * What an application reports besides outcomes.
+     *
+     * @param released deliveries that it has not started and gives back
+     * @param extended deliveries whose time limit begins again
+     * @param extensionMs their new limit, 0 for that of the subscription
+     * @param concurrency the number of deliveries that it runs at a time from now on; 0 to get no more
+     * @param prefetch the number that it takes in addition
+     */
+    public record LeaseChanges(
+            List<Long> released,
+            List<Long> extended,
+            long extensionMs,
+            OptionalInt concurrency,
+            OptionalInt prefetch) {}
 
     /**
      * The effect of an acknowledgement.

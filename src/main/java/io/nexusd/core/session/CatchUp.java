@@ -251,6 +251,10 @@ final class CatchUp {
         return replay == null || !ready.isEmpty();
     }
 
+    void addGap(Loss loss) {
+        unreported.add(loss);
+    }
+
     /** Removes and counts the gaps that the subscriber does not know yet. */
     Set<Loss> takeGaps() {
         if (unreported.isEmpty()) {

@@ -4,6 +4,7 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Routing;
 import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.core.publish.Publication;
+import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.core.publish.Publisher;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.MessageIds;
@@ -16,11 +17,15 @@ import io.nexusd.telemetry.Meters.Dropped;
 import io.nexusd.telemetry.Meters.Redelivered;
 import io.nexusd.telemetry.RateLimitedLog;
 import io.nexusd.telemetry.SafeText;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +46,9 @@ final class DeadLetters {
     /** The id of the subscription that the message was for. */
     static final String SUBSCRIPTION_HEADER = "nexusd-dead-letter-subscription";
 
+    /** For a dead letter of a dead letter, the topics before its original one, separated by {@code #}, which no topic contains. */
+    static final String PATH_HEADER = "nexusd-dead-letter-path";
+
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetters.class);
     private static final int LINES_PER_WINDOW = 10;
     private static final long WINDOW_MS = 10_000;
@@ -50,12 +58,19 @@ final class DeadLetters {
     private final Meters meters;
 
     private final RateLimitedLog log;
+    private final RateLimitedLog lossLog;
 
     DeadLetters(Vertx vertx, Bus bus, NodeId self, Meters meters, Sessions.Rules rules) {
         this.bus = bus;
-        publisher = new Publisher(self, new MessageIds(), rules.settings(), rules.access(), rules.audit(), bus.spans());
+        publisher = new Publisher(
+                self, MessageIds.ofDeadLetters(), rules.settings(), rules.access(), rules.audit(), bus.spans());
         this.meters = meters;
 
+        lossLog = new RateLimitedLog(
+                vertx,
+                LINES_PER_WINDOW,
+                WINDOW_MS,
+                suppressed -> LOG.warn("more dead letters lost messages={} seconds={}", suppressed, WINDOW_MS / 1000));
         log = new RateLimitedLog(
                 vertx,
                 LINES_PER_WINDOW,
@@ -69,7 +84,7 @@ final class DeadLetters {
     }
 
     /** Publishes a message of a session on its dead letter topic, or drops it, and counts the outcome. */
-    void giveUp(Session session, QueuedMessage message, Redelivered reason) {
+    Future<?> giveUp(Session session, QueuedMessage message, Redelivered reason) {
         String topic = session.options()
                 .acknowledgement()
                 .map(AcknowledgementRules::deadLetterTopic)
@@ -84,31 +99,65 @@ final class DeadLetters {
                     topic);
         }
         Publication letter = letter(session, message, topic, reason);
-        if (!isAccepted(session, message, letter)) {
+        // Subscriptions may match their own dead letter topics, or those of each other.
+        Optional<String> problem = topic.equals(message.topic())
+                        || earlierTopics(message.envelope()).contains(topic)
+                ? Optional.of("it has failed on this topic before")
+                : Optional.empty();
+        if (topic.isEmpty()) {
             meters.dropped(Dropped.UNDELIVERABLE, message.topic(), 1);
-            return;
+            return Future.succeededFuture();
         }
-        publisher
-                .acceptOne(letter, envelope -> bus.request(Routing.PUBLISH, new Routing.Publish(List.of(envelope))))
-                .onSuccess(published -> meters.deadLettered(message.topic()))
-                .onFailure(e -> meters.dropped(Dropped.UNDELIVERABLE, message.topic(), 1));
+        problem = problem.or(
+                () -> publisher.refusalOfDeadLetter(session.caller(), letter).map(PublishRefusal::text));
+        Future<Optional<String>> outcome = problem.isPresent()
+                ? Future.succeededFuture(problem)
+                : publisher
+                        .acceptOne(
+                                letter,
+                                envelope -> bus.request(Routing.PUBLISH, new Routing.Publish(List.of(envelope))))
+                        .map(DeadLetters::problem)
+                        .otherwise(Optional.of("the node is stopping"));
+        return outcome.onSuccess(failure -> failure.ifPresentOrElse(
+                why -> onLost(message, topic, why), () -> meters.deadLettered(message.topic())));
     }
 
-    private boolean isAccepted(Session session, QueuedMessage message, Publication letter) {
-        String topic = letter.topic();
-        // A subscription may match its own dead letter topic. Without this rule, its dead letters would circulate
-        // forever.
-        boolean isReturned =
-                topic.equals(message.topic()) || message.envelope().headers().containsKey(TOPIC_HEADER);
-        if (topic.isEmpty() || isReturned) {
-            return false;
+    private static Optional<String> problem(Routing.Published published) {
+        return published.receivers().get(0) > 0
+                ? Optional.empty()
+                : Optional.of(
+                        published.refused().isEmpty()
+                                ? "nobody subscribes to its topic; declare a group for it in jobs.groups"
+                                : published.refused().get(0).reason());
+    }
+
+    private void onLost(QueuedMessage message, String topic, String why) {
+        meters.dropped(Dropped.UNDELIVERABLE, message.topic(), 1);
+        if (lossLog.tryAcquire()) {
+            LOG.warn(
+                    "dead letter lost topic={} dead_letter_topic={}: {}",
+                    SafeText.excerpt(message.topic()),
+                    topic,
+                    why);
         }
-        return publisher.refusalOfDeadLetter(session.caller(), letter).isEmpty();
+    }
+
+    /** The topics on which a dead letter has failed. A message of an application has none, whatever headers it carries. */
+    private static List<String> earlierTopics(Envelope message) {
+        return MessageIds.isOfApplication(message.messageId())
+                ? List.of()
+                : Stream.of(PATH_HEADER, TOPIC_HEADER)
+                        .map(message.headers()::get)
+                        .filter(Objects::nonNull)
+                        .flatMap(topics -> Arrays.stream(topics.split("#", -1)))
+                        .toList();
     }
 
     private static Publication letter(Session session, QueuedMessage message, String topic, Redelivered reason) {
         Envelope original = message.envelope();
         Map<String, String> headers = new HashMap<>(original.headers());
+        List<String> earlier = earlierTopics(original);
+        headers.compute(PATH_HEADER, (name, stated) -> earlier.isEmpty() ? null : String.join("#", earlier));
         headers.put(TOPIC_HEADER, original.topic());
         headers.put(REASON_HEADER, Meters.text(reason));
         headers.put(DELIVERIES_HEADER, String.valueOf(message.deliveries()));

@@ -1,5 +1,6 @@
 package io.nexusd.core.session;
 
+import io.nexusd.bus.Jobs;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.codec.EventSize;
 import io.nexusd.core.flow.BoundedQueue;
@@ -33,6 +34,9 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
     private final int deliveries;
     /** The number under which the router expects the outcome, 0 for none. */
     private long receipt;
+
+    /** The id of the lease of a job, otherwise 0. */
+    private long lease;
 
     private MessageEncoding<?> encoding;
     private Object encoded;
@@ -72,6 +76,7 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
         this.deliveryId = deliveryId;
         this.deliveries = deliveries;
         this.receipt = other.receipt;
+        this.lease = other.lease;
     }
 
     /** Sets the number under which the router expects the outcome. To be called before the message is assigned to subscriptions. */
@@ -83,6 +88,17 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
     /** The message as part of the replay of one subscription. */
     QueuedMessage asReplayed() {
         return new QueuedMessage(envelope, sequence, Kind.REPLAYED, fromPeer, queuedNs).confirmedAs(receipt);
+    }
+
+    /** A job for one worker. */
+    static QueuedMessage of(Jobs.Lease lease, long nowNs) {
+        QueuedMessage job = new QueuedMessage(lease.envelope(), lease.sequence(), Kind.LIVE, lease.fromPeer(), nowNs);
+        job.lease = lease.id();
+        return new QueuedMessage(job, null, null, 0, lease.deliveries());
+    }
+
+    long lease() {
+        return lease;
     }
 
     long receipt() {

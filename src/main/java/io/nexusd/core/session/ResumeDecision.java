@@ -52,7 +52,9 @@ record ResumeDecision(Session session, ResumeOptions request, boolean isKnown, M
         ResumePlan plan = new ResumePlan(session, request.recovery(), found, meters);
         // Messages that arrived for a group while a member was detached were assigned to others.
         long missed = session.options().isShared() ? 0 : plan.fillBacklog();
-        missed = isKnown && found.exact() && isCountable ? missed : SubscriptionInfo.UNKNOWN;
+        missed = session.options().isWorker() || (isKnown && found.exact() && isCountable)
+                ? missed
+                : SubscriptionInfo.UNKNOWN;
         if (missed != 0 && !session.options().isShared() && request.recovery() == GapRecovery.REPLAY) {
             meters.gap(missed > 0 ? Loss.EVICTED : Loss.UNKNOWN_POSITION);
         }

@@ -5,6 +5,8 @@ import io.nexusd.bus.Interests;
 import io.nexusd.bus.Interests.Replay;
 import io.nexusd.bus.Interests.Replayed;
 import io.nexusd.bus.Interests.TopicReplay;
+import io.nexusd.bus.Jobs;
+import io.nexusd.bus.Recovery;
 import io.nexusd.core.session.ResumeOptions.GapRecovery;
 import io.nexusd.core.session.SessionException.Reason;
 import io.nexusd.model.Position;
@@ -49,6 +51,13 @@ final class Resumptions {
             registry.unroute(session);
         }
         registry.reassign(session.resume(sink, caller, System.nanoTime()));
+        session.options()
+                .acknowledgement()
+                .ifPresent(rules -> session.acknowledged()
+                        .setConcurrency(request.options()
+                                .acknowledgement()
+                                .orElse(rules)
+                                .concurrency()));
         if (shared) {
             registry.assignHandle(session);
         }
@@ -125,9 +134,22 @@ final class Resumptions {
         replayed.onSuccess(reply -> {
                     if (lifecycle.isCurrent(decision.session(), sink)) {
                         decision.start(position, reply, System.nanoTime());
+                        checkBacklog(decision.session(), decision.isKnown());
                     }
                 })
                 .onFailure(e -> sink.end(EndReason.NOT_READY));
+    }
+
+    /** Reports a gap to a worker whose group has not kept its jobs meanwhile. */
+    private void checkBacklog(Session session, boolean wasHere) {
+        if (session.options().isWorker()) {
+            bus.request(Jobs.CONTINUES, new Jobs.Resumed(session.handle(), wasHere))
+                    .onSuccess(continues -> {
+                        if (!continues) {
+                            session.catchUp().addGap(Recovery.Loss.UNKNOWN_POSITION);
+                        }
+                    });
+        }
     }
 
     static SessionException withoutFilters(ResumeOptions request) {

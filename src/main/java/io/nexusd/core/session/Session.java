@@ -369,6 +369,11 @@ final class Session {
         return queue;
     }
 
+    /** Null for a subscription without acknowledgements. */
+    AcknowledgedDeliveries acknowledged() {
+        return acknowledged;
+    }
+
     CatchUp catchUp() {
         return catchUp;
     }

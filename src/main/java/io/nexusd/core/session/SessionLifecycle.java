@@ -88,7 +88,12 @@ final class SessionLifecycle {
         return bus.request(
                         Interests.SUBSCRIBE,
                         new Interests.Subscribe(
-                                session.handle(), options.filters(), options.group(), options.retained()))
+                                session.handle(),
+                                options.filters(),
+                                options.group(),
+                                options.retained(),
+                                options.acknowledgement().isPresent(),
+                                options.backpressure()))
                 .andThen(added -> {
                     if (added.succeeded()) {
                         session.catchUp().begin(added.result().start());

@@ -1,9 +1,11 @@
 package io.nexusd.core.session;
 
 import io.nexusd.bus.Bus;
+import io.nexusd.bus.Jobs;
 import io.nexusd.bus.Recovery;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.model.Position;
+import io.nexusd.model.note.JobNote.Result;
 import io.nexusd.telemetry.Meters.Redelivered;
 import java.util.List;
 import java.util.function.Consumer;
@@ -38,7 +40,25 @@ class SessionOutlet {
 
     /** The session has delivered the message as often as its subscription allows. Counts the outcome of the message. */
     void giveUp(Session session, QueuedMessage message, Redelivered reason) {
-        deadLetters.giveUp(session, message, reason);
+        // The lease outlasts the publish, so that a kill in between loses neither the job nor its dead letter.
+        deadLetters.giveUp(session, message, reason).onComplete(done -> {
+            if (message.lease() != 0) {
+                leaseEnded(message, Result.GIVEN_UP, 0);
+            }
+        });
+    }
+
+    final void leaseEnded(QueuedMessage job, Result result, long delayMs) {
+        leaseEnded(new Jobs.LeaseEnd(job.lease(), result, job.deliveries(), delayMs));
+    }
+
+    void leaseEnded(Jobs.LeaseEnd end) {
+        registry.leases().onEnded(end);
+    }
+
+    /** Sets the number of jobs that a worker may hold. */
+    void credit(long handle, int jobs) {
+        registry.leases().onCredit(handle, jobs);
     }
 
     /** Requests the origins that may have messages after a position. */

@@ -3,6 +3,7 @@ package io.nexusd.core.session;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Inspection.Subscriptions;
 import io.nexusd.bus.Interests;
+import io.nexusd.bus.Jobs;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.Assignment;
 import io.nexusd.bus.Routing.Deliver;
@@ -17,6 +18,7 @@ import io.nexusd.core.session.QueuedMessage.Kind;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Settings;
+import io.nexusd.model.note.JobNote;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.Spans;
@@ -57,6 +59,7 @@ final class SessionRegistry {
     private final Supplier<Settings> settings;
     private final FlushListener flushListener;
     private final Settlements settlements;
+    private final LeaseReports leases;
     private final BackpressureMonitor backpressure;
     private final LinkReceivers linkReceivers = new LinkReceivers();
     private final Map<Long, Session> byHandle = new HashMap<>();
@@ -100,6 +103,7 @@ final class SessionRegistry {
         this.meters = meters;
         this.settings = settings;
         this.flushListener = flushListener;
+        leases = new LeaseReports(vertx, bus);
         backpressure = new BackpressureMonitor(vertx);
         gauges = meters.subscribers().join();
     }
@@ -287,6 +291,25 @@ final class SessionRegistry {
         }
         span.put("nexusd.subscription", session.id());
         return message.tracedBy(span);
+    }
+
+    LeaseReports leases() {
+        return leases;
+    }
+
+    /** Gives jobs to their workers, and returns those whose worker has left. */
+    void onLeased(Jobs.Leased leased) {
+        long nowNs = System.nanoTime();
+        for (Jobs.Lease lease : leased.leases()) {
+            Session session = byHandle.get(lease.handle());
+            if (session == null) {
+                leases.onEnded(new Jobs.LeaseEnd(lease.id(), JobNote.Result.RETURNED, lease.deliveries(), 0));
+            } else {
+                session.acknowledged().addJob(QueuedMessage.of(lease, nowNs));
+                addUnflushed(session);
+            }
+        }
+        scheduleFlush();
     }
 
     /** Queues a retained message that was fetched from another node after the subscriptions had been opened. */

@@ -2,6 +2,7 @@ package io.nexusd.core.session;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Inspection;
+import io.nexusd.bus.Jobs;
 import io.nexusd.bus.Recovery;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.SessionOwner;
@@ -90,6 +91,7 @@ public final class Sessions {
     /** Receives deliveries, and answers queries of operators, on the event loop of the calling verticle. */
     public void start() {
         bus.answer(Routing.DELIVER, owner, registry::deliver);
+        bus.on(Jobs.LEASED, owner, registry::onLeased);
         bus.on(Routing.RETAINED_FOUND, owner, registry::onRetainedFound);
         bus.answer(Inspection.SUBSCRIPTIONS, owner, wanted -> Future.succeededFuture(registry.views()));
         bus.on(Recovery.INTERRUPTED, event -> {

@@ -71,6 +71,7 @@ final class SinkWriter {
             writeAll(sink, nowNs);
         } else {
             writeUnacknowledged(sink, nowNs);
+            acknowledged.updateCredit();
         }
         if (sink.writable() && (catchUp.takeNewPosition() || (lacksRetained && backlog.isEmpty()))) {
             checkpoint(sink, nowNs);

@@ -82,4 +82,9 @@ public record SubscribeOptions(
     boolean isShared() {
         return !group.isEmpty();
     }
+
+    /** Whether the messages of the subscription are jobs. */
+    boolean isWorker() {
+        return isShared() && acknowledgement.isPresent();
+    }
 }

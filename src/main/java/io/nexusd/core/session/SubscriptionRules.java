@@ -93,6 +93,7 @@ final class SubscriptionRules {
     }
 
     private static void check(AcknowledgementRules rules) {
+        checkCount("concurrency", rules.concurrency());
         if (rules.maxInFlight() < 1 || rules.maxInFlight() > AcknowledgementRules.MAX_IN_FLIGHT) {
             throw invalid("max_in_flight is " + rules.maxInFlight() + "; it must be 1 to "
                     + AcknowledgementRules.MAX_IN_FLIGHT + ", or 0 for the default");
@@ -115,11 +116,23 @@ final class SubscriptionRules {
         if (report.id().isEmpty()) {
             throw invalid("subscription_id is empty; it is in the first event of every subscription");
         }
+        checkCount("concurrency", report.leases().concurrency().orElse(0));
+        checkCount("prefetch", report.leases().prefetch().orElse(0));
+        if (report.leases().extensionMs() < 0) {
+            throw invalid(
+                    "extension_ms is " + report.leases().extensionMs() + "; it must be 0 (ack_timeout_ms) or more");
+        }
         if (report.upTo() < 0) {
             throw invalid("up_to is " + report.upTo() + "; it must be a delivery_id, or 0 for none");
         }
         if (report.redeliveryDelayMs() < 0) {
             throw invalid("redelivery_delay_ms is " + report.redeliveryDelayMs() + "; it must be 0 or more");
+        }
+    }
+
+    private static void checkCount(String name, int value) {
+        if (value < 0 || value > AcknowledgementRules.MAX_IN_FLIGHT) {
+            throw invalid(name + " is " + value + "; it must be 0 to " + AcknowledgementRules.MAX_IN_FLIGHT);
         }
     }
 

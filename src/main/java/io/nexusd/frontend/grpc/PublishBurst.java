@@ -1,5 +1,6 @@
 package io.nexusd.frontend.grpc;
 
+import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.OverflowCount;
 import io.nexusd.bus.Routing.Published;
 import io.nexusd.codec.ProtoFieldWriter;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The requests of one read of a publishing call, with their results. */
 final class PublishBurst implements Publisher.Accepted {
@@ -24,9 +26,9 @@ final class PublishBurst implements Publisher.Accepted {
         private static final byte[] NONE = new byte[0];
 
         /** ASCII; empty for a refused request. */
-        private final String messageId;
+        private String messageId;
         /** The reason of a refusal; empty for an accepted request. */
-        private final byte[] error;
+        private byte[] error;
 
         private int receivers;
         private int dropped;
@@ -131,6 +133,7 @@ final class PublishBurst implements Publisher.Accepted {
     private long bytes;
     private int headers;
     private boolean settled;
+    private Optional<String> routerRefusal = Optional.empty();
 
     /** Creates a burst of single requests or of batches; the responses have the same form. */
     PublishBurst(boolean batches) {
@@ -205,12 +208,23 @@ final class PublishBurst implements Publisher.Accepted {
 
     /** The accepted messages from the given index on are routed, as many as the outcome has. */
     void onPublished(int first, Published published) {
+        for (Routing.Refused refused : published.refused()) {
+            Result result = result(first + refused.index());
+            result.messageId = "";
+            result.error = refused.reason().getBytes(StandardCharsets.UTF_8);
+            routerRefusal = Optional.of(refused.reason());
+        }
         for (OverflowCount overflow : published.overflows()) {
             result(first + overflow.index()).add(overflow);
         }
         for (int i = 0; i < published.receivers().size(); i++) {
             result(first + i).receivers(published.receivers().get(i));
         }
+    }
+
+    /** The reason for which the router has refused an accepted message, if it has. */
+    Optional<String> routerRefusal() {
+        return routerRefusal;
     }
 
     /** The number of requests. */

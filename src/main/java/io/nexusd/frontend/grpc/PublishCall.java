@@ -152,6 +152,11 @@ final class PublishCall {
 
     private void settled(PublishBurst burst) {
         burst.settle();
+        if (shape == Shape.UNARY && burst.routerRefusal().isPresent()) {
+            burst.endSpans();
+            call.end(GrpcStatus.RESOURCE_EXHAUSTED, burst.routerRefusal().get());
+            return;
+        }
         unsettledMessages -= burst.size();
         unsettledBytes -= burst.bytes();
         respond();

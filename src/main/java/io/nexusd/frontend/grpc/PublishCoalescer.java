@@ -65,6 +65,12 @@ final class PublishCoalescer {
                         .map(at ->
                                 new OverflowCount(at.index() - part.first(), at.dropped(), at.blocked(), at.waiting()))
                         .toList();
-        return new Published(published.receivers().subList(part.first(), end), full);
+        List<Routing.Refused> refused = published.refused().isEmpty()
+                ? List.of()
+                : published.refused().stream()
+                        .filter(at -> at.index() >= part.first() && at.index() < end)
+                        .map(at -> new Routing.Refused(at.index() - part.first(), at.reason()))
+                        .toList();
+        return new Published(published.receivers().subList(part.first(), end), full, refused);
     }
 }

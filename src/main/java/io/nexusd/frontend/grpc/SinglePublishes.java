@@ -46,7 +46,12 @@ final class SinglePublishes {
                 })
                 .map(routed -> response(burst))
                 .recover(e ->
-                        Future.failedFuture(new GrpcStatusException(GrpcStatus.UNAVAILABLE, StatusTexts.NOT_READY)));
+                        Future.failedFuture(new GrpcStatusException(GrpcStatus.UNAVAILABLE, StatusTexts.NOT_READY)))
+                // Over HTTP this is 503, which invites another try; RESOURCE_EXHAUSTED would be 413.
+                .compose(response -> response.getSuccess()
+                        ? Future.succeededFuture(response)
+                        : Future.failedFuture(
+                                new GrpcStatusException(GrpcStatus.UNAVAILABLE, response.getErrorMessage())));
     }
 
     private static PublishResponse response(PublishBurst burst) {

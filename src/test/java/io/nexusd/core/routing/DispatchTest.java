@@ -17,6 +17,7 @@ import io.nexusd.model.Envelopes;
 import io.nexusd.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class DispatchTest {
@@ -35,6 +36,22 @@ class DispatchTest {
             routes,
             new History(10, 1_000_000),
             (envelope, nowNs) -> envelope,
+            new Dispatch.Backlogs() {
+                @Override
+                public List<String> groupsOf(String topic) {
+                    return List.of();
+                }
+
+                @Override
+                public Optional<String> refusal(List<String> groups, Envelope envelope) {
+                    throw new AssertionError("no message is a job");
+                }
+
+                @Override
+                public int add(List<String> groups, Envelope envelope, boolean others, int index, DispatchBatch batch) {
+                    throw new AssertionError("no message is a job");
+                }
+            },
             new StartupReplay(0, 10, 1_000_000),
             new RetainedPublishes() {
                 @Override

@@ -329,6 +329,11 @@ class AcknowledgedSessionTest {
         }
 
         @Override
+        void credit(long handle, int jobs) {
+            assertThat(jobs).isNotNegative();
+        }
+
+        @Override
         void reassign(List<Redelivery> messages) {
             waiting.addAll(messages);
         }

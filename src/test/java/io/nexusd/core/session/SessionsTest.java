@@ -39,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -266,10 +267,12 @@ class SessionsTest {
 
         /** Messages of a group without members wait for a new member. */
         private long waitingForMembers() {
-            return (long) registry.get("nexusd.messages.queued")
-                    .tag("where", "groups")
-                    .gauge()
-                    .value();
+            return Stream.of("groups", "jobs")
+                    .mapToLong(where -> (long) registry.get("nexusd.messages.queued")
+                            .tag("where", where)
+                            .gauge()
+                            .value())
+                    .sum();
         }
 
         private void checkOrder() {
@@ -278,6 +281,7 @@ class SessionsTest {
                     Map<String, List<Long>> byTopic = new HashMap<>();
                     for (QueuedMessage message : sink.messages) {
                         if (message.redelivery() == null
+                                && message.lease() == 0
                                 && message.kind() != Kind.RETAINED
                                 && message.deliveries() < 2) {
                             byTopic.computeIfAbsent(message.topic(), topic -> new ArrayList<>())

@@ -84,6 +84,9 @@ final class MessagePublisher {
     }
 
     private static JsonObject answer(Envelope envelope, Published published) {
+        if (!published.refused().isEmpty()) {
+            throw new ApiException(503, published.refused().get(0).reason());
+        }
         List<OverflowCount> counts = published.overflows();
         return new JsonObject()
                 .put("message_id", envelope.messageId())

@@ -1,0 +1,59 @@
+package io.nexusd.bus;
+
+import static io.nexusd.bus.Component.CORE_ROUTING;
+import static io.nexusd.bus.Component.FRONTEND_GRPC;
+
+import io.nexusd.model.Envelope;
+import io.nexusd.model.note.JobNote.Result;
+import java.util.List;
+import java.util.Map;
+
+/** The jobs that the workers of this node have. A worker is a member of a group that acknowledges messages. */
+public final class Jobs {
+    /** Jobs for workers, to the owners of their subscriptions. Credit bounds them. */
+    @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
+    public static final Address<Leased> LEASED = new Address<>("jobs.leased");
+
+    /** Changes of credit, and the ends of leases. Every lease is reported, and once more if its acknowledgement comes late. */
+    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
+    public static final Address<Reported> REPORTED = new Address<>("jobs.reported");
+
+    /** Asks whether the groups of a resumed worker have kept their jobs. On a node that has just started, the reply waits for its peers. */
+    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
+    public static final Query<Resumed, Boolean> CONTINUES = Query.patient("jobs.continues");
+
+    private Jobs() {}
+
+    /** Jobs in the order of their delivery. */
+    public record Leased(List<Lease> leases) {
+        public Leased {
+            leases = List.copyOf(leases);
+        }
+    }
+
+    /**
+     * A job for one worker.
+     *
+     * @param sequence its number on its topic on this node, 0 for none
+     * @param deliveries how often handlers have started it before
+     */
+    public record Lease(long id, long handle, Envelope envelope, long sequence, int deliveries, boolean fromPeer) {}
+
+    /**
+     * What workers have done in one turn.
+     *
+     * @param credits by handle, the number of leases that a worker may hold from now on
+     */
+    public record Reported(Map<Long, Integer> credits, List<LeaseEnd> ends) {
+        public Reported {
+            credits = Map.copyOf(credits);
+            ends = List.copyOf(ends);
+        }
+    }
+
+    /** The end of a lease. The last two components concern returned jobs. */
+    public record LeaseEnd(long lease, Result result, int deliveries, long delayMs) {}
+
+    /** A worker that has resumed, and whether its session was on this node before. */
+    public record Resumed(long handle, boolean wasHere) {}
+}

@@ -1,0 +1,262 @@
+package io.nexusd.codec;
+
+import io.nexusd.model.Packed;
+import io.nexusd.model.Settings;
+import io.nexusd.model.SharedFilter;
+import io.nexusd.model.note.JobNote;
+import io.nexusd.model.note.JobNote.Action;
+import io.nexusd.model.note.JobNote.Census;
+import io.nexusd.model.note.JobNote.Copied;
+import io.nexusd.model.note.JobNote.Copy;
+import io.nexusd.model.note.JobNote.Counted;
+import io.nexusd.model.note.JobNote.Discard;
+import io.nexusd.model.note.JobNote.Figures;
+import io.nexusd.model.note.JobNote.Grant;
+import io.nexusd.model.note.JobNote.GroupState;
+import io.nexusd.model.note.JobNote.Groups;
+import io.nexusd.model.note.JobNote.Holding;
+import io.nexusd.model.note.JobNote.Inquire;
+import io.nexusd.model.note.JobNote.JobCopy;
+import io.nexusd.model.note.JobNote.JobId;
+import io.nexusd.model.note.JobNote.Offer;
+import io.nexusd.model.note.JobNote.Outcome;
+import io.nexusd.model.note.JobNote.Pull;
+import io.nexusd.model.note.JobNote.Report;
+import io.nexusd.model.note.JobNote.Result;
+import io.nexusd.model.note.JobNote.TakeOver;
+import io.nexusd.model.note.JobNote.TookOver;
+import io.nexusd.proto.notes.Wire;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/** The codec of the notes about jobs. */
+final class JobNoteCodec {
+    private JobNoteCodec() {}
+
+    static void encode(JobNote note, Wire.Note.Builder out, long nowNs) {
+        if (note instanceof Groups groups) {
+            out.getGroupsBuilder()
+                    .setGreeting(groups.isGreeting())
+                    .addAllGroups(
+                            groups.groups().stream().map(JobNoteCodec::toWire).toList());
+        } else if (note instanceof Offer offer) {
+            out.setOffer(offer.group());
+        } else if (note instanceof Pull pull) {
+            out.getPullBuilder().setGroup(pull.group()).setJobs(pull.jobs());
+        } else if (note instanceof Grant grant) {
+            out.getGrantBuilder()
+                    .setGroup(grant.group())
+                    .setJobs(toWire(grant.jobs(), nowNs))
+                    .setMore(grant.hasMore());
+        } else if (note instanceof Report report) {
+            out.getReportBuilder().addAllOutcomes(toWire(report.outcomes()));
+        } else if (note instanceof Inquire inquire) {
+            out.setInquire(inquire.id());
+        } else if (note instanceof Holding holding) {
+            out.getHoldingBuilder().setId(holding.id()).addAllOutcomes(toWire(holding.outcomes()));
+        } else if (note instanceof Copy copy) {
+            out.getCopyBuilder()
+                    .setSerial(copy.serial())
+                    .setFirst(copy.isFirst())
+                    .setComplete(copy.isComplete())
+                    .setJobs(toWire(copy.jobs(), nowNs))
+                    .addAllOutcomes(toWire(copy.outcomes()));
+        } else if (note instanceof Copied copied) {
+            out.getCopiedBuilder().setSerial(copied.serial()).setAccepted(copied.isKept());
+        } else if (note instanceof TakeOver take) {
+            out.setTakeOver(take.serial());
+        } else if (note instanceof TookOver took) {
+            out.getTookOverBuilder().setSerial(took.serial()).setAccepted(took.isTaken());
+        } else if (note instanceof Census census) {
+            out.getCensusBuilder()
+                    .setId(census.id())
+                    .setName(census.name())
+                    .setFilter(census.filter())
+                    .setAction(Wire.Action.valueOf(census.action().name()));
+        } else if (note instanceof Counted counted) {
+            out.getCountedBuilder()
+                    .setId(counted.id())
+                    .addAllGroups(
+                            counted.groups().stream().map(JobNoteCodec::toWire).toList());
+        } else {
+            out.setDiscard(true);
+        }
+    }
+
+    /** Returns null for a note of another kind. */
+    static JobNote decode(Wire.Note in, long nowNs) {
+        return switch (in.getKindCase()) {
+            case GROUPS ->
+                new Groups(
+                        in.getGroups().getGroupsList().stream()
+                                .map(JobNoteCodec::fromWire)
+                                .toList(),
+                        in.getGroups().getGreeting());
+            case OFFER -> new Offer(in.getOffer());
+            case PULL -> new Pull(in.getPull().getGroup(), in.getPull().getJobs());
+            case GRANT ->
+                new Grant(
+                        in.getGrant().getGroup(),
+                        fromWire(in.getGrant().getJobs(), nowNs),
+                        in.getGrant().getMore());
+            case REPORT -> new Report(fromWire(in.getReport().getOutcomesList()));
+            case INQUIRE -> new Inquire(in.getInquire());
+            case HOLDING ->
+                new Holding(in.getHolding().getId(), fromWire(in.getHolding().getOutcomesList()));
+            case COPY -> {
+                Wire.Copy copy = in.getCopy();
+                yield new Copy(
+                        copy.getSerial(),
+                        copy.getFirst(),
+                        copy.getComplete(),
+                        fromWire(copy.getJobs(), nowNs),
+                        fromWire(copy.getOutcomesList()));
+            }
+            case COPIED -> new Copied(in.getCopied().getSerial(), in.getCopied().getAccepted());
+            case DISCARD -> new Discard();
+            case TAKE_OVER -> new TakeOver(in.getTakeOver());
+            case TOOK_OVER ->
+                new TookOver(in.getTookOver().getSerial(), in.getTookOver().getAccepted());
+            case CENSUS -> {
+                Wire.Census census = in.getCensus();
+                yield new Census(
+                        census.getId(),
+                        census.getName(),
+                        census.getFilter(),
+                        Action.valueOf(census.getAction().name()));
+            }
+            case COUNTED ->
+                new Counted(
+                        in.getCounted().getId(),
+                        in.getCounted().getGroupsList().stream()
+                                .map(JobNoteCodec::fromWire)
+                                .toList());
+            default -> null;
+        };
+    }
+
+    private static Wire.Jobs toWire(List<JobCopy> jobs, long nowNs) {
+        Wire.Jobs.Builder out = Wire.Jobs.newBuilder()
+                .addAllMessages(
+                        NoteCodec.toWire(jobs.stream().map(JobCopy::message).toList(), nowNs));
+        String group = "";
+        for (JobCopy job : jobs) {
+            out.addGroups(job.group().equals(group) ? "" : job.group()).addDeliveries(job.deliveries());
+            group = job.group();
+        }
+        return out.build();
+    }
+
+    private static List<Wire.Outcome> toWire(List<Outcome> outcomes) {
+        List<Wire.Outcome> out = new ArrayList<>(outcomes.size());
+        JobId last = new JobId("", "", 0);
+        for (Outcome outcome : outcomes) {
+            JobId job = outcome.job();
+            out.add(Wire.Outcome.newBuilder()
+                    .setGroup(job.group().equals(last.group()) ? "" : job.group())
+                    .setSource(job.source().equals(last.source()) ? "" : job.source())
+                    .setNumber(job.number())
+                    .setResult(Wire.Result.valueOf(outcome.result().name()))
+                    .setDeliveries(outcome.deliveries())
+                    .setDelayMs(outcome.delayMs())
+                    .build());
+            last = job;
+        }
+        return out;
+    }
+
+    private static Wire.GroupState toWire(GroupState state) {
+        return Wire.GroupState.newBuilder()
+                .setGroup(state.group())
+                .setWorkers(state.workers())
+                .setPlainMembers(state.plainMembers())
+                .setMembersHash(state.membersHash())
+                .setDeclared(state.isDeclared())
+                .setWhenFull(state.whenFull().map(Settings.BacklogPolicy::text).orElse(""))
+                .setSince(state.since())
+                .setIdleMs(state.idleMs())
+                .build();
+    }
+
+    private static Wire.Figures toWire(Figures of) {
+        return Wire.Figures.newBuilder()
+                .setGroup(of.group())
+                .setWaiting(of.waiting())
+                .setRunning(of.running())
+                .setBytes(of.bytes())
+                .setOldestAgeMs(of.oldestAgeMs())
+                .setRedelivered(of.redelivered())
+                .setDeadLetters(of.deadLetters())
+                .setWorkers(of.workers())
+                .setSingleCopy(of.singleCopy())
+                .setDeclared(of.isDeclared())
+                .build();
+    }
+
+    private static List<JobCopy> fromWire(Wire.Jobs in, long nowNs) {
+        List<Packed> messages = NoteCodec.fromWire(in.getMessagesList(), nowNs);
+        if (in.getGroupsCount() != messages.size() || in.getDeliveriesCount() != messages.size()) {
+            throw new IllegalArgumentException("the lists of jobs differ in length");
+        }
+        List<JobCopy> jobs = new ArrayList<>(messages.size());
+        for (int i = 0; i < messages.size(); i++) {
+            jobs.add(new JobCopy(
+                    i > 0 && in.getGroups(i).isEmpty() ? jobs.get(i - 1).group() : group(in.getGroups(i)),
+                    messages.get(i),
+                    in.getDeliveries(i)));
+        }
+        return jobs;
+    }
+
+    private static List<Outcome> fromWire(List<Wire.Outcome> outcomes) {
+        List<Outcome> out = new ArrayList<>(outcomes.size());
+        JobId job = new JobId("", "", 0);
+        for (Wire.Outcome in : outcomes) {
+            job = new JobId(
+                    in.getGroup().isEmpty() ? job.group() : in.getGroup(),
+                    in.getSource().isEmpty() ? job.source() : in.getSource(),
+                    in.getNumber());
+            out.add(new Outcome(job, Result.valueOf(in.getResult().name()), in.getDeliveries(), in.getDelayMs()));
+        }
+        return out;
+    }
+
+    private static GroupState fromWire(Wire.GroupState in) {
+        Optional<Settings.BacklogPolicy> whenFull = Arrays.stream(Settings.BacklogPolicy.values())
+                .filter(policy -> policy.text().equals(in.getWhenFull()))
+                .findFirst();
+        return new GroupState(
+                group(in.getGroup()),
+                in.getWorkers(),
+                in.getPlainMembers(),
+                in.getMembersHash(),
+                in.getDeclared(),
+                whenFull,
+                in.getSince(),
+                in.getIdleMs());
+    }
+
+    private static Figures fromWire(Wire.Figures in) {
+        return new Figures(
+                group(in.getGroup()),
+                in.getWaiting(),
+                in.getRunning(),
+                in.getBytes(),
+                in.getOldestAgeMs(),
+                in.getRedelivered(),
+                in.getDeadLetters(),
+                in.getWorkers(),
+                in.getSingleCopy(),
+                in.getDeclared());
+    }
+
+    /** Interned, because jobs that arrive one by one would each keep a copy. */
+    private static String group(String text) {
+        if (SharedFilter.of(text).isEmpty()) {
+            throw new IllegalArgumentException("a group is not a shared filter");
+        }
+        return text.intern();
+    }
+}

@@ -1,0 +1,212 @@
+package io.nexusd.core.jobs;
+
+import io.nexusd.core.jobs.Job.State;
+import io.nexusd.core.peers.NotePeers;
+import io.nexusd.model.Capability;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.note.JobNote;
+import io.nexusd.model.note.JobNote.Grant;
+import io.nexusd.model.note.JobNote.Holding;
+import io.nexusd.model.note.JobNote.Inquire;
+import io.nexusd.model.note.JobNote.JobCopy;
+import io.nexusd.model.note.JobNote.JobId;
+import io.nexusd.model.note.JobNote.Offer;
+import io.nexusd.model.note.JobNote.Outcome;
+import io.nexusd.model.note.JobNote.Pull;
+import io.nexusd.telemetry.Meters;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/**
+ * The owner's side of the dispatch: offers jobs to nodes with workers, grants what they pull, and asks them what they hold when that is
+ * in doubt. Does no I/O. Not thread-safe.
+ */
+final class Grants {
+    private static final int GRANT_BYTES = 512 * 1024;
+    /** A node that has not answered an offer in this time no longer keeps it from others. */
+    private static final long OFFER_NS = 100_000_000L;
+    /** The last reports of a node that leaves may follow the news of its departure. */
+    private static final long LAST_REPORTS_MS = 1000;
+
+    private final NotePeers peers;
+    private final GroupTable groups;
+    private final Backlog backlog;
+    private final JobEffects effects;
+    private final BiConsumer<NodeId, JobNote> post;
+    /** The unanswered inquiry of each node. Such a node gets no job, so that its answer covers all its leases. */
+    private final Map<NodeId, Long> inquiries = new HashMap<>();
+
+    private long lastInquiry;
+    private long inquiredNs;
+    private boolean isUncertain;
+    private boolean isStopped;
+
+    Grants(NotePeers peers, GroupTable groups, Backlog backlog, JobEffects effects, BiConsumer<NodeId, JobNote> post) {
+        this.peers = peers;
+        this.groups = groups;
+        this.backlog = backlog;
+        this.effects = effects;
+        this.post = post;
+    }
+
+    /** Offers to the workers of this node, which are preferred. */
+    void offerHere() {
+        if (isUncertain && !awaitsAnswers()) {
+            isUncertain = false;
+            backlog.select(job -> job.state == State.UNCERTAIN)
+                    .forEach(job -> backlog.move(job, State.WAITING, null, 0));
+        }
+        for (GroupQueue queue : backlog.changed()) {
+            queue.wake(peers.clock().nowNs());
+            offer(queue, peers.self(), 0);
+        }
+    }
+
+    /** Offers what is left to other nodes in turn, to at most one for each job. Returns whether something waits for a timeout. */
+    boolean offerElsewhere() {
+        long nowNs = peers.clock().nowNs();
+        backlog.changed().removeIf(queue -> {
+            queue.asked.values().removeIf(askedNs -> nowNs - askedNs > OFFER_NS);
+            GroupTable.Group group = groups.get(queue.group);
+            List<NodeId> nodes = group == null || queue.queued() == 0 ? List.of() : List.copyOf(group.nodes.keySet());
+            for (int i = 0, first = queue.turn; i < nodes.size(); i++) {
+                int at = (first + i) % nodes.size();
+                if (peers.isMember(nodes.get(at)) && offer(queue, nodes.get(at), queue.asked.size())) {
+                    queue.asked.put(nodes.get(at), nowNs);
+                    queue.turn = at + 1;
+                }
+            }
+            return queue.asked.isEmpty() && queue.jobs(State.DELAYED).isEmpty();
+        });
+        return isUncertain || !backlog.changed().isEmpty();
+    }
+
+    private boolean offer(GroupQueue queue, NodeId node, int promised) {
+        GroupTable.Group group = groups.get(queue.group);
+        boolean isDue = group != null
+                && group.workersOn(node) > 0
+                && isServed(node)
+                && queue.availableFor(node) > promised
+                && queue.offered.add(node);
+        if (isDue) {
+            post.accept(node, new Offer(queue.group));
+        }
+        return isDue;
+    }
+
+    private boolean isServed(NodeId node) {
+        return !isStopped && !inquiries.containsKey(node) && (node.equals(peers.self()) || peers.isMember(node));
+    }
+
+    void onPull(NodeId from, Pull pull) {
+        GroupQueue queue = backlog.queue(pull.group());
+        if (queue != null) {
+            queue.asked.remove(from);
+            backlog.changed().add(queue);
+        }
+        if (pull.jobs() <= 0) {
+            return;
+        }
+        boolean isServed = queue != null && isServed(from);
+        List<JobCopy> jobs = isServed ? lease(queue, from, pull.jobs()) : List.of();
+        boolean hasMore = isServed && queue.availableFor(from) > queue.asked.size();
+        if (queue != null && !hasMore) {
+            queue.offered.remove(from);
+        }
+        post.accept(from, new Grant(pull.group(), jobs, hasMore));
+    }
+
+    private List<JobCopy> lease(GroupQueue queue, NodeId node, int wanted) {
+        boolean isHere = node.equals(peers.self());
+        int sharers = isHere ? 1 : 1 + queue.asked.size();
+        int share = Math.min(wanted, (queue.availableFor(node) + sharers - 1) / sharers);
+        List<JobCopy> jobs = new ArrayList<>();
+        int room = GRANT_BYTES;
+        for (Job job = queue.nextFor(node);
+                job != null && jobs.size() < share && (jobs.isEmpty() || Job.bytes(job.message) <= room);
+                job = queue.nextFor(node)) {
+            if (backlog.isExpired(job)) {
+                backlog.drop(job, Meters.Dropped.EXPIRED);
+            } else {
+                room -= Job.bytes(job.message);
+                jobs.add(job.copy());
+                backlog.lease(job, node);
+            }
+        }
+        if (!isHere) {
+            effects.forwarded(node, jobs.size());
+        }
+        return jobs;
+    }
+
+    /** A node may have forgotten the offer of a queue, which may be null. */
+    void offerAgain(GroupQueue queue, NodeId node) {
+        if (queue != null) {
+            queue.offered.remove(node);
+            backlog.changed().add(queue);
+        }
+    }
+
+    /** Grants to a member or its reports may have been lost. */
+    void onReset(NodeId node) {
+        inquiries.remove(node);
+        backlog.queues().forEach(queue -> offerAgain(queue, node));
+        if (!backlog.isEmpty()) {
+            inquire(node);
+        }
+    }
+
+    /** Takes back the leases of a removed member. Its handlers may have started any of them. */
+    void onDown(NodeId node) {
+        inquiries.remove(node);
+        backlog.queues().forEach(queue -> offerAgain(queue, node));
+        backlog.leasedTo(node)
+                .forEach(
+                        job -> backlog.takeBack(job, job.deliveries + 1, peers.isDraining(node) ? LAST_REPORTS_MS : 0));
+    }
+
+    /** Asks every node what it holds. Uncertain jobs wait for the answers. */
+    void inquireOfAll() {
+        isUncertain = true;
+        inquiredNs = peers.clock().nowNs();
+        inquire(peers.self());
+        peers.members(Capability.JOBS).forEach(this::inquire);
+    }
+
+    private void inquire(NodeId node) {
+        inquiries.put(node, ++lastInquiry);
+        post.accept(node, new Inquire(lastInquiry));
+    }
+
+    boolean awaitsAnswers() {
+        return peers.clock().nowNs() - inquiredNs < NotePeers.PATIENCE_NS
+                && inquiries.keySet().stream()
+                        .anyMatch(
+                                node -> node.equals(peers.self()) || peers.isReachable(node) || peers.isArriving(node));
+    }
+
+    void onHolding(NodeId from, Holding holding) {
+        if (!inquiries.remove(from, holding.id())) {
+            return;
+        }
+        Set<JobId> held = new HashSet<>();
+        for (Outcome outcome : holding.outcomes()) {
+            held.add(outcome.job());
+            backlog.onOutcome(from, outcome);
+        }
+        backlog.leasedTo(from).stream()
+                .filter(job -> !held.contains(job.id))
+                .forEach(job -> backlog.takeBack(job, job.deliveries, 0));
+        backlog.changed().addAll(backlog.queues());
+    }
+
+    /** Grants nothing more, because another node is about to own the jobs. */
+    void stop() {
+        isStopped = true;
+    }
+}

@@ -1,0 +1,137 @@
+package io.nexusd.core.jobs;
+
+import io.nexusd.core.jobs.GroupTable.Group;
+import io.nexusd.core.peers.NotePeers;
+import io.nexusd.model.Capability;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.note.JobNote.Action;
+import io.nexusd.model.note.JobNote.Census;
+import io.nexusd.model.note.JobNote.Counted;
+import io.nexusd.model.note.JobNote.Figures;
+import io.nexusd.telemetry.Meters;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** The figures of groups for operators, on this node and summed over the mesh, and their orders. Does no I/O. Not thread-safe. */
+public final class GroupCensus {
+    private static final long TIMEOUT_NS = 2_000_000_000L;
+    private static final int MAX_OPEN = 256;
+
+    /**
+     * The groups of the mesh, as they were before the action.
+     *
+     * @param silent the names of the members that did not answer
+     */
+    public record Total(List<Figures> groups, List<String> silent) {}
+
+    private record Open(Map<String, Figures> sums, Set<NodeId> awaited, long untilNs, Consumer<Total> reply) {
+        void add(List<Figures> figures) {
+            figures.forEach(one -> sums.merge(one.group(), one, Figures::plus));
+        }
+    }
+
+    private final NotePeers peers;
+    private final GroupTable groups;
+    private final Backlog backlog;
+    private final Map<Long, Open> open = new LinkedHashMap<>();
+    private long lastId;
+
+    GroupCensus(NotePeers peers, GroupTable groups, Backlog backlog) {
+        this.peers = peers;
+        this.groups = groups;
+        this.backlog = backlog;
+    }
+
+    /** Asks every node. An empty name or filter stands for any. */
+    public void take(String name, String filter, Action action, Consumer<Total> reply) {
+        Census census = new Census(++lastId, name, filter, action);
+        Open taking = new Open(
+                new TreeMap<>(),
+                new TreeSet<>(peers.members(Capability.JOBS)),
+                peers.clock().nowNs() + (open.size() < MAX_OPEN ? TIMEOUT_NS : 0),
+                reply);
+        open.put(census.id(), taking);
+        taking.add(answer(census).groups());
+        taking.awaited().forEach(node -> peers.send(node, census));
+    }
+
+    Counted answer(Census census) {
+        List<Group> named = groups.all().stream()
+                .filter(group -> census.name().isEmpty() || census.name().equals(group.shared.group()))
+                .filter(group -> census.filter().isEmpty() || census.filter().equals(group.shared.filter()))
+                .toList();
+        Counted counted = new Counted(census.id(), figures(named));
+        for (Group group : named) {
+            if (census.action() == Action.PURGE) {
+                backlog.purge(group.key, Meters.Dropped.PURGED);
+            } else if (census.action() == Action.DELETE) {
+                backlog.remove(group.key, Meters.Dropped.PURGED);
+                if (!group.isWanted()) {
+                    groups.remove(group);
+                }
+            }
+        }
+        return counted;
+    }
+
+    void onCounted(NodeId from, Counted counted) {
+        Open taking = open.get(counted.id());
+        if (taking != null && taking.awaited().remove(from)) {
+            taking.add(counted.groups());
+        }
+    }
+
+    /** Answers what is complete or overdue; returns whether anything remains. */
+    boolean advance() {
+        open.values().removeIf(taking -> {
+            boolean isOver = taking.awaited().isEmpty()
+                    || taking.untilNs() - peers.clock().nowNs() <= 0;
+            if (isOver) {
+                taking.reply()
+                        .accept(new Total(
+                                List.copyOf(taking.sums().values()),
+                                taking.awaited().stream().map(peers::name).toList()));
+            }
+            return isOver;
+        });
+        return !open.isEmpty();
+    }
+
+    /** The figures of every group on this node. */
+    public List<Figures> here() {
+        return figures(groups.all());
+    }
+
+    private List<Figures> figures(Collection<Group> named) {
+        boolean isSingle = !backlog.isEmpty() && backlog.replication().copies() == 1;
+        List<Figures> figures = new ArrayList<>();
+        for (Group group : named) {
+            GroupQueue queue =
+                    Objects.requireNonNullElseGet(backlog.queue(group.key), () -> new GroupQueue(group.key, 0));
+            long running = queue.jobs(Job.State.LEASED).size();
+            long ageMs = queue.oldest() == null
+                    ? 0
+                    : Math.max(0, peers.clock().next() - queue.oldest().id.number()) / 1_000_000;
+            figures.add(new Figures(
+                    group.key,
+                    queue.queued(),
+                    running,
+                    queue.bytes,
+                    ageMs,
+                    queue.redelivered,
+                    queue.deadLetters,
+                    group.workersOn(peers.self()),
+                    isSingle ? queue.queued() + running : 0,
+                    group.isDeclared));
+        }
+        return figures;
+    }
+}

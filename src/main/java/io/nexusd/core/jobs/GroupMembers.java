@@ -1,0 +1,168 @@
+package io.nexusd.core.jobs;
+
+import io.nexusd.core.jobs.GroupTable.Group;
+import io.nexusd.core.jobs.Workers.Worker;
+import io.nexusd.core.peers.NotePeers;
+import io.nexusd.model.Capability;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.Settings.BacklogPolicy;
+import io.nexusd.model.note.JobNote.GroupState;
+import io.nexusd.model.note.JobNote.Groups;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** Keeps the {@link GroupTable} current: announces the members and declarations of this node, and applies those of others. Does no I/O. Not thread-safe. */
+public final class GroupMembers {
+    /** Notified when the state of a group on a node was set. */
+    @FunctionalInterface
+    interface Observer {
+        void onChanged(Group group, NodeId node, boolean isLearned);
+    }
+
+    private final NotePeers peers;
+    private final GroupTable groups;
+    private final Workers workers;
+    private final Observer observer;
+    private final Map<Long, List<String>> plainByHandle = new HashMap<>();
+    private final Map<String, Integer> plainByGroup = new HashMap<>();
+    private final Set<NodeId> greeted = new HashSet<>();
+    private Map<String, BacklogPolicy> declared = Map.of();
+
+    GroupMembers(NotePeers peers, GroupTable groups, Workers workers, Observer observer) {
+        this.peers = peers;
+        this.groups = groups;
+        this.workers = workers;
+        this.observer = observer;
+    }
+
+    /** Adds a worker, which has no credit yet. */
+    public void addWorker(long handle, List<String> keys, Optional<BacklogPolicy> whenFull) {
+        workers.add(new Worker(handle, keys, whenFull, peers.clock().next()));
+        announce(keys);
+    }
+
+    /** Adds a member that does not acknowledge. */
+    public void addPlain(long handle, List<String> keys) {
+        plainByHandle.put(handle, keys);
+        keys.forEach(key -> plainByGroup.merge(key, 1, Integer::sum));
+        announce(keys);
+    }
+
+    /** Removes a subscription, which need not be a member. */
+    public void remove(long handle) {
+        List<String> plain = plainByHandle.remove(handle);
+        if (plain != null) {
+            plain.forEach(key -> plainByGroup.computeIfPresent(key, (same, count) -> count == 1 ? null : count - 1));
+        }
+        announce(plain == null ? workers.remove(handle) : plain);
+    }
+
+    void declare(Map<String, BacklogPolicy> changed) {
+        if (!changed.equals(declared)) {
+            Set<String> keys = new TreeSet<>(declared.keySet());
+            keys.addAll(changed.keySet());
+            declared = changed;
+            announce(keys);
+        }
+    }
+
+    private void announce(Collection<String> keys) {
+        List<GroupState> states = new ArrayList<>();
+        for (String key : keys) {
+            Group group = declared.containsKey(key) || !workers.of(key).isEmpty()
+                    ? groups.obtain(key, peers.clock().next(), 0)
+                    : groups.get(key);
+            if (group != null) {
+                GroupState state = state(group);
+                groups.update(group, peers.self(), state);
+                states.add(state);
+                observer.onChanged(group, peers.self(), false);
+            }
+        }
+        if (!states.isEmpty()) {
+            peers.sendToAll(new Groups(states, false));
+        }
+    }
+
+    private GroupState state(Group group) {
+        List<Worker> here = workers.of(group.key);
+        long hash = here.stream()
+                .mapToLong(worker -> new SplittableRandom(worker.joinedAt).nextLong())
+                .sum();
+        Optional<BacklogPolicy> whenFull = Optional.ofNullable(declared.get(group.key))
+                .or(() -> here.stream()
+                        .flatMap(worker -> worker.whenFull.stream())
+                        .findFirst());
+        long idleMs = group.isWanted() ? 0 : (peers.clock().nowNs() - group.idleSinceNs) / 1_000_000;
+        return new GroupState(
+                group.key,
+                here.size(),
+                plainByGroup.getOrDefault(group.key, 0),
+                hash,
+                declared.containsKey(group.key),
+                whenFull,
+                group.since,
+                idleMs);
+    }
+
+    void greet(NodeId peer) {
+        peers.send(peer, new Groups(groups.all().stream().map(this::state).toList(), true));
+    }
+
+    void onGroups(NodeId from, Groups note) {
+        if (!peers.isMember(from)) {
+            return;
+        }
+        if (note.isGreeting()) {
+            onDown(from);
+            greeted.add(from);
+        }
+        for (GroupState state : note.groups()) {
+            boolean isLearned = groups.get(state.group()) == null;
+            Group group = groups.obtain(state.group(), state.since(), state.idleMs());
+            if (group != null) {
+                groups.update(group, from, state);
+                if (isLearned && plainByGroup.containsKey(group.key)) {
+                    announce(List.of(group.key));
+                }
+                observer.onChanged(group, from, isLearned);
+                group.since = Math.min(group.since, state.since());
+            }
+        }
+    }
+
+    void onDown(NodeId peer) {
+        greeted.remove(peer);
+        groups.all().stream()
+                .filter(group -> group.nodes.containsKey(peer))
+                .forEach(group -> groups.update(group, peer, null));
+    }
+
+    /** Whether a member is about to state its groups. */
+    public boolean isAwaited(NodeId peer) {
+        return peers.has(peer, Capability.JOBS) && !greeted.contains(peer) && peers.isArriving(peer);
+    }
+
+    /** Whether a group is known, and all members on nodes that announce groups are workers. */
+    public boolean hasOnlyWorkers(String key) {
+        Group group = groups.get(key);
+        return group != null && !group.hasPlainMembers;
+    }
+
+    /** Whether the groups of a worker existed before it joined, and meet a condition. */
+    public boolean predate(long handle, Predicate<String> condition) {
+        return workers.find(handle).stream()
+                .allMatch(worker -> worker.groups.stream()
+                        .allMatch(key ->
+                                hasOnlyWorkers(key) && groups.get(key).since < worker.joinedAt && condition.test(key)));
+    }
+}

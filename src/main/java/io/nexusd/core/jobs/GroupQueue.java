@@ -1,0 +1,112 @@
+package io.nexusd.core.jobs;
+
+import io.nexusd.core.jobs.Job.State;
+import io.nexusd.model.NodeId;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The jobs of one group that this node owns, by state. Not thread-safe. */
+final class GroupQueue {
+    /** Enough for an offer and a pull. */
+    private static final long AVOID_NS = 250_000_000L;
+
+    final String group;
+    /** The nodes that will pull when they have credit. */
+    final Set<NodeId> offered = new HashSet<>();
+    /** Those of them that have not answered the offer yet, and since when. */
+    final Map<NodeId, Long> asked = new HashMap<>();
+
+    private final TreeSet<Job> waiting = new TreeSet<>(Job.OLDEST_FIRST);
+    private final TreeSet<Job> timed =
+            new TreeSet<>(Comparator.<Job>comparingLong(job -> job.dueNs).thenComparing(Job.OLDEST_FIRST));
+    private final Map<NodeId, Set<Job>> avoiding = new HashMap<>();
+    private final Set<Job> uncertain = new LinkedHashSet<>();
+    private final Set<Job> leased = new LinkedHashSet<>();
+
+    long bytes;
+    long redelivered;
+    long deadLetters;
+    long progressNs;
+    int turn;
+
+    GroupQueue(String group, long nowNs) {
+        this.group = group;
+        progressNs = nowNs;
+    }
+
+    /** Changes the state of a job. */
+    void move(Job job, State state, NodeId node, long dueNs) {
+        if (job.state != State.CLOSED) {
+            jobs(job.state).remove(job);
+        }
+        if (job.state == State.AVOIDING) {
+            avoiding.computeIfPresent(job.node, (avoided, jobs) -> jobs.remove(job) && jobs.isEmpty() ? null : jobs);
+        }
+        job.state = state;
+        job.node = node;
+        job.dueNs = dueNs;
+        if (state != State.CLOSED) {
+            jobs(state).add(job);
+        }
+        if (state == State.AVOIDING) {
+            avoiding.computeIfAbsent(node, avoided -> new LinkedHashSet<>()).add(job);
+        }
+    }
+
+    /** The jobs in a state. Delayed and avoiding ones are kept together. */
+    Set<Job> jobs(State state) {
+        return switch (state) {
+            case WAITING -> waiting;
+            case DELAYED, AVOIDING -> timed;
+            case UNCERTAIN -> uncertain;
+            case LEASED -> leased;
+            case CLOSED -> Set.of();
+        };
+    }
+
+    /** Ends the delays that have passed; returns whether others remain. */
+    boolean wake(long nowNs) {
+        while (!timed.isEmpty() && timed.first().dueNs - nowNs <= 0) {
+            Job job = timed.first();
+            if (job.state == State.DELAYED && job.node != null) {
+                move(job, State.AVOIDING, job.node, nowNs + AVOID_NS);
+            } else {
+                move(job, State.WAITING, null, 0);
+            }
+        }
+        return !timed.isEmpty();
+    }
+
+    int availableFor(NodeId node) {
+        int available = waiting.size();
+        for (Map.Entry<NodeId, Set<Job>> entry : avoiding.entrySet()) {
+            available += entry.getKey().equals(node) ? 0 : entry.getValue().size();
+        }
+        return available;
+    }
+
+    /** The next job for a node, or null. */
+    Job nextFor(NodeId node) {
+        for (Map.Entry<NodeId, Set<Job>> entry : avoiding.entrySet()) {
+            if (!entry.getKey().equals(node)) {
+                return entry.getValue().iterator().next();
+            }
+        }
+        return waiting.isEmpty() ? null : waiting.first();
+    }
+
+    /** The job that is dropped first, or null if workers may have all of them. */
+    Job oldest() {
+        return !waiting.isEmpty() ? waiting.first() : timed.isEmpty() ? null : timed.first();
+    }
+
+    /** The number of jobs without a lease. */
+    int queued() {
+        return waiting.size() + timed.size() + uncertain.size();
+    }
+}

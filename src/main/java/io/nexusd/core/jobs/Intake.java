@@ -1,0 +1,200 @@
+package io.nexusd.core.jobs;
+
+import io.nexusd.core.jobs.GroupTable.Group;
+import io.nexusd.core.peers.MeshClock;
+import io.nexusd.model.Packed;
+import io.nexusd.model.Settings.BacklogPolicy;
+import io.nexusd.model.note.JobNote.JobCopy;
+import io.nexusd.model.note.JobNote.JobId;
+import io.nexusd.telemetry.Meters;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Turns messages into jobs within the limit of the backlog, and decides how long their publishers wait. Does no I/O. Not thread-safe. */
+public final class Intake {
+    /** A group without a completed job in this time does not slow its publishers. */
+    private static final long STALLED_NS = 1_000_000_000L;
+    /** The part of the limit above it that small groups may use, and below it from which publishers are slowed. */
+    private static final int MARGIN_DIVISOR = 8;
+
+    /** What has become of a message for one group. */
+    public enum Admission {
+        QUEUED,
+        /** It is queued for a group that has no worker at present. */
+        UNATTENDED,
+        /** It is queued, and older jobs were dropped for it. */
+        DISPLACING,
+        DROPPED
+    }
+
+    private record Slowed(Set<Group> groups, long untilNs, Runnable proceed) {}
+
+    private final MeshClock clock;
+    private final GroupTable groups;
+    private final Backlog backlog;
+    private final JobEffects effects;
+    private final Supplier<JobRules> rules;
+    /** Bounded by the windows of the publishing calls. */
+    private final List<Slowed> slowed = new ArrayList<>();
+
+    private Set<Group> slowing = new HashSet<>();
+
+    Intake(MeshClock clock, GroupTable groups, Backlog backlog, JobEffects effects, Supplier<JobRules> rules) {
+        this.clock = clock;
+        this.groups = groups;
+        this.backlog = backlog;
+        this.effects = effects;
+        this.rules = rules;
+    }
+
+    /**
+     * The groups for which a message on this topic is a job.
+     *
+     * @param hasOlderMembers whether a group has members on a node that cannot pull; its messages are pushed to all members in turn
+     */
+    public List<String> groupsOf(String topic, Predicate<String> hasOlderMembers) {
+        List<Group> matching = groups.matching(topic);
+        if (matching.isEmpty()) {
+            return List.of();
+        }
+        List<String> keys = new ArrayList<>(matching.size());
+        for (Group group : matching) {
+            if (!group.hasPlainMembers && !hasOlderMembers.test(group.key)) {
+                keys.add(group.key);
+            }
+        }
+        return keys;
+    }
+
+    /** These groups without those that have the name and the workers of another: a worker with two matching filters gets a message once. */
+    public List<String> distinct(List<String> keys) {
+        if (keys.size() < 2) {
+            return keys;
+        }
+        List<String> distinct = new ArrayList<>();
+        for (String key : keys) {
+            if (distinct.stream().noneMatch(other -> groups.get(other).isTwinOf(groups.get(key)))) {
+                distinct.add(key);
+            }
+        }
+        return distinct;
+    }
+
+    /** The reason to refuse a message for these groups; empty if it may be published. */
+    public Optional<String> refusal(List<String> keys, int payloadBytes) {
+        for (String key : keys) {
+            Group group = groups.get(key);
+            if (policy(group) == BacklogPolicy.REFUSE && !makeRoom(group, payloadBytes)) {
+                return Optional.of("the backlog of the group '" + group.shared.group() + "' on '"
+                        + group.shared.filter() + "' is full: this node has " + backlog.bytes() + " bytes of jobs, and "
+                        + rules.get().backlogBytes()
+                        + " are allowed (jobs.backlog-bytes); publish later, start more workers, or raise the limit");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Adds a job for which there was no {@link #refusal}.
+     *
+     * @param isSoleReceiver whether slowing the publisher delays nobody else
+     */
+    public Admission add(String key, Packed message, boolean isSoleReceiver) {
+        Group group = groups.get(key);
+        JobCopy job = new JobCopy(key, message, 0);
+        BacklogPolicy policy = policy(group);
+        Admission admission = group.workers == 0 ? Admission.UNATTENDED : Admission.QUEUED;
+        while (policy != BacklogPolicy.REFUSE && !makeRoom(group, Job.bytes(message))) {
+            GroupQueue queue = backlog.queue(key);
+            if (policy == BacklogPolicy.DROP_NEWEST || queue == null || queue.oldest() == null) {
+                effects.entered();
+                effects.dropped(Meters.Dropped.QUEUE_FULL, job);
+                return Admission.DROPPED;
+            }
+            backlog.drop(queue.oldest(), Meters.Dropped.QUEUE_FULL);
+            admission = Admission.DISPLACING;
+        }
+        backlog.add(job, Job.State.WAITING);
+        if ((isSoleReceiver || policy == BacklogPolicy.BLOCK) && isSlowing(group)) {
+            slowing.add(group);
+        }
+        return admission;
+    }
+
+    /** Reports the outcome of a job that was just added under this number; false if it was dropped. */
+    public boolean confirmAs(JobId id, long receipt) {
+        Job job = backlog.get(id);
+        if (job != null) {
+            job.receipt = receipt;
+        }
+        return job != null;
+    }
+
+    /** Whether a job fits, if need be at the cost of a larger group. So a stalled group does not stop the others. */
+    private boolean makeRoom(Group group, int bytes) {
+        long limit = rules.get().backlogBytes();
+        while (backlog.bytes() + bytes > limit && !backlog.isEmpty()) {
+            long own = bytes(group);
+            Optional<GroupQueue> larger = backlog.queues().stream()
+                    .filter(queue -> queue.bytes > own
+                            && queue.oldest() != null
+                            && policy(groups.get(queue.group)) != BacklogPolicy.REFUSE)
+                    .max(Comparator.comparingLong(queue -> queue.bytes));
+            if (larger.isEmpty()) {
+                return own < limit / MARGIN_DIVISOR && backlog.bytes() + bytes <= limit + limit / MARGIN_DIVISOR;
+            }
+            backlog.drop(larger.get().oldest(), Meters.Dropped.QUEUE_FULL);
+        }
+        return true;
+    }
+
+    private long bytes(Group group) {
+        GroupQueue queue = backlog.queue(group.key);
+        return queue == null ? 0 : queue.bytes;
+    }
+
+    private BacklogPolicy policy(Group group) {
+        return group == null
+                ? rules.get().whenFull()
+                : group.whenFull.orElse(rules.get().whenFull());
+    }
+
+    private boolean isSlowing(Group group) {
+        long limit = rules.get().backlogBytes();
+        return backlog.bytes() > limit - limit / MARGIN_DIVISOR
+                && group.workers > 0
+                && bytes(group) >= limit / MARGIN_DIVISOR / 2
+                && (policy(group) == BacklogPolicy.BLOCK
+                        || clock.nowNs() - backlog.queue(group.key).progressNs < STALLED_NS);
+    }
+
+    /** Runs an action when the jobs added so far have their second copy, and workers that make progress have freed room for more. */
+    public void whenConfirmed(Runnable proceed) {
+        if (slowing.isEmpty()) {
+            backlog.replication().whenCopied(proceed);
+            return;
+        }
+        Slowed wait = new Slowed(slowing, clock.nowNs() + rules.get().blockTimeoutNs(), proceed);
+        slowing = new HashSet<>();
+        backlog.replication().whenCopied(() -> slowed.add(wait));
+    }
+
+    /** Releases the publishers that need not wait any longer; returns whether others do. */
+    boolean advance() {
+        slowed.removeIf(wait -> {
+            boolean isOver = wait.untilNs() - clock.nowNs() <= 0
+                    || wait.groups().stream().noneMatch(this::isSlowing);
+            if (isOver) {
+                wait.proceed().run();
+            }
+            return isOver;
+        });
+        return !slowed.isEmpty();
+    }
+}

@@ -1,0 +1,62 @@
+package io.nexusd.core.jobs;
+
+import io.nexusd.model.NodeId;
+import io.nexusd.model.Packed;
+import io.nexusd.model.note.JobNote.JobCopy;
+import io.nexusd.model.note.JobNote.JobId;
+import java.util.Comparator;
+
+/** A job that this node owns. */
+final class Job {
+    static final Comparator<Job> OLDEST_FIRST = (one, other) -> one.id.number() == other.id.number()
+            ? one.id.source().compareTo(other.id.source())
+            : Long.compare(one.id.number(), other.id.number());
+
+    /** The objects and entries around the record of a message. */
+    private static final int OVERHEAD_BYTES = 240;
+
+    enum State {
+        WAITING,
+        /** It waits until it is due for another delivery. */
+        DELAYED,
+        /** It waits for a moment for any node but the one that has returned it. */
+        AVOIDING,
+        /** It was taken over, and may be running somewhere. */
+        UNCERTAIN,
+        LEASED,
+        CLOSED
+    }
+
+    final JobId id;
+    /** Null once the job is closed, because a queue of the standby may still refer to it. */
+    Packed message;
+
+    State state = State.CLOSED;
+    /** The node that has the lease, or that is avoided; otherwise null. */
+    NodeId node;
+
+    int deliveries;
+    long dueNs;
+    /** The number under which a publisher waits for the outcome, 0 for none. */
+    long receipt;
+    /** Whether a session of this node accounts for it in the ledger. */
+    boolean isInSession;
+    /** Whether it was taken from its origin, which may be alive and still own it. */
+    boolean isProvisional;
+    /** Whether it was sent to the present standby. */
+    boolean isCopied;
+
+    Job(JobCopy copy) {
+        id = copy.id();
+        message = copy.message();
+        deliveries = copy.deliveries();
+    }
+
+    JobCopy copy() {
+        return new JobCopy(id.group(), message, deliveries);
+    }
+
+    static int bytes(Packed message) {
+        return message.records().size() + OVERHEAD_BYTES;
+    }
+}

@@ -1,0 +1,240 @@
+package io.nexusd.core.jobs;
+
+import io.nexusd.bus.Jobs;
+import io.nexusd.bus.Membership;
+import io.nexusd.core.jobs.GroupTable.Group;
+import io.nexusd.core.peers.NotePeers;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.Packed;
+import io.nexusd.model.note.JobNote;
+import io.nexusd.model.note.JobNote.Census;
+import io.nexusd.model.note.JobNote.Copied;
+import io.nexusd.model.note.JobNote.Copy;
+import io.nexusd.model.note.JobNote.Counted;
+import io.nexusd.model.note.JobNote.Discard;
+import io.nexusd.model.note.JobNote.Grant;
+import io.nexusd.model.note.JobNote.Groups;
+import io.nexusd.model.note.JobNote.Holding;
+import io.nexusd.model.note.JobNote.Inquire;
+import io.nexusd.model.note.JobNote.JobCopy;
+import io.nexusd.model.note.JobNote.JobId;
+import io.nexusd.model.note.JobNote.Offer;
+import io.nexusd.model.note.JobNote.Pull;
+import io.nexusd.model.note.JobNote.Report;
+import io.nexusd.model.note.JobNote.TakeOver;
+import io.nexusd.model.note.JobNote.TookOver;
+import io.nexusd.telemetry.Meters;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+
+/**
+ * The part of a node in the work queues: it owns the jobs that are published here, pulls jobs for its workers, and stands by for other
+ * owners. Its own workers get jobs by the same notes as those of other nodes. After each input the caller invokes {@link #advance}. Does no
+ * I/O. Not thread-safe.
+ */
+public final class JobNode {
+    private final NotePeers peers;
+    private final JobEffects effects;
+    private final GroupTable groups;
+    private final Backlog backlog;
+    private final Intake intake;
+    private final Grants grants;
+    private final Workers workers;
+    private final Leases leases;
+    private final GroupMembers members;
+    private final Succession succession;
+    private final GroupCensus census;
+    private final Deque<JobNote> toSelf = new ArrayDeque<>();
+    private JobRules rules;
+
+    public JobNode(NotePeers peers, JobRules rules, JobEffects effects) {
+        this.peers = peers;
+        this.effects = effects;
+        groups = new GroupTable(peers.clock());
+        backlog = new Backlog(peers, groups, effects);
+        intake = new Intake(peers.clock(), groups, backlog, effects, () -> this.rules);
+        grants = new Grants(peers, groups, backlog, effects, this::post);
+        workers = new Workers(peers.clock(), this::post);
+        leases = new Leases(peers, workers, backlog, effects);
+        members = new GroupMembers(peers, groups, workers, this::onGroupChanged);
+        succession = new Succession(peers, groups, backlog, grants, effects);
+        census = new GroupCensus(peers, groups, backlog);
+        setRules(rules);
+    }
+
+    public void setRules(JobRules changed) {
+        rules = changed;
+        backlog.replication().setEnabled(changed.hasStandby());
+        members.declare(changed.declared());
+    }
+
+    public Intake intake() {
+        return intake;
+    }
+
+    public GroupMembers members() {
+        return members;
+    }
+
+    public GroupCensus census() {
+        return census;
+    }
+
+    private void post(NodeId to, JobNote note) {
+        if (to.equals(peers.self())) {
+            toSelf.add(note);
+        } else {
+            peers.send(to, note);
+        }
+    }
+
+    private void onGroupChanged(Group group, NodeId node, boolean isLearned) {
+        grants.offerAgain(backlog.queue(group.key), node);
+        if (isLearned && !group.hasPlainMembers) {
+            for (Packed message : effects.missedBy(group.key, group.since)) {
+                boolean isNew = backlog.get(new JobId(group.key, message.source(), message.number())) == null;
+                boolean hasTwin = groups.matching(message.topic()).stream()
+                        .anyMatch(other -> other != group && other.isTwinOf(group));
+                if (isNew && !hasTwin) {
+                    intake.add(group.key, message, false);
+                }
+            }
+        }
+    }
+
+    public void onReported(Jobs.Reported reported) {
+        reported.credits()
+                .forEach((handle, credit) -> workers.find(handle).ifPresent(worker -> worker.credit = credit));
+        reported.ends().forEach(leases::onEnd);
+    }
+
+    public void onNote(NodeId from, JobNote note) {
+        if (note instanceof Offer offer) {
+            workers.onOffer(from, offer.group());
+        } else if (note instanceof Pull pull) {
+            grants.onPull(from, pull);
+        } else if (note instanceof Grant grant) {
+            workers.onGrant(from, grant);
+            grant.jobs().forEach(job -> leases.accept(from, job));
+        } else if (note instanceof Report report) {
+            report.outcomes().forEach(outcome -> backlog.onOutcome(from, outcome));
+            succession.onReport(from, report);
+        } else if (note instanceof Copy copy) {
+            succession.onCopy(from, copy, rules.backlogBytes());
+        } else if (note instanceof Copied copied) {
+            backlog.replication().onCopied(from, copied);
+        } else if (note instanceof Groups stated) {
+            members.onGroups(from, stated);
+        } else if (note instanceof Inquire inquiry) {
+            post(from, leases.holding(from, inquiry));
+        } else if (note instanceof Holding holding) {
+            grants.onHolding(from, holding);
+        } else if (note instanceof Discard) {
+            succession.onDiscard(from);
+        } else if (note instanceof TakeOver request) {
+            succession.onTakeOver(from, request);
+        } else if (note instanceof TookOver answer) {
+            succession.onTookOver(from, answer);
+        } else if (note instanceof Census asked) {
+            post(from, census.answer(asked));
+        } else if (note instanceof Counted counted) {
+            census.onCounted(from, counted);
+        }
+    }
+
+    /** A member is new, or notes to or from it may have been lost. */
+    public void onReset(NodeId peer) {
+        members.greet(peer);
+        workers.onReset(peer);
+        grants.onReset(peer);
+        backlog.replication().onReset(peer);
+    }
+
+    /** A member was removed. To be called before the table of peers forgets it. */
+    public void onDown(NodeId peer, Membership.Reason reason) {
+        members.onDown(peer);
+        workers.onDown(peer);
+        succession.onDown(peer, reason);
+        grants.onDown(peer);
+    }
+
+    /** Hands all jobs to the standby. {@code done} gets the number of those that no member could take. */
+    public void handOver(LongConsumer done) {
+        succession.handOver(done);
+    }
+
+    /** Does what the last inputs allow; returns whether something waits for a timeout. */
+    public boolean advance() {
+        leases.flush();
+        boolean waits;
+        do {
+            while (!toSelf.isEmpty()) {
+                onNote(peers.self(), toSelf.remove());
+            }
+            grants.offerHere();
+            waits = workers.pull();
+        } while (!toSelf.isEmpty());
+        leases.flush();
+        waits |= grants.offerElsewhere();
+        waits |= backlog.replication().advance();
+        waits |= succession.advance();
+        waits |= intake.advance();
+        return census.advance() || waits;
+    }
+
+    /** To be called about once a second. */
+    public void tick() {
+        backlog.removeExpired();
+        backlog.replication().reconsider();
+        for (Group group : List.copyOf(groups.all())) {
+            if (!group.isWanted() && peers.clock().nowNs() - group.idleSinceNs >= rules.groupLingerNs()) {
+                backlog.remove(group.key, Meters.Dropped.DISCONNECTED);
+                groups.remove(group);
+            }
+        }
+    }
+
+    /** Removes up to this many jobs of groups that have no worker, but members to which messages are pushed. They stay in the ledger. */
+    public List<JobCopy> takeStranded(Predicate<String> isPushed, int limit) {
+        List<JobCopy> taken = new ArrayList<>();
+        for (GroupQueue queue : backlog.queues()) {
+            while (taken.size() < limit && queue.oldest() != null && !hasWorkers(queue) && isPushed.test(queue.group)) {
+                taken.add(queue.oldest().copy());
+                backlog.close(queue.oldest());
+            }
+        }
+        return taken;
+    }
+
+    private boolean hasWorkers(GroupQueue queue) {
+        Group group = groups.get(queue.group);
+        return group != null && group.workers > 0;
+    }
+
+    /** The number of jobs that wait for workers that exist. */
+    public long attended() {
+        return backlog.queues().stream()
+                .filter(this::hasWorkers)
+                .mapToLong(GroupQueue::queued)
+                .sum();
+    }
+
+    /** The number of jobs that no worker has. */
+    public long queued() {
+        return backlog.queues().stream().mapToLong(GroupQueue::queued).sum();
+    }
+
+    /** The memory of the jobs that this node owns. */
+    public long bytes() {
+        return backlog.bytes();
+    }
+
+    /** The number of nodes that have a job once it is confirmed. */
+    public int copies() {
+        return backlog.replication().copies();
+    }
+}

@@ -1,0 +1,86 @@
+package io.nexusd.core.jobs;
+
+import io.nexusd.model.NodeId;
+import io.nexusd.model.note.JobNote.Copy;
+import io.nexusd.model.note.JobNote.JobCopy;
+import io.nexusd.model.note.JobNote.JobId;
+import io.nexusd.model.note.JobNote.Outcome;
+import io.nexusd.model.note.JobNote.Result;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The copies that this node keeps of the jobs of others. Does no I/O. Not thread-safe. */
+final class StandbyCopies {
+    /** The copies of one owner. */
+    private static final class Kept {
+        private final Map<JobId, JobCopy> jobs = new HashMap<>();
+        /** Copies from before the owner began to send all jobs again. They serve until it has done so. */
+        private final Set<JobId> unconfirmed = new HashSet<>();
+
+        private long serial;
+    }
+
+    private final Map<NodeId, Kept> byOwner = new HashMap<>();
+    private long bytes;
+
+    /** Applies a note; false if earlier ones are missing or there is no room. Copies that were confirmed stay in any case. */
+    boolean apply(NodeId owner, Copy note, long maxBytes) {
+        Kept kept = byOwner.computeIfAbsent(owner, node -> new Kept());
+        for (Outcome outcome : note.outcomes()) {
+            if (outcome.result() == Result.RETURNED) {
+                kept.jobs.computeIfPresent(
+                        outcome.job(), (id, job) -> new JobCopy(job.group(), job.message(), outcome.deliveries()));
+            } else {
+                uncount(kept.jobs.remove(outcome.job()));
+            }
+        }
+        if (note.isFirst() && bytes > maxBytes) {
+            // Outdated copies must not keep the present ones out for good.
+            kept.jobs.values().forEach(this::uncount);
+            kept.jobs.clear();
+        }
+        if (bytes > maxBytes || !(note.isFirst() || note.serial() == kept.serial + 1)) {
+            return false;
+        }
+        kept.serial = note.serial();
+        if (note.isFirst()) {
+            kept.unconfirmed.addAll(kept.jobs.keySet());
+        }
+        for (JobCopy job : note.jobs()) {
+            JobId id = job.id();
+            bytes += Job.bytes(job.message());
+            uncount(kept.jobs.put(id, job));
+            kept.unconfirmed.remove(id);
+        }
+        if (note.isComplete() && !kept.unconfirmed.isEmpty()) {
+            kept.unconfirmed.forEach(id -> uncount(kept.jobs.remove(id)));
+            kept.unconfirmed.clear();
+        }
+        return true;
+    }
+
+    /** Whether the notes of an owner were applied up to exactly this one. */
+    boolean isAt(NodeId owner, long serial) {
+        return byOwner.containsKey(owner) && byOwner.get(owner).serial == serial;
+    }
+
+    /** Removes and returns the copies of an owner. */
+    Collection<JobCopy> take(NodeId owner) {
+        Kept kept = byOwner.remove(owner);
+        Collection<JobCopy> jobs = kept == null ? List.of() : kept.jobs.values();
+        jobs.forEach(this::uncount);
+        return jobs;
+    }
+
+    List<NodeId> owners() {
+        return List.copyOf(byOwner.keySet());
+    }
+
+    private void uncount(JobCopy job) {
+        bytes -= job == null ? 0 : Job.bytes(job.message());
+    }
+}

@@ -1,0 +1,185 @@
+package io.nexusd.core.jobs;
+
+import io.nexusd.core.peers.MeshClock;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.Settings.BacklogPolicy;
+import io.nexusd.model.note.JobNote;
+import io.nexusd.model.note.JobNote.Grant;
+import io.nexusd.model.note.JobNote.Pull;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/**
+ * The workers of this node and their credit. Pulls jobs from the owners that have offered some, in turn, so that one worker with a window of
+ * 1 serves any number of origins fairly. Does no I/O. Not thread-safe.
+ */
+final class Workers {
+    /** A worker gets no further job while its leases have this size. */
+    private static final long WORKER_BYTES = 16L * 1024 * 1024;
+    /** After this time, the credit of an unanswered pull is used for other owners. */
+    private static final long PULL_NS = 500_000_000L;
+
+    /** A member of groups that acknowledges messages. */
+    static final class Worker {
+        final long handle;
+        final List<String> groups;
+        final Optional<BacklogPolicy> whenFull;
+        final long joinedAt;
+        int credit;
+        int leases;
+        long bytes;
+        long lastLease;
+
+        Worker(long handle, List<String> groups, Optional<BacklogPolicy> whenFull, long joinedAt) {
+            this.handle = handle;
+            this.groups = groups;
+            this.whenFull = whenFull;
+            this.joinedAt = joinedAt;
+        }
+
+        int free() {
+            return bytes >= WORKER_BYTES ? 0 : Math.max(0, credit - leases);
+        }
+    }
+
+    /** The jobs of a group at one owner. */
+    private record Source(String group, NodeId owner) {}
+
+    /** An unanswered pull, and the credit that it has taken from each worker. */
+    private record Pending(Map<Worker, Integer> reserved, long untilNs) {}
+
+    private final MeshClock clock;
+    private final BiConsumer<NodeId, JobNote> post;
+    private final Map<Long, Worker> byHandle = new HashMap<>();
+    private final Map<String, List<Worker>> byGroup = new HashMap<>();
+    /** The sources that have jobs and are not being pulled from, the longest-waiting first, and whether each expects an answer. */
+    private final Map<Source, Boolean> offers = new LinkedHashMap<>();
+
+    private final Map<Source, Pending> pulls = new HashMap<>();
+    private final Map<Worker, Integer> reserved = new HashMap<>();
+
+    Workers(MeshClock clock, BiConsumer<NodeId, JobNote> post) {
+        this.clock = clock;
+        this.post = post;
+    }
+
+    void add(Worker worker) {
+        byHandle.put(worker.handle, worker);
+        worker.groups.forEach(group ->
+                byGroup.computeIfAbsent(group, key -> new ArrayList<>()).add(worker));
+    }
+
+    /** Removes a worker, and returns its groups. Its session still reports its leases. */
+    List<String> remove(long handle) {
+        Worker worker = byHandle.remove(handle);
+        if (worker == null) {
+            return List.of();
+        }
+        worker.groups.forEach(group ->
+                byGroup.computeIfPresent(group, (key, all) -> all.remove(worker) && all.isEmpty() ? null : all));
+        return worker.groups;
+    }
+
+    Optional<Worker> find(long handle) {
+        return Optional.ofNullable(byHandle.get(handle));
+    }
+
+    List<Worker> of(String group) {
+        return byGroup.getOrDefault(group, List.of());
+    }
+
+    void onOffer(NodeId from, String group) {
+        offers.put(new Source(group, from), true);
+    }
+
+    void onGrant(NodeId from, Grant grant) {
+        Source source = new Source(grant.group(), from);
+        release(pulls.remove(source));
+        if (grant.hasMore()) {
+            offers.putIfAbsent(source, false);
+        }
+    }
+
+    /** Gives up the pulls from an owner. It offers again if it is still a member. */
+    void onReset(NodeId owner) {
+        for (Source source : List.copyOf(pulls.keySet())) {
+            if (source.owner().equals(owner)) {
+                release(pulls.remove(source));
+            }
+        }
+    }
+
+    void onDown(NodeId owner) {
+        onReset(owner);
+        offers.keySet().removeIf(source -> source.owner().equals(owner));
+    }
+
+    private void release(Pending pull) {
+        if (pull != null) {
+            pull.reserved()
+                    .forEach((worker, jobs) ->
+                            reserved.computeIfPresent(worker, (same, all) -> all.equals(jobs) ? null : all - jobs));
+            pull.reserved().clear();
+        }
+    }
+
+    /** Pulls what the credit allows; returns whether credit waits for an answer. */
+    boolean pull() {
+        long nowNs = clock.nowNs();
+        for (Pending pull : pulls.values()) {
+            if (pull.untilNs() - nowNs <= 0) {
+                release(pull);
+            }
+        }
+        for (Iterator<Map.Entry<Source, Boolean>> all = offers.entrySet().iterator(); all.hasNext(); ) {
+            Map.Entry<Source, Boolean> offer = all.next();
+            Source source = offer.getKey();
+            int jobs = pulls.containsKey(source) ? 0 : reserve(source, nowNs);
+            if (offer.setValue(false) || jobs > 0) {
+                post.accept(source.owner(), new Pull(source.group(), jobs));
+            }
+            if (jobs > 0 || of(source.group()).isEmpty()) {
+                all.remove();
+            }
+        }
+        return !reserved.isEmpty();
+    }
+
+    private int reserve(Source source, long nowNs) {
+        int jobs = 0;
+        for (Worker worker : of(source.group())) {
+            int free = worker.free() - reserved.getOrDefault(worker, 0);
+            if (free > 0) {
+                pulls.computeIfAbsent(source, key -> new Pending(new HashMap<>(), nowNs + PULL_NS))
+                        .reserved()
+                        .put(worker, free);
+                reserved.merge(worker, free, Integer::sum);
+                jobs += free;
+            }
+        }
+        return jobs;
+    }
+
+    /** The least busy worker of a group that has credit, or null. The one that has failed with the job comes last. */
+    Worker choose(String group, Worker failed) {
+        Worker best = null;
+        for (Worker worker : of(group)) {
+            boolean isBetter = best == null
+                    || best == failed
+                    || (worker != failed
+                            && (worker.leases == best.leases
+                                    ? worker.lastLease < best.lastLease
+                                    : worker.leases < best.leases));
+            if (worker.free() > 0 && isBetter) {
+                best = worker;
+            }
+        }
+        return best;
+    }
+}

@@ -1,0 +1,86 @@
+package io.nexusd.core.routing;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.nexusd.core.jobs.JobNode;
+import io.nexusd.model.SharedFilter;
+import io.nexusd.model.note.JobNote.Figures;
+import io.nexusd.telemetry.MeterId;
+import io.nexusd.telemetry.Meters;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.ToDoubleFunction;
+
+/** The meters of the jobs of this node. Updated on the event loop of the router, read by scrapes on other threads. */
+final class JobMeters {
+    /** Further groups have no meters, so that their names cannot exhaust the memory. */
+    private static final int MAX_GROUPS = 1000;
+
+    private record OfGroup(AtomicReference<Figures> figures, List<Meter> meters) {}
+
+    private final MeterRegistry registry;
+    private final Map<String, OfGroup> byGroup = new HashMap<>();
+    private final AtomicLong queued = new AtomicLong();
+    private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong limit = new AtomicLong();
+    private final AtomicLong copies = new AtomicLong();
+
+    JobMeters(Meters meters) {
+        registry = meters.registry();
+        meters.gauge(MeterId.MESSAGES_QUEUED, queued, "jobs");
+        meters.gauge(MeterId.JOBS_BYTES, bytes);
+        meters.gauge(MeterId.JOBS_LIMIT_BYTES, limit);
+        meters.gauge(MeterId.JOBS_COPIES, copies);
+    }
+
+    void update(JobNode node, long limitBytes) {
+        queued.set(node.queued());
+        bytes.set(node.bytes());
+        limit.set(limitBytes);
+        copies.set(node.copies());
+        Set<String> ended = new HashSet<>(byGroup.keySet());
+        for (Figures figures : node.census().here()) {
+            if (ended.remove(figures.group())) {
+                byGroup.get(figures.group()).figures().set(figures);
+            } else if (byGroup.size() < MAX_GROUPS) {
+                byGroup.put(figures.group(), register(new AtomicReference<>(figures)));
+            }
+        }
+        ended.forEach(group -> byGroup.remove(group).meters().forEach(registry::remove));
+    }
+
+    private OfGroup register(AtomicReference<Figures> figures) {
+        return new OfGroup(
+                figures,
+                List.of(
+                        meter(MeterId.JOBS_BACKLOG, figures, Figures::waiting),
+                        meter(MeterId.JOBS_RUNNING, figures, Figures::running),
+                        meter(MeterId.JOBS_OLDEST_AGE_SECONDS, figures, of -> of.oldestAgeMs() / 1000.0),
+                        meter(MeterId.JOBS_WORKERS, figures, Figures::workers),
+                        meter(MeterId.JOBS_REDELIVERED, figures, Figures::redelivered),
+                        meter(MeterId.JOBS_DEAD_LETTERS, figures, Figures::deadLetters)));
+    }
+
+    private Meter meter(MeterId id, AtomicReference<Figures> figures, ToDoubleFunction<Figures> value) {
+        SharedFilter shared = SharedFilter.of(figures.get().group()).orElseThrow();
+        Tags tags = id.tags(shared.group(), shared.filter());
+        ToDoubleFunction<AtomicReference<Figures>> read = latest -> value.applyAsDouble(latest.get());
+        return id.kind() == MeterId.Kind.COUNTER
+                ? FunctionCounter.builder(id.id(), figures, read)
+                        .description(id.help())
+                        .tags(tags)
+                        .register(registry)
+                : Gauge.builder(id.id(), figures, read)
+                        .description(id.help())
+                        .tags(tags)
+                        .register(registry);
+    }
+}

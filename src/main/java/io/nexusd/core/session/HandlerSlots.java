@@ -1,0 +1,43 @@
+package io.nexusd.core.session;
+
+/** How many deliveries an application runs at a time, and how many more it takes in advance. Not thread-safe. */
+final class HandlerSlots {
+    private final int maxInFlight;
+    private int concurrency;
+    private int prefetch;
+    private boolean isClosing;
+
+    HandlerSlots(AcknowledgementRules rules) {
+        maxInFlight = rules.maxInFlight();
+        concurrency = rules.concurrency();
+    }
+
+    /** A new stream begins. */
+    void reset(int newConcurrency) {
+        concurrency = newConcurrency;
+        prefetch = 0;
+        isClosing = false;
+    }
+
+    void apply(Acknowledgement.LeaseChanges changes) {
+        changes.concurrency().ifPresent(stated -> {
+            isClosing = stated == 0;
+            concurrency = isClosing ? concurrency : stated;
+        });
+        prefetch = changes.prefetch().orElse(prefetch);
+    }
+
+    /** Whether the application has stated its concurrency. Otherwise each delivery counts as started. */
+    boolean areStated() {
+        return concurrency > 0;
+    }
+
+    int running() {
+        return areStated() ? concurrency : Integer.MAX_VALUE;
+    }
+
+    /** The number of deliveries that the application may have. */
+    int window() {
+        return isClosing ? 0 : areStated() ? Math.min(maxInFlight, concurrency + prefetch) : maxInFlight;
+    }
+}

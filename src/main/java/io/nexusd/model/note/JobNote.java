@@ -1,0 +1,152 @@
+package io.nexusd.model.note;
+
+import io.nexusd.model.Packed;
+import io.nexusd.model.Settings;
+import java.util.List;
+import java.util.Optional;
+
+/** The notes about jobs. A group is named by its shared filter. The owner of a job is its origin, or the standby that has taken it over. */
+public sealed interface JobNote extends Note {
+    /** The groups of the sender: all of them in a greeting, otherwise those that have changed. */
+    record Groups(List<GroupState> groups, boolean isGreeting) implements JobNote {}
+
+    /** The sender has jobs. The receiver answers at once, and pulls whenever it has credit until a grant says that there are no more. */
+    record Offer(String group) implements JobNote {}
+
+    /** Requests up to this many jobs. With 0 it answers an offer, and gets no grant. */
+    record Pull(String group, int jobs) implements JobNote {}
+
+    /** Leases jobs to the receiver. */
+    record Grant(String group, List<JobCopy> jobs, boolean hasMore) implements JobNote {}
+
+    /** Ends leases. */
+    record Report(List<Outcome> outcomes) implements JobNote {}
+
+    /** Asks for the leases that the receiver holds and has recently completed, and for reports about them from now on. */
+    record Inquire(long id) implements JobNote {}
+
+    /** The answer to an inquiry. */
+    record Holding(long id, List<Outcome> outcomes) implements JobNote {}
+
+    /**
+     * Changes of the jobs of the sender, for its standby.
+     *
+     * @param isFirst whether all open jobs follow, beginning with this note
+     * @param isComplete whether they have followed, so that older copies are obsolete
+     */
+    record Copy(long serial, boolean isFirst, boolean isComplete, List<JobCopy> jobs, List<Outcome> outcomes)
+            implements JobNote {}
+
+    /** Confirms a copy, or declines to be the standby. */
+    record Copied(long serial, boolean isKept) implements JobNote {}
+
+    /** Another node is the standby of the sender now. */
+    record Discard() implements JobNote {}
+
+    /** Asks the standby to own the jobs, because the sender drains. */
+    record TakeOver(long serial) implements JobNote {}
+
+    /** The answer of the standby. */
+    record TookOver(long serial, boolean isTaken) implements JobNote {}
+
+    /**
+     * Asks for the figures of groups, and then applies an action to them.
+     *
+     * @param name the name of the groups, empty for all
+     * @param filter their filter, empty for any
+     */
+    record Census(long id, String name, String filter, Action action) implements JobNote {}
+
+    /** The answer to a census. */
+    record Counted(long id, List<Figures> groups) implements JobNote {}
+
+    /** Identifies a job by its group, and the origin and number of its message. */
+    record JobId(String group, String source, long number) {}
+
+    /** A job, and how often handlers have started it. */
+    record JobCopy(String group, Packed message, int deliveries) {
+        public JobId id() {
+            return new JobId(group, message.source(), message.number());
+        }
+    }
+
+    /** The state of a lease. */
+    enum Result {
+        RUNNING,
+        DONE,
+        /** It has expired, or was delivered as often as its worker allows. */
+        GIVEN_UP,
+        /** It is to be delivered again. */
+        RETURNED
+    }
+
+    /** What has become of a job. The last two components concern returned jobs. */
+    record Outcome(JobId job, Result result, int deliveries, long delayMs) {
+        public Outcome(JobId job, Result result) {
+            this(job, result, 0, 0);
+        }
+    }
+
+    /**
+     * A group on one node.
+     *
+     * @param plainMembers the members without acknowledgements
+     * @param membersHash equal for two groups with the same workers
+     * @param whenFull the policy that a declaration or a worker has chosen
+     * @param since the clock of the mesh when the group began
+     * @param idleMs for how long the sender has known of no worker
+     */
+    record GroupState(
+            String group,
+            int workers,
+            int plainMembers,
+            long membersHash,
+            boolean isDeclared,
+            Optional<Settings.BacklogPolicy> whenFull,
+            long since,
+            long idleMs) {}
+
+    /** What an operator does to groups. */
+    enum Action {
+        NONE,
+        /** Drops the jobs that are not running. */
+        PURGE,
+        /** Drops all jobs, and ends the groups that have no worker and are not declared. */
+        DELETE
+    }
+
+    /**
+     * The figures of a group on one node, or their sum.
+     *
+     * @param waiting the jobs that no worker has
+     * @param running the leased jobs, prefetched ones included
+     * @param bytes the memory of both
+     * @param oldestAgeMs the age of the oldest waiting job
+     * @param singleCopy the jobs that no standby has
+     */
+    record Figures(
+            String group,
+            long waiting,
+            long running,
+            long bytes,
+            long oldestAgeMs,
+            long redelivered,
+            long deadLetters,
+            int workers,
+            long singleCopy,
+            boolean isDeclared) {
+        public Figures plus(Figures other) {
+            return new Figures(
+                    group,
+                    waiting + other.waiting,
+                    running + other.running,
+                    bytes + other.bytes,
+                    Math.max(oldestAgeMs, other.oldestAgeMs),
+                    redelivered + other.redelivered,
+                    deadLetters + other.deadLetters,
+                    workers + other.workers,
+                    singleCopy + other.singleCopy,
+                    isDeclared || other.isDeclared);
+        }
+    }
+}
