@@ -143,7 +143,7 @@ final class SimulatedDaemon extends SimulatedNode {
                 options.filters(),
                 options,
                 position,
-                false);
+                0);
         Interests.Replayed found =
                 new ReplayQuery(history, any -> List.of()).of(Resumptions.replayOfKnown(session, request), mesh.nowNs);
         later(() -> new ResumeDecision(session, request, isKnown, meters).start(position, found, mesh.nowNs));
