@@ -85,7 +85,7 @@ public final class CallDispatcher {
             return;
         }
         RequestHead head = RequestHead.of(request);
-        if (head.refused(settings.get().connections().maxMetadataBytes())) {
+        if (head.refused(settings.get().connections().maxMetadataBytes()) || head.refusedAsCall()) {
             return;
         }
         String path = request.path();

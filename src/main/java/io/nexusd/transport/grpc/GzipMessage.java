@@ -57,7 +57,8 @@ final class GzipMessage {
                 }
                 filled += read;
             }
-        } catch (IOException e) {
+        } catch (IOException | StackOverflowError e) {
+            // Java 17 reads each empty member of a gzip stream with a further call.
             throw new GrpcStatusException(
                     GrpcStatus.INTERNAL,
                     "message cannot be decompressed with gzip: "

@@ -8,6 +8,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
@@ -24,6 +25,9 @@ public final class RequestHead implements Admission.Refuser {
     private static final String GZIP = "gzip";
     private static final int HEADERS_TOO_LARGE = 431;
     private static final int TOO_MANY_REQUESTS = 429;
+    private static final int METHOD_NOT_ALLOWED = 405;
+    /** A shorter time has passed before the headers are read. */
+    private static final long MIN_TIMEOUT_NS = 10_000;
     /** The overhead of a header in the HTTP/2 definition of the size of a header list. */
     private static final int HEADER_OVERHEAD_BYTES = 32;
     /** The size of refused metadata that costs as much of the budget as one control frame. */
@@ -31,10 +35,12 @@ public final class RequestHead implements Admission.Refuser {
 
     private final HttpServerRequest request;
     private final int metadataBytes;
+    private final long timeoutNs;
 
     private RequestHead(HttpServerRequest request) {
         this.request = request;
         this.metadataBytes = metadataBytes(request);
+        this.timeoutNs = GrpcTimeout.nanos(request.getHeader(GrpcTimeout.HEADER));
     }
 
     public static RequestHead of(HttpServerRequest request) {
@@ -44,6 +50,7 @@ public final class RequestHead implements Admission.Refuser {
     /** Begins the call, see {@link ServerCall}. */
     ServerCall call(IntSupplier maxMessageBytes) {
         ServerCall call = new ServerCall(request, maxMessageBytes);
+        call.expireAfter(timeoutNs);
         call.holdsMetadata(metadataBytes);
         return call;
     }
@@ -51,6 +58,7 @@ public final class RequestHead implements Admission.Refuser {
     /** Begins a call whose handlers run on another event loop. */
     ServerCall call(IntSupplier maxMessageBytes, Executor handlerLoop) {
         ServerCall call = new ServerCall(request, maxMessageBytes, handlerLoop);
+        call.expireAfter(timeoutNs);
         call.holdsMetadata(metadataBytes);
         return call;
     }
@@ -91,6 +99,27 @@ public final class RequestHead implements Admission.Refuser {
         refuse(
                 GrpcStatus.UNIMPLEMENTED,
                 "grpc-encoding '" + SafeText.of(encoding) + "' is not known here; use identity or gzip");
+        return true;
+    }
+
+    /** Refuses a gRPC call that is no POST, or whose deadline is invalid or has passed; returns whether it did. */
+    boolean refusedAsCall() {
+        if (!HttpMethod.POST.equals(request.method())) {
+            request.response().setStatusCode(METHOD_NOT_ALLOWED).putHeader(HttpHeaders.ALLOW, "POST");
+            refuse(
+                    GrpcStatus.INTERNAL,
+                    "a gRPC call must use POST, not "
+                            + SafeText.excerpt(request.method().name()));
+        } else if (timeoutNs == GrpcTimeout.INVALID) {
+            refuse(
+                    GrpcStatus.INTERNAL,
+                    "grpc-timeout '" + SafeText.excerpt(request.getHeader(GrpcTimeout.HEADER))
+                            + "' is invalid; write digits and one of the units H, M, S, m, u and n");
+        } else if (timeoutNs < MIN_TIMEOUT_NS) {
+            refuse(GrpcStatus.DEADLINE_EXCEEDED, GrpcTimeout.exceeded().getMessage());
+        } else {
+            return false;
+        }
         return true;
     }
 

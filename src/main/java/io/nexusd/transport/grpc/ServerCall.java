@@ -17,6 +17,7 @@ import io.vertx.core.http.StreamResetException;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -70,6 +71,8 @@ public final class ServerCall implements OpenCall, UnfinishedRequests.Request {
 
     /** Whether the stream is reset after the status, because the client may never complete the request. */
     private boolean resetAtEnd;
+    /** Below 0 for none. */
+    private long deadlineTimer = -1;
 
     private Runnable onStreamClosed = () -> {};
 
@@ -105,6 +108,9 @@ public final class ServerCall implements OpenCall, UnfinishedRequests.Request {
         response.closeHandler(v -> {
             if (account != null) {
                 account.close();
+            }
+            if (deadlineTimer >= 0) {
+                connectionLoop.owner().cancelTimer(deadlineTimer);
             }
             onStreamClosed.run();
             handlerLoop.execute(() -> closed("stream closed"));
@@ -168,6 +174,20 @@ public final class ServerCall implements OpenCall, UnfinishedRequests.Request {
     /** Sets the handler for the end of the stream that runs on the event loop of the connection. */
     void onStreamClosed(Runnable handler) {
         onStreamClosed = handler;
+    }
+
+    /** Ends the call with DEADLINE_EXCEEDED after a time. Most clients cancel it at the same moment, so both have the same effect. */
+    void expireAfter(long timeoutNs) {
+        if (timeoutNs == GrpcTimeout.NONE) {
+            return;
+        }
+        deadlineTimer = connectionLoop.owner().setTimer(TimeUnit.NANOSECONDS.toMillis(timeoutNs) + 1, timer -> {
+            if (!ended) {
+                resetAtEnd = true;
+                handlerLoop.execute(() -> cancelled |= !isOver());
+                revoke(GrpcTimeout.exceeded());
+            }
+        });
     }
 
     /** Reports the memory of the metadata. */
