@@ -20,16 +20,31 @@ import io.vertx.grpc.common.GrpcStatus;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The routes of HTTP on the application port, except for the WebSocket. {@code openapi.json} describes them. */
 final class HttpRoutes {
     private static final int PAYLOAD_TOO_LARGE = 413;
-    static final Set<String> SUBSCRIBE_PARAMETERS =
-            Set.of("filter", "group", "retained", "payload", "resume_after", "client_id", "await_interest_ms");
+    static final Set<String> SUBSCRIBE_PARAMETERS = Set.of(
+            "filter",
+            "group",
+            "retained",
+            "payload",
+            "resume_after",
+            "lastEventId",
+            "evs_last_event_id",
+            "client_id",
+            "await_interest_ms");
+
+    /** What libraries for Server-Sent Events add to a URL, against caches and for old browsers. */
+    private static final Set<String> LIBRARY_PARAMETERS = Set.of("", "_", "r", "evs_buffer_size_limit", "evs_preamble");
 
     private final ApplicationCalls calls;
     private final Subscriptions subscriptions;
@@ -65,7 +80,8 @@ final class HttpRoutes {
 
     private void publish(HttpExchange exchange, String topic) {
         // Invalid headers are refused before the body is read.
-        MessageHeaders.publish(topic, Bytes.EMPTY, exchange.request().headers());
+        List<Map.Entry<String, String>> stated = stated(exchange);
+        MessageHeaders.publish(topic, Bytes.EMPTY, stated);
         RequestBody.read(exchange, rules.get().maxPayloadBytes(), body -> {
             // The body may come long after the credential was revoked.
             Optional<Refusal> refusal = admission.revocation(exchange.caller(), Requirement.PUBLISH);
@@ -73,12 +89,24 @@ final class HttpRoutes {
                 exchange.refuse(refusal.get());
                 return;
             }
-            PublishRequest request = MessageHeaders.publish(
-                    topic, Bytes.wrap(body.getBytes()), exchange.request().headers());
+            PublishRequest request = MessageHeaders.publish(topic, Bytes.wrap(body.getBytes()), stated);
             calls.publish(exchange.caller(), request)
                     .onSuccess(response -> exchange.json(ProtoJson.write(response)))
                     .onFailure(e -> refusePublish(exchange, e));
         });
+    }
+
+    /** Returns the headers of a request that publishes, with those for which its query stands. */
+    private static List<Map.Entry<String, String>> stated(HttpExchange exchange) {
+        PublishQuery query = PublishQuery.of(exchange.request().query());
+        if (!query.ignored().isEmpty()) {
+            exchange.put(
+                    "nexusd-ignored-parameters",
+                    HttpExchange.latin1(SafeText.excerpt(String.join(", ", query.ignored()))));
+        }
+        List<Map.Entry<String, String>> stated = new ArrayList<>(query.headers());
+        exchange.request().headers().forEach(header -> stated.add(header));
+        return stated;
     }
 
     /** The limits for a message are limits of its size. */
@@ -91,7 +119,8 @@ final class HttpRoutes {
     }
 
     private void subscribe(HttpExchange exchange, String topic) {
-        Parameters parameters = Parameters.of(exchange.request().query(), SUBSCRIBE_PARAMETERS);
+        Parameters parameters =
+                Parameters.of(withoutAdditions(exchange.request().query()), SUBSCRIBE_PARAMETERS);
         for (String filter : parameters.all("filter")) {
             if (filter.endsWith("/")) {
                 throw invalid("filter '" + SafeText.excerpt(filter)
@@ -105,13 +134,28 @@ final class HttpRoutes {
                 .setClientId(parameters.text("client_id"))
                 .setAwaitInterestMs(parameters.number("await_interest_ms"))
                 .build();
-        String header = exchange.header("last-event-id");
-        String lastEventId = header.isEmpty() ? parameters.text("resume_after") : header;
+        // A library adds its position to the first URL, which may have an older one.
+        String lastEventId = Stream.of(
+                        exchange.header("last-event-id"),
+                        parameters.last("lastEventId"),
+                        parameters.last("evs_last_event_id"),
+                        parameters.text("resume_after"))
+                .filter(id -> !id.isEmpty())
+                .findFirst()
+                .orElse("");
         SseWriter writer = new SseWriter(exchange, encoder, payload(parameters));
         admission.remember(exchange.caller(), Requirement.SUBSCRIBE, writer);
         writer.onEnd(() -> admission.forget(writer));
         Context loop = Vertx.currentContext();
         subscriptions.open(exchange.caller(), request, lastEventId, writer, EventLoops.on(loop));
+    }
+
+    private static String withoutAdditions(String query) {
+        return query == null
+                ? null
+                : Stream.of(query.split("&", -1))
+                        .filter(pair -> !LIBRARY_PARAMETERS.contains(pair.split("=", 2)[0]))
+                        .collect(Collectors.joining("&"));
     }
 
     private static JsonMessages.Payload payload(Parameters parameters) {
@@ -146,7 +190,10 @@ final class HttpRoutes {
     }
 
     private void clear(HttpExchange exchange, String topic) {
-        exchange.respond(calls.publish(exchange.caller(), MessageHeaders.clear(topic)), cleared -> exchange.end(204));
+        PublishRequest request = MessageHeaders.publish(topic, Bytes.EMPTY, stated(exchange)).toBuilder()
+                .setRetain(true)
+                .build();
+        exchange.respond(calls.publish(exchange.caller(), request), cleared -> exchange.end(204));
     }
 
     private void topics(HttpExchange exchange, String topic) {

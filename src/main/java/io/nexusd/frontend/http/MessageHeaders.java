@@ -1,6 +1,5 @@
 package io.nexusd.frontend.http;
 
-import com.google.protobuf.ByteString;
 import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
@@ -9,6 +8,7 @@ import io.nexusd.proto.sidecar.WaitFor;
 import io.nexusd.telemetry.SafeText;
 import io.nexusd.transport.grpc.GrpcStatusException;
 import io.vertx.grpc.common.GrpcStatus;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -20,7 +20,9 @@ final class MessageHeaders {
     private static final String PREFIX = "nexusd-";
     private static final String HEADER = "nexusd-header-";
     private static final String CONTENT_TYPE = "content-type";
-    private static final Set<String> TRACE_CONTEXT = Set.of("traceparent", "tracestate");
+    private static final Set<String> TRACE_CONTEXT = Set.of("traceparent", "tracestate", "baggage");
+    /** The attributes of a CloudEvent in binary mode. */
+    private static final String CLOUD_EVENT = "ce-";
     /** The characters of a header name in HTTP. */
     private static final Pattern NAME = Pattern.compile("[!#$%&'*+.^_`|~0-9A-Za-z-]+");
 
@@ -29,27 +31,42 @@ final class MessageHeaders {
     /**
      * Returns the message of a request. Names of headers have no case in HTTP, so those of the message are in lower case.
      *
-     * @throws GrpcStatusException INVALID_ARGUMENT if a header of this API is unknown or has an invalid value
+     * @throws GrpcStatusException INVALID_ARGUMENT if a header of this API is unknown or has an invalid value, or two values
      */
     static PublishRequest publish(String topic, Bytes payload, Iterable<Map.Entry<String, String>> headers) {
         PublishRequest.Builder message =
                 PublishRequest.newBuilder().setTopic(topic).setPayload(EnvelopeEncoder.toProto(payload));
+        Map<String, String> stated = new HashMap<>();
         for (Map.Entry<String, String> header : headers) {
             String name = header.getKey().toLowerCase(Locale.ROOT);
-            if (name.startsWith(PREFIX) || name.equals(CONTENT_TYPE) || TRACE_CONTEXT.contains(name)) {
-                read(name, HttpExchange.utf8(name, header.getValue()), message);
+            if (name.startsWith(PREFIX) || name.equals(CONTENT_TYPE) || isPassedOn(name)) {
+                String value = HttpExchange.utf8(name, header.getValue());
+                String full = isPassedOn(name) ? HEADER + name : name;
+                stated.merge(full, value, (first, second) -> combined(full, first, second));
             }
         }
+        stated.forEach((name, value) -> read(name, value, message));
         return message.build();
     }
 
-    /** Returns the request that clears the retained message of a topic. */
-    static PublishRequest clear(String topic) {
-        return PublishRequest.newBuilder()
-                .setTopic(topic)
-                .setRetain(true)
-                .setPayload(ByteString.EMPTY)
-                .build();
+    private static boolean isPassedOn(String name) {
+        return TRACE_CONTEXT.contains(name) || name.startsWith(CLOUD_EVENT);
+    }
+
+    /** In HTTP, a repeated header is the same as one with a list. */
+    private static String combined(String name, String first, String second) {
+        if (name.equals(HEADER + "traceparent")) {
+            // Instrumentation often adds its own to that of the application, and a list would end the trace.
+            return second;
+        }
+        if (name.startsWith(HEADER) && !name.startsWith(HEADER + CLOUD_EVENT)) {
+            return first + ", " + second;
+        }
+        if (!first.equals(second)) {
+            throw invalid(SafeText.excerpt(name.replace(HEADER, "")) + " is given as '" + SafeText.excerpt(first)
+                    + "' and as '" + SafeText.excerpt(second) + "'; give it once");
+        }
+        return first;
     }
 
     private static void read(String name, String value, PublishRequest.Builder message) {
@@ -62,9 +79,7 @@ final class MessageHeaders {
             case "nexusd-wait-timeout-ms" ->
                 message.setWaitTimeoutMs((int) Parameters.number(name, value, Integer.MAX_VALUE));
             default -> {
-                if (TRACE_CONTEXT.contains(name)) {
-                    message.putHeaders(name, value);
-                } else if (name.startsWith(HEADER) && name.length() > HEADER.length()) {
+                if (name.startsWith(HEADER) && name.length() > HEADER.length()) {
                     message.putHeaders(name.substring(HEADER.length()), value);
                 } else {
                     throw invalid("the header " + SafeText.excerpt(name)
@@ -98,6 +113,9 @@ final class MessageHeaders {
         message.headers().forEach((name, value) -> {
             if (NAME.matcher(name).matches()) {
                 headers.accept(HEADER + name, HttpExchange.latin1(value));
+                if (name.startsWith(CLOUD_EVENT)) {
+                    headers.accept(name, HttpExchange.latin1(value));
+                }
             }
         });
     }

@@ -32,6 +32,12 @@ record Parameters(Map<String, List<String>> values) {
         return all.isEmpty() ? "" : all.get(0);
     }
 
+    /** Returns the last value, empty if there is none. */
+    String last(String name) {
+        List<String> all = all(name);
+        return all.isEmpty() ? "" : all.get(all.size() - 1);
+    }
+
     /** Returns the value, false if there is none. */
     boolean flag(String name) {
         return flag(name, text(name));

@@ -1,5 +1,6 @@
 package io.nexusd.frontend.http;
 
+import io.nexusd.telemetry.SafeText;
 import io.nexusd.transport.GuardedConnections;
 import io.nexusd.transport.UnfinishedRequests;
 import io.nexusd.transport.grpc.GrpcStatusException;
@@ -8,6 +9,8 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.grpc.common.GrpcStatus;
+import java.io.IOException;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -17,17 +20,20 @@ import java.util.function.Consumer;
 final class RequestBody implements UnfinishedRequests.Request {
     private static final int PAYLOAD_TOO_LARGE = 413;
     private static final int REQUEST_TIMEOUT = 408;
+    private static final int UNSUPPORTED_MEDIA_TYPE = 415;
     /** The memory of an open request without its body, about. */
     private static final int REQUEST_BYTES = 7 * 1024;
 
     private final HttpExchange exchange;
     private final int maxBytes;
+    private final ContentCoding coding;
     private final UnfinishedRequests requests;
     private final UnfinishedRequests.Place place = new UnfinishedRequests.Place(this);
     private final Buffer body = Buffer.buffer();
     private boolean isOver;
 
-    private RequestBody(HttpExchange exchange, int maxBytes) {
+    private RequestBody(HttpExchange exchange, int maxBytes, ContentCoding coding) {
+        this.coding = coding;
         this.exchange = exchange;
         this.maxBytes = maxBytes;
         this.requests = GuardedConnections.unfinished(exchange.request().connection());
@@ -39,7 +45,25 @@ final class RequestBody implements UnfinishedRequests.Request {
      * @param receiver called when the body is complete
      */
     static void read(HttpExchange exchange, int maxBytes, Consumer<Buffer> receiver) {
-        new RequestBody(exchange, maxBytes).read(receiver);
+        String transfer = String.join(", ", exchange.request().headers().getAll(HttpHeaders.TRANSFER_ENCODING));
+        String stated = String.join(", ", exchange.request().headers().getAll(HttpHeaders.CONTENT_ENCODING));
+        Optional<ContentCoding> coding = ContentCoding.of(stated);
+        if (!transfer.isEmpty() && !transfer.equalsIgnoreCase("chunked")) {
+            exchange.closing()
+                    .refuse(Problem.of(
+                            GrpcStatus.INVALID_ARGUMENT,
+                            "Transfer-Encoding '" + SafeText.excerpt(transfer)
+                                    + "' is not supported; use chunked, and Content-Encoding for compression"));
+        } else if (coding.isEmpty()) {
+            exchange.put(HttpHeaders.ACCEPT_ENCODING, ContentCoding.ACCEPTED)
+                    .refuse(new Problem(
+                            UNSUPPORTED_MEDIA_TYPE,
+                            GrpcStatus.INVALID_ARGUMENT,
+                            "Content-Encoding '" + SafeText.excerpt(stated) + "' is not supported; use one of "
+                                    + ContentCoding.ACCEPTED));
+        } else {
+            new RequestBody(exchange, maxBytes, coding.get()).read(receiver);
+        }
     }
 
     private void read(Consumer<Buffer> receiver) {
@@ -64,14 +88,34 @@ final class RequestBody implements UnfinishedRequests.Request {
                 if (requests != null) {
                     requests.remove(place);
                 }
-                receiver.accept(body);
+                decode(receiver);
             }
         });
     }
 
+    private void decode(Consumer<Buffer> receiver) {
+        Buffer payload;
+        try {
+            payload = coding.decode(body, maxBytes);
+        } catch (IOException e) {
+            stop(Problem.of(
+                    GrpcStatus.INVALID_ARGUMENT, "the body is incomplete, or not compressed as Content-Encoding says"));
+            return;
+        }
+        if (payload.length() > maxBytes) {
+            refuseSize("more than " + maxBytes);
+        } else if (coding != ContentCoding.IDENTITY
+                && requests != null
+                && !requests.hold(place, REQUEST_BYTES + body.length() + 2L * payload.length())) {
+            stop(Problem.of(requests.tooMuch()));
+        } else {
+            receiver.accept(payload);
+        }
+    }
+
     private boolean exceeds(String length) {
         // The server has checked that it is a number, which may be of any size.
-        return length.length() > 18 || Long.parseLong(length) > maxBytes;
+        return length.length() > 18 || Long.parseLong(length) > coding.maxEncodedBytes(maxBytes);
     }
 
     private void refuseSize(String size) {
@@ -86,7 +130,7 @@ final class RequestBody implements UnfinishedRequests.Request {
             return;
         }
         body.appendBuffer(chunk);
-        if (body.length() > maxBytes) {
+        if (body.length() > coding.maxEncodedBytes(maxBytes)) {
             refuseSize("more than " + maxBytes);
             return;
         }

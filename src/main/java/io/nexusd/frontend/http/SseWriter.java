@@ -17,7 +17,8 @@ import java.util.Optional;
  */
 final class SseWriter implements EventWriter, OpenCall {
     static final String MEDIA_TYPE = "text/event-stream";
-    private static final String RETRY = "retry: 1000\n\n";
+    /** A part of the first event: some libraries would report a block of its own as an empty message. */
+    private static final String RETRY = "retry: 1000\n";
 
     private final HttpExchange exchange;
     private final HttpServerResponse response;

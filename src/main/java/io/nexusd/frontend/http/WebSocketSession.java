@@ -20,6 +20,7 @@ import io.vertx.core.http.ServerWebSocket;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import io.vertx.grpc.common.GrpcStatus;
+import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -41,6 +42,7 @@ final class WebSocketSession implements OpenCall {
     private static final int REQUEST_BYTES = 512;
 
     private static final short GOING_AWAY = 1001;
+    private static final short INVALID_DATA = 1007;
     private static final short POLICY_VIOLATION = 1008;
     private static final short TOO_BIG = 1009;
 
@@ -51,6 +53,7 @@ final class WebSocketSession implements OpenCall {
     private final Set<WebSocketSubscription> subscriptions = new HashSet<>();
     private final WebSocketMessages messages;
     private Runnable onClosed = () -> {};
+    private Future<Void> lastPing = Future.succeededFuture();
     private int unanswered;
     private long unansweredBytes;
     private boolean isPaused;
@@ -118,6 +121,7 @@ final class WebSocketSession implements OpenCall {
 
     private void close(short code, GrpcStatusException reason) {
         if (!isOver) {
+            messages.close();
             fail(null, reason);
             // The text of a close frame has at most 123 bytes; the event before it has the whole reason.
             socket.close(code, reason.status().name());
@@ -134,6 +138,13 @@ final class WebSocketSession implements OpenCall {
                 onPayload(message);
                 return;
             }
+            if (!ByteString.copyFrom(message.getBytes()).isValidUtf8()) {
+                close(
+                        INVALID_DATA,
+                        invalid(
+                                "a text message must be valid UTF-8; send other bytes as payload_base64 or in a binary message"));
+                return;
+            }
             if (awaitsPayload != null) {
                 awaitsPayload = null;
                 throw invalid("a binary message with the payload was expected");
@@ -148,7 +159,8 @@ final class WebSocketSession implements OpenCall {
 
     private static JsonObject parse(Buffer message) {
         try {
-            return message.toJsonObject();
+            // From bytes, the parser would guess the encoding.
+            return new JsonObject(message.toString(StandardCharsets.UTF_8));
         } catch (DecodeException | ClassCastException e) {
             throw invalid("a text message must be a JSON object");
         }
@@ -301,6 +313,13 @@ final class WebSocketSession implements OpenCall {
 
     Future<Void> sendPayload(Buffer payload) {
         return isOver ? Future.succeededFuture() : socket.writeBinaryMessage(payload);
+    }
+
+    /** Sends a ping, unless the last one has not left this process. */
+    void keepAlive() {
+        if (lastPing.isComplete()) {
+            lastPing = ping();
+        }
     }
 
     /** Lets the network find out whether the client is still there. */

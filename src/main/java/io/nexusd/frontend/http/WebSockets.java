@@ -5,6 +5,7 @@ import io.nexusd.transport.GuardedConnections;
 import io.nexusd.transport.UnfinishedRequests;
 import io.nexusd.transport.grpc.Admission;
 import io.nexusd.transport.http.Problem;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
@@ -20,6 +21,8 @@ import java.util.function.Supplier;
 final class WebSockets {
     private static final int UPGRADE_REQUIRED = 426;
     private static final String VERSION = "13";
+    /** Proxies close a connection after 30 or 60 seconds of silence. */
+    private static final long PING_MS = 20_000;
 
     private final WebSocketSession.Services services;
     private final Admission admission;
@@ -53,7 +56,10 @@ final class WebSockets {
             WebSocketSession session = new WebSocketSession(socket, exchange.caller(), services, memory);
             open.add(session);
             admission.remember(exchange.caller(), Requirement.IDENTITY, session);
+            Vertx vertx = Vertx.currentContext().owner();
+            long pings = vertx.setPeriodic(PING_MS, timer -> session.keepAlive());
             session.onClosed(() -> {
+                vertx.cancelTimer(pings);
                 open.remove(session);
                 admission.forget(session);
             });

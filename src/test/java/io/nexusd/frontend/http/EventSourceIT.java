@@ -17,6 +17,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An EventSource, as browsers have it, keeps its place in the stream over a broken connection and a restarted daemon. */
 @ExtendWith(ShowLogs.class)
@@ -43,7 +45,11 @@ class EventSourceIT {
                         "--no-audit",
                         "--no-fund",
                         "--ignore-scripts",
-                        "eventsource@2.0.2")
+                        "eventsource@2.0.2",
+                        "eventsource3@npm:eventsource@3.0.7",
+                        "event-source-polyfill@1.0.31",
+                        "@microsoft/fetch-event-source@2.0.1",
+                        "launchdarkly-eventsource@2.2.0")
                 .redirectErrorStream(true)
                 .redirectOutput(WORK.resolve("install.txt").toFile())
                 .start();
@@ -98,6 +104,41 @@ class EventSourceIT {
             daemon.close();
             if (reader != null) {
                 reader.destroyForcibly();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "eventsource3",
+                "event-source-polyfill",
+                "@microsoft/fetch-event-source",
+                "launchdarkly-eventsource"
+            })
+    void shouldResumeWithOtherLibraries(String library) throws Exception {
+        try (TestDaemon daemon = TestDaemon.onLoopback("libraries")
+                        .environment("NEXUSD_HISTORY_LINGER_MS", "600000")
+                        .start()
+                        .awaitReady();
+                TcpProxy proxy = new TcpProxy(daemon.appPort())) {
+            Process reader = new ProcessBuilder(
+                            "node",
+                            WORK.resolve("read.js").toString(),
+                            "http://127.0.0.1:" + proxy.port() + "/v1/subscribe?filter=a",
+                            library)
+                    .redirectOutput(output.toFile())
+                    .redirectError(WORK.resolve("errors.txt").toFile())
+                    .start();
+            try {
+                await().atMost(LIMIT).until(() -> events("subscription_info").size() == 1);
+                daemon.client().publish("a", "1");
+                awaitPayloads(1);
+                proxy.cut();
+                daemon.client().publish("a", "2");
+                assertThat(awaitPayloads(2)).containsExactly("1", "2");
+            } finally {
+                reader.destroyForcibly().waitFor();
             }
         }
     }

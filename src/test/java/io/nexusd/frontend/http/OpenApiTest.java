@@ -65,6 +65,7 @@ class OpenApiTest {
     @Test
     void shouldDescribeTheParametersAndHeadersThatAreAccepted() {
         assertThat(parameters("/v1/subscribe", "get", "query")).isEqualTo(HttpRoutes.SUBSCRIBE_PARAMETERS);
+        assertThat(parameters("/v1/publish/{topic}", "post", "query")).isEqualTo(PublishQuery.PARAMETERS);
         for (String header : parameters("/v1/publish/{topic}", "post", "header")) {
             String value = header.equals("Nexusd-Wait-For") ? "delivered" : header.endsWith("-Ms") ? "1" : "true";
             assertThat(MessageHeaders.publish(

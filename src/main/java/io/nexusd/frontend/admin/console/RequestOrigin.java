@@ -17,6 +17,7 @@ final class RequestOrigin {
     /** Browsers take a host whose last label is a number for an IPv4 address, so no DNS name has this form. */
     private static final Pattern IP_V4 = Pattern.compile("[0-9]+(\\.[0-9]+){3}");
 
+    private static final Pattern PORT = Pattern.compile(":[0-9]+$");
     private static final Set<String> OWN_FETCH_SITES = Set.of("same-origin", "none");
 
     private RequestOrigin() {}
@@ -53,8 +54,12 @@ final class RequestOrigin {
         String site = headers.get("sec-fetch-site");
         String origin = headers.get("origin");
         return site != null && !OWN_FETCH_SITES.contains(site)
-                || origin != null
-                        && !origin.equalsIgnoreCase("http://" + host)
-                        && !origin.equalsIgnoreCase("https://" + host);
+                || origin != null && !isOriginOf(origin, String.valueOf(host));
+    }
+
+    /** Proxies often pass on the host without its port. */
+    private static boolean isOriginOf(String origin, String host) {
+        return Stream.of(origin, PORT.matcher(origin).replaceFirst(""))
+                .anyMatch(form -> form.equalsIgnoreCase("http://" + host) || form.equalsIgnoreCase("https://" + host));
     }
 }
