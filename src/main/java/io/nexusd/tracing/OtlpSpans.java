@@ -4,6 +4,7 @@ import io.nexusd.model.Envelope;
 import io.nexusd.telemetry.Spans;
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.common.Attributes;
+import io.opentelemetry.api.common.AttributesBuilder;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanContext;
 import io.opentelemetry.api.trace.SpanKind;
@@ -12,10 +13,12 @@ import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.propagation.TextMapGetter;
 import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
+import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporterBuilder;
 import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;
@@ -47,23 +50,36 @@ final class OtlpSpans implements Spans.Maker, AutoCloseable {
     private final SdkTracerProvider provider;
     private final Tracer tracer;
 
-    OtlpSpans(String endpoint, String nodeId, String nodeName, String version) {
-        OtlpHttpSpanExporter exporter = OtlpHttpSpanExporter.builder()
-                .setEndpoint(endpoint)
-                .setTimeout(EXPORT_TIMEOUT_S, TimeUnit.SECONDS)
-                .build();
+    OtlpSpans(String endpoint, String nodeId, String nodeName, String version, OtelEnvironment environment)
+            throws IOException {
+        OtlpHttpSpanExporter exporter = exporter(endpoint, environment);
+        AttributesBuilder stated = Attributes.builder();
+        environment.resource().forEach(stated::put);
         provider = SdkTracerProvider.builder()
                 .setResource(Resource.create(Attributes.of(
-                        AttributeKey.stringKey("service.name"), "nexusd",
-                        AttributeKey.stringKey("service.version"), version,
-                        AttributeKey.stringKey("service.instance.id"), nodeId,
-                        AttributeKey.stringKey("nexusd.node"), nodeName)))
+                                AttributeKey.stringKey("service.name"), "nexusd",
+                                AttributeKey.stringKey("service.version"), version,
+                                AttributeKey.stringKey("service.instance.id"), nodeId,
+                                AttributeKey.stringKey("nexusd.node"), nodeName))
+                        .merge(Resource.create(stated.build())))
                 .setSampler(Sampler.parentBased(Sampler.alwaysOff()))
                 .addSpanProcessor(BatchSpanProcessor.builder(exporter)
                         .setScheduleDelay(EXPORT_EVERY)
                         .build())
                 .build();
         tracer = provider.get("io.nexusd");
+    }
+
+    private static OtlpHttpSpanExporter exporter(String endpoint, OtelEnvironment environment) throws IOException {
+        OtlpHttpSpanExporterBuilder exporter =
+                OtlpHttpSpanExporter.builder().setEndpoint(endpoint).setTimeout(EXPORT_TIMEOUT_S, TimeUnit.SECONDS);
+        environment.headers().forEach(exporter::addHeader);
+        environment.option("COMPRESSION", "gzip|none", "gzip or none").ifPresent(exporter::setCompression);
+        environment
+                .option("TIMEOUT", "[1-9][0-9]{0,8}", "a positive number of milliseconds")
+                .ifPresent(ms -> exporter.setTimeout(Duration.ofMillis(Long.parseLong(ms))));
+        environment.file("CERTIFICATE").ifPresent(exporter::setTrustedCertificates);
+        return exporter.build();
     }
 
     @Override

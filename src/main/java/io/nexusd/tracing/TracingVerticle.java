@@ -62,14 +62,17 @@ public final class TracingVerticle extends VerticleBase {
         if (!tracing.enabled()) {
             return close(old);
         }
-        return vertx.executeBlocking(() -> new OtlpSpans(tracing.endpoint(), self.value(), nodeName, version))
+        OtelEnvironment environment = new OtelEnvironment(System.getenv());
+        String endpoint = environment.endpoint(tracing.endpoint());
+        return vertx.executeBlocking(() -> new OtlpSpans(endpoint, self.value(), nodeName, version, environment))
                 .compose(opened -> {
+                    environment.warnings().forEach(warning -> LOG.warn("tracing environment {}", warning));
                     open = opened;
                     bus.spans().use(opened);
-                    LOG.info("tracing on endpoint={}", tracing.endpoint());
+                    LOG.info("tracing on endpoint={}", endpoint);
                     return close(old);
                 })
-                .onFailure(e -> LOG.error("switching tracing on failed endpoint={}", tracing.endpoint(), e))
+                .onFailure(e -> LOG.error("switching tracing on failed endpoint={}", endpoint, e))
                 .otherwiseEmpty();
     }
 
