@@ -1,5 +1,7 @@
 export type PayloadFormat = "text" | "json" | "hex";
 
+const MAX_INDENTS = 40;
+
 /** Decodes Base64; an absent payload is empty. */
 export function decode(base64: string | undefined): Uint8Array {
   return Uint8Array.from(atob(base64 ?? ""), (character) => character.charCodeAt(0));
@@ -21,12 +23,37 @@ export function render(payload: Uint8Array, format: PayloadFormat): string {
   const text = new TextDecoder().decode(payload);
   if (format === "json") {
     try {
-      return JSON.stringify(JSON.parse(text), null, 2);
+      JSON.parse(text);
+      return indented(text);
     } catch {
       return visible(text);
     }
   }
   return visible(text);
+}
+
+/** Changes only the whitespace of valid JSON. Its parsed value would have rounded numbers, and other or reordered keys. */
+function indented(json: string): string {
+  let depth = 0;
+  const newLine = () => `\n${"  ".repeat(Math.min(depth, MAX_INDENTS))}`;
+  return json.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|\s+/g, (token) => {
+    switch (token) {
+      case "{":
+      case "[":
+        depth++;
+        return token + newLine();
+      case "}":
+      case "]":
+        depth--;
+        return newLine() + token;
+      case ",":
+        return token + newLine();
+      case ":":
+        return ": ";
+      default:
+        return token.startsWith('"') ? token : token.replaceAll(/\s/g, "");
+    }
+  });
 }
 
 /** The beginning of a payload in one line. */

@@ -14,6 +14,12 @@ test("JSON is indented, and other text stays as it is", () => {
   expect(render(bytesOf('{"a":'), "json")).toBe('{"a":');
 });
 
+test("JSON keeps its numbers, keys and texts", () => {
+  expect(render(bytesOf(' {"id":9007199254740993, "2":1.10,"2":[ ],"a":"\\" ,{"}'), "json")).toBe(
+    '{\n  "id": 9007199254740993,\n  "2": 1.10,\n  "2": [],\n  "a": "\\" ,{"\n}',
+  );
+});
+
 test("hex shows offset, bytes and characters", () => {
   expect(render(bytesOf("0123456789abcdef\n"), "hex").split("\n")).toEqual([
     "0000  30 31 32 33 34 35 36 37 38 39 61 62 63 64 65 66  0123456789abcdef",
