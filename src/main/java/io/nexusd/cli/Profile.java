@@ -1,5 +1,6 @@
 package io.nexusd.cli;
 
+import io.nexusd.model.FalseSpace;
 import io.nexusd.security.CredentialFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,8 +40,11 @@ record Profile(Map<String, String> values) {
     private static Profile parsed(Path file) {
         Map<String, String> values = new TreeMap<>();
         try {
-            Object root =
-                    new Yaml(new SafeConstructor(new LoaderOptions())).load(CredentialFiles.text(file.toString()));
+            String text = CredentialFiles.text(file.toString());
+            FalseSpace.find(text).ifPresent(space -> {
+                throw new CliException(CliException.USAGE, file + " line " + space.line() + " " + space.problem());
+            });
+            Object root = new Yaml(new SafeConstructor(new LoaderOptions())).load(text);
             if (root instanceof Map<?, ?> entries) {
                 entries.forEach((name, value) -> values.put(String.valueOf(name), String.valueOf(value)));
             } else if (root != null) {

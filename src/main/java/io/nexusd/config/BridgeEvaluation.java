@@ -4,6 +4,7 @@ import io.nexusd.config.BridgeKeys.EngineKeys;
 import io.nexusd.config.BridgeKeys.RouteKeys;
 import io.nexusd.config.StructuredTypes.RawRule;
 import io.nexusd.config.Values.Value;
+import io.nexusd.model.FilterHint;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Topic;
 import io.nexusd.model.bridge.BridgeSettings;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Evaluates the sources of the bridge's configuration. */
 final class BridgeEvaluation {
@@ -45,6 +47,7 @@ final class BridgeEvaluation {
     private final Layers layers;
     private final Values values;
     private final List<Problem> problems = new ArrayList<>();
+    private final List<Problem> hints = new ArrayList<>();
 
     private BridgeEvaluation(ConfigSources sources, Snapshot snapshot) {
         keys = new BridgeKeys(names(snapshot, BridgeKeys.ENGINES), names(snapshot, BridgeKeys.ROUTES));
@@ -60,7 +63,11 @@ final class BridgeEvaluation {
             layers.add(evaluation.problems);
             if (layers.problems().isEmpty()) {
                 BridgeConfig config = new BridgeConfig(sources, evaluation.values, settings, snapshot);
-                return new Result(Optional.of(config), List.of(), layers.warnings());
+                return new Result(
+                        Optional.of(config),
+                        List.of(),
+                        Stream.concat(layers.warnings().stream(), evaluation.hints.stream())
+                                .toList());
             }
         }
         return new Result(Optional.empty(), layers.problems(), layers.warnings());
@@ -211,14 +218,29 @@ final class BridgeEvaluation {
         for (RawRule raw : raws) {
             try {
                 rules.add(TopicRule.of(source, raw.from(), raw.to()));
+                hint(source, raw.from())
+                        .ifPresent(hint -> hints.add(new Problem(
+                                route.topics().path(),
+                                raw.from(),
+                                values.byKey().get(route.topics()).source(),
+                                hint)));
             } catch (IllegalArgumentException e) {
-                problem(route.topics(), "has an invalid rule: " + e.getMessage());
+                problem(
+                        route.topics(),
+                        "has an invalid rule: " + e.getMessage()
+                                + hint(source, raw.from())
+                                        .map(hint -> "; " + hint)
+                                        .orElse(""));
             }
         }
         if (raws.isEmpty()) {
             problem(route.topics(), "has no rule; write '- from: FILTER' and 'to: NAME' below it");
         }
         return rules;
+    }
+
+    private static Optional<String> hint(Naming naming, String from) {
+        return naming == Naming.TOPIC ? FilterHint.of(from) : FilterHint.ofSubject(from);
     }
 
     private void pair(Key<String> cert, Key<String> key) {

@@ -1,5 +1,6 @@
 package io.nexusd.config;
 
+import io.nexusd.model.FalseSpace;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -40,6 +41,13 @@ final class YamlLayer {
     static ConfigLayer read(KeyTable keys, String text, String path) {
         YamlLayer layer = new YamlLayer(keys, "file " + path);
         layer.read(text);
+        if (!layer.problems.isEmpty()) {
+            FalseSpace.find(text).ifPresent(space -> {
+                layer.problems.clear();
+                layer.problems.add(
+                        new Problem("configuration", "", layer.source + " line " + space.line(), space.problem()));
+            });
+        }
         return new ConfigLayer(layer.values, layer.problems);
     }
 

@@ -1,5 +1,6 @@
 package io.nexusd.security;
 
+import io.nexusd.model.FalseSpace;
 import io.nexusd.telemetry.SafeText;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -70,6 +71,10 @@ final class TokenFileReader {
     static TokenFile.Parsed read(String text, String fileName) {
         TokenFileReader reader = new TokenFileReader(fileName);
         reader.read(text);
+        if (!reader.problems.isEmpty()) {
+            FalseSpace.find(text)
+                    .ifPresent(space -> reader.problems.add(0, fileName + ":" + space.line() + ": " + space.problem()));
+        }
         if (reader.moreProblems > 0) {
             reader.problems.add(fileName + ": has " + reader.moreProblems + " more problems");
         }

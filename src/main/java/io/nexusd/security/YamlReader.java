@@ -1,5 +1,6 @@
 package io.nexusd.security;
 
+import io.nexusd.model.FalseSpace;
 import io.nexusd.telemetry.SafeText;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -40,6 +41,7 @@ final class YamlReader {
     private static final Set<String> NO_VALUE = Set.of("", "~", "null");
 
     private final List<String> problems = new ArrayList<>();
+    private String content = "";
 
     /** Returns the root node; empty if the file has no content, or after a problem. */
     Optional<Node> read(String text) {
@@ -51,6 +53,7 @@ final class YamlReader {
         if (hasUnprintable(text)) {
             return Optional.empty();
         }
+        content = text;
         LoaderOptions options = new LoaderOptions();
         options.setNestingDepthLimit(MAX_DEPTH);
         options.setMaxAliasesForCollections(0);
@@ -131,7 +134,11 @@ final class YamlReader {
     }
 
     List<String> problems() {
-        return problems;
+        return problems.isEmpty()
+                ? problems
+                : FalseSpace.find(content)
+                        .map(space -> List.of("line " + space.line() + ": the file " + space.problem()))
+                        .orElse(problems);
     }
 
     static int line(Node node) {

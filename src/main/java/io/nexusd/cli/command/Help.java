@@ -59,25 +59,23 @@ public final class Help extends Subcommand {
         return command.getUsageMessage().lines().toList();
     }
 
-    /** Returns the list of all commands, including those of groups, with their descriptions. */
+    /** Returns the list of all commands, including those of groups, and of the common options, with their descriptions. */
     static List<String> overview(CommandLine root, Screen screen) {
         int columns = screen.columns().getAsInt();
         Map<String, String> commands = new LinkedHashMap<>();
         collect(root, "", commands);
-        int width = commands.keySet().stream().mapToInt(String::length).max().orElse(0);
-        // If the terminal is too narrow for two columns, it wraps the lines itself.
-        int textColumns = columns == 0 ? 0 : Math.max(MIN_TEXT_COLUMNS, columns - width - 4);
-        List<String> text = new ArrayList<>(Text.wrap(
-                "nexusd-cli [-h HOST] [-p PORT] [-n INDEX] [--json] [--timeout MS] [--no-connect] [--version] [COMMAND …]",
-                columns));
+        Map<String, String> options = new LinkedHashMap<>();
+        root.getCommandSpec().options().stream()
+                .filter(option -> !option.hidden())
+                .forEach(option -> options.put(
+                        String.join(", ", option.names()) + (option.arity().max() > 0 ? " " + option.paramLabel() : ""),
+                        String.join(" ", option.description())));
+        List<String> text =
+                new ArrayList<>(Text.wrap("nexusd-cli [-h HOST] [-p PORT] [OPTION …] [COMMAND …]", columns));
         text.add("");
-        commands.forEach((name, description) -> {
-            String before = "  " + name + " ".repeat(width - name.length() + 2);
-            for (String line : Text.wrap(description, textColumns)) {
-                text.add(before + line);
-                before = " ".repeat(width + 4);
-            }
-        });
+        text.addAll(table(commands, columns));
+        text.add("");
+        text.addAll(table(options, columns));
         text.add("");
         text.addAll(Text.wrap(
                 "Commands are case-insensitive. HELP COMMAND or COMMAND --help shows the options of a command. Without a command, a prompt opens.",
@@ -85,6 +83,22 @@ public final class Help extends Subcommand {
         text.addAll(Text.wrap(
                 "Exit codes: 0 done, 1 failed, 2 usage, 3 unreachable, 4 denied, 5 timed out, 6 rejected by the daemon.",
                 columns));
+        return text;
+    }
+
+    private static List<String> table(Map<String, String> descriptions, int columns) {
+        int width =
+                descriptions.keySet().stream().mapToInt(String::length).max().orElse(0);
+        // If the terminal is too narrow for two columns, it wraps the lines itself.
+        int textColumns = columns == 0 ? 0 : Math.max(MIN_TEXT_COLUMNS, columns - width - 4);
+        List<String> text = new ArrayList<>();
+        descriptions.forEach((name, description) -> {
+            String before = "  " + name + " ".repeat(width - name.length() + 2);
+            for (String line : Text.wrap(description, textColumns)) {
+                text.add(before + line);
+                before = " ".repeat(width + 4);
+            }
+        });
         return text;
     }
 

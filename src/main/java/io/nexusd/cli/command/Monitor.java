@@ -48,6 +48,8 @@ final class Monitor extends Subcommand {
     @Override
     void run() {
         stop.begin();
+        hintAt(filters);
+        hintAt(topics);
         WatchRequest request = WatchRequest.newBuilder()
                 .addAllFilters(filters)
                 .addAllFilters(topics)

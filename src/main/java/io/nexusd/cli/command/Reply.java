@@ -48,6 +48,7 @@ final class Reply extends Subcommand implements MessageStream.Receiver {
     @Override
     void run() {
         stop.begin();
+        hintAt(List.of(filter));
         io.nexusd.client.Subscribe requests =
                 io.nexusd.client.Subscribe.to(filter).group(group).awaitInterest(AWAIT_INTEREST);
         stop.check(new MessageStream(context(), this).run(context().messages(), requests, stop.timeoutMs()));

@@ -3,6 +3,8 @@ package io.nexusd.cli.command;
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.client.DaemonClient;
 import io.nexusd.cli.render.Output;
+import io.nexusd.cli.render.Text;
+import io.nexusd.model.FilterHint;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -44,5 +46,10 @@ abstract class Subcommand implements Callable<Integer> {
 
     Output output() {
         return ((Commands) spec.root().userObject()).output();
+    }
+
+    /** Tells the user about filters that have the wildcards of another system. */
+    final void hintAt(List<String> filters) {
+        filters.forEach(filter -> FilterHint.of(filter).ifPresent(hint -> output().note("hint: " + Text.safe(hint))));
     }
 }

@@ -57,6 +57,7 @@ final class Subscribe extends Subcommand implements MessageStream.Receiver {
     @Override
     void run() {
         stop.begin();
+        hintAt(filters);
         io.nexusd.client.Subscribe options =
                 io.nexusd.client.Subscribe.to(filters.toArray(String[]::new)).group(group);
         if (retained) {

@@ -1,0 +1,29 @@
+package io.nexusd.model;
+
+import java.util.Optional;
+
+/** Recognizes a valid filter that was probably written with the wildcards of another system, and so matches only itself. */
+public final class FilterHint {
+    private FilterHint() {}
+
+    /** Returns advice for a topic filter with the wildcards of NATS, Redis or a shell. */
+    public static Optional<String> of(String filter) {
+        if (!filter.contains("*") && !filter.matches("(.*[./])?>")) {
+            return Optional.empty();
+        }
+        String meant = (filter.contains("/") ? filter : filter.replace('.', '/'))
+                .replaceFirst("(>|\\*\\*)$", "#")
+                .replace('*', '+');
+        return Optional.of("'*' and '>' are not wildcards in '" + filter
+                + "': levels are separated by '/', '+' matches one, and a final '#' the rest"
+                + (Topic.problemWithFilter(meant).isEmpty() ? "; did you mean '" + meant + "'?" : ""));
+    }
+
+    /** Returns advice for a pattern of NATS subjects or Kafka topics with the wildcards of the mesh. */
+    public static Optional<String> ofSubject(String pattern) {
+        return pattern.matches("(.*[./])?[+#]([./].*)?")
+                ? Optional.of("'+' and '#' are not wildcards in '" + pattern
+                        + "': levels are separated by '.', '*' matches one, and a final '>' the rest")
+                : Optional.empty();
+    }
+}
