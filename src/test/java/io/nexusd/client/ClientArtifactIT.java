@@ -154,6 +154,10 @@ class ClientArtifactIT {
             await().until(() -> actuator(port, "health/nexusd").contains("DOWN"));
             daemon.thaw();
             await().until(() -> actuator(port, "health/nexusd").contains("UP"));
+
+daemon.client().publish("slow", "1"); daemon.client().publish("slow", "2");
+shop.awaitLines("begun", 2); shop.signal("TERM"); shop.awaitExit();
+assertThat(shop.lines("finished")).as(shop.output()).hasSize(2);
         }
     }
 

@@ -21,6 +21,9 @@ public @interface NexusdListener {
     /** The group whose members share the messages; empty if every listener gets all. */
     String group() default "";
 
+    /** The number of messages for which the method may run at a time. Only 1 keeps their order. */
+    int concurrency() default 1;
+
     /** Whether the retained messages come first. */
     boolean retained() default false;
 

@@ -20,6 +20,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param token Token of the application.
  * @param tokenFile File with the token, which may change at any time.
  * @param timeout Time for which calls wait for a connection.
+ * @param closeTimeout Time in which running listeners may finish at a shutdown.
  * @param tls Encryption of the connection.
  */
 @ConfigurationProperties("nexusd")
@@ -29,7 +30,7 @@ public record NexusdProperties(
         String clientId,
         String token,
         String tokenFile,
-        Duration timeout,
+        Duration timeout, Duration closeTimeout,
         @DefaultValue Tls tls) {
     /**
      * The properties {@code nexusd.tls.*}.
@@ -67,6 +68,7 @@ public record NexusdProperties(
         ifSet(token, builder::token);
         ifSet(tokenFile, file -> builder.tokenFile(Path.of(file)));
         ifSet(timeout, builder::timeout);
+ifSet(closeTimeout, builder::closeTimeout);
         tls.applyTo(builder);
         return builder;
     }
