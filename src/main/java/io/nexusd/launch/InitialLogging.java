@@ -32,6 +32,8 @@ public final class InitialLogging extends ContextAwareBase implements Configurat
         ch.qos.logback.classic.Logger root = loggerContext.getLogger(Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.WARN);
         root.addAppender(appender);
+        // Vert.x registers the same gauge for each connection, about which Micrometer warns.
+        loggerContext.getLogger("io.micrometer").setLevel(Level.ERROR);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 }

@@ -82,9 +82,7 @@ public final class CommandContext implements AutoCloseable {
             messages.connected().toCompletableFuture().get(timeoutMs, TimeUnit.MILLISECONDS);
             return messages;
         } catch (ExecutionException e) {
-            throw new CliException(
-                    CliException.UNREACHABLE,
-                    "cannot reach " + target + " (" + e.getCause().getMessage() + "); is the daemon running there?");
+            throw CliException.unreachable(target.toString(), String.valueOf(e.getCause().getMessage()));
         } catch (TimeoutException e) {
             throw CliException.of(e, target.toString());
         } catch (InterruptedException e) {
