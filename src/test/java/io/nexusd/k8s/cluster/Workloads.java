@@ -4,14 +4,30 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Installs the mesh of {@code k8s/} in another namespace. */
+/** Installs the mesh of {@code k8s/} in another namespace, and the programs of the package {@code app} beside it. */
 final class Workloads {
     static final String NAMESPACE = "nexusd-test";
 
     private Workloads() {}
 
+    /** Applies the manifests, and stores the classes of the programs in the ConfigMap {@code programs}. */
     static void installMesh(Kube kube) throws IOException {
         apply(kube, "resources: [../../k8s]");
+        kube.run("kubectl create configmap programs --from-file=target/test-classes/io/nexusd/k8s/cluster/app");
+    }
+
+    /** Applies a file of {@code src/test/resources/k8s/cluster}, with sidecars where it has their label. */
+    static void install(Kube kube, String name) throws IOException {
+        // Kustomize reads only files below the kustomization.
+        String sidecarConfig = Kube.read("k8s/components/sidecar/configmap.yaml").replace(".nexusd:", "." + NAMESPACE + ":");
+        Files.writeString(directory().resolve("config.yaml"), sidecarConfig);
+        Files.writeString(directory().resolve("workload.yaml"), Kube.read("src/test/resources/k8s/cluster/" + name + ".yaml"));
+        Files.writeString(directory().resolve("pod.yaml"), Kube.read("src/test/resources/k8s/cluster/pod.yaml").replace("IMAGE", Kube.IMAGE));
+        apply(kube, """
+                resources: [workload.yaml]
+                components: [../../k8s/components/sidecar]
+                patches: [{path: config.yaml}, {path: pod.yaml, target: {kind: Deployment|Job}}]
+                """);
     }
 
     private static void apply(Kube kube, String kustomization) throws IOException {
