@@ -69,10 +69,12 @@ public final class CliException extends RuntimeException {
         if (e instanceof TimeoutException) {
             return new CliException(TIMED_OUT, target + " did not respond in time; see --timeout");
         }
-        return unreachable(target, String.valueOf(e.getMessage())); }
+        return unreachable(target, String.valueOf(e.getMessage()));
+    }
 
-/** The failure of a connection. A daemon with which TLS has failed is running. */
-public static CliException unreachable(String target, String reason) {
-String hint = reason.contains("TLS failed") ? "" : "; is the daemon running there?";
-return new CliException(UNREACHABLE, "cannot reach " + target + " (" + reason + ")" + hint); }
+    /** The failure of a connection. A daemon with which TLS has failed is running. */
+    public static CliException unreachable(String target, String reason) {
+        String hint = reason.contains("TLS failed") ? "" : "; is the daemon running there?";
+        return new CliException(UNREACHABLE, "cannot reach " + target + " (" + reason + ")" + hint);
+    }
 }

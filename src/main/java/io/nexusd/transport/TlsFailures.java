@@ -54,8 +54,13 @@ public final class TlsFailures {
         if (reason.startsWith("No supported CertificateVerify")) {
             return new SSLException(UNVERIFIABLE_KEY, failure);
         }
-if (reason.startsWith("No subject alternative") || reason.startsWith("No name matching")) {
-return new SSLException("TLS failed: the certificate of the daemon is not for this address: " + reason.replaceFirst("\\.$", "") + "; add the name to the certificate, or set one that it has as the server name (--server-name)", failure); }
+        if (reason.startsWith("No subject alternative") || reason.startsWith("No name matching")) {
+            return new SSLException(
+                    "TLS failed: the certificate of the daemon is not for this address: "
+                            + reason.replaceFirst("\\.$", "")
+                            + "; add the name to the certificate, or set one that it has as the server name (--server-name)",
+                    failure);
+        }
         String hint = own.filter(
                         any -> isClosed || reason.toLowerCase(Locale.ROOT).contains("alert"))
                 .map(identity -> identity.certificate().getNotAfter().toInstant())

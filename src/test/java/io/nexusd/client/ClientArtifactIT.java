@@ -155,9 +155,12 @@ class ClientArtifactIT {
             daemon.thaw();
             await().until(() -> actuator(port, "health/nexusd").contains("UP"));
 
-daemon.client().publish("slow", "1"); daemon.client().publish("slow", "2");
-shop.awaitLines("begun", 2); shop.signal("TERM"); shop.awaitExit();
-assertThat(shop.lines("finished")).as(shop.output()).hasSize(2);
+            daemon.client().publish("slow", "1");
+            daemon.client().publish("slow", "2");
+            shop.awaitLines("begun", 2);
+            shop.signal("TERM");
+            shop.awaitExit();
+            assertThat(shop.lines("finished")).as(shop.output()).hasSize(2);
         }
     }
 

@@ -82,7 +82,8 @@ public final class CommandContext implements AutoCloseable {
             messages.connected().toCompletableFuture().get(timeoutMs, TimeUnit.MILLISECONDS);
             return messages;
         } catch (ExecutionException e) {
-            throw CliException.unreachable(target.toString(), String.valueOf(e.getCause().getMessage()));
+            throw CliException.unreachable(
+                    target.toString(), String.valueOf(e.getCause().getMessage()));
         } catch (TimeoutException e) {
             throw CliException.of(e, target.toString());
         } catch (InterruptedException e) {

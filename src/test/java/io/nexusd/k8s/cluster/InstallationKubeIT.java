@@ -50,7 +50,9 @@ class InstallationKubeIT {
                     "nexusd-lb", "nexusd-lb.nexusd", "nexusd-lb.nexusd.svc", "nexusd-lb.nexusd.svc.cluster.local")) {
                 assertThat(kube.run(publish + host)).contains("receivers");
             }
-            assertThat(kube.refusal(publish + "nexusd-headless")).contains("certificate", "nexusd-headless", "--server-name").doesNotContain("is the daemon running");
+            assertThat(kube.refusal(publish + "nexusd-headless"))
+                    .contains("certificate", "nexusd-headless", "--server-name")
+                    .doesNotContain("is the daemon running");
         }
     }
 }

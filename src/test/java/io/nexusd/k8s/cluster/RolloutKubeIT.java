@@ -17,10 +17,12 @@ class RolloutKubeIT {
         try (Kube kube = new Kube(Workloads.NAMESPACE)) {
             Workloads.installMesh(kube);
             Workloads.install(kube, "traffic");
-            kube.run("kubectl scale statefulset nexusd --replicas=5; kubectl rollout status --timeout=4m deployment traffic");
+            kube.run(
+                    "kubectl scale statefulset nexusd --replicas=5; kubectl rollout status --timeout=4m deployment traffic");
             // The clients connect now, so that some of them are at pods that the scaling removes.
             kube.awaitMesh("nexusd", 5);
-            try (Program traffic = kube.start("kubectl exec -i deployment/traffic -- java " + CountedTraffic.class.getName() + " nexusd-lb:5672")) {
+            try (Program traffic = kube.start("kubectl exec -i deployment/traffic -- java "
+                    + CountedTraffic.class.getName() + " nexusd-lb:5672")) {
                 traffic.awaitLines("flowing", 1);
                 traffic.send("start");
                 for (int pods : List.of(2, 3)) {
@@ -35,7 +37,8 @@ class RolloutKubeIT {
                 }
 
                 System.out.println(traffic.awaitSuccess());
-                assertThat(traffic.lines("subscriber: ")).containsOnly("0 lost, 0 doubled, 0 reordered, 0 reported losses");
+                assertThat(traffic.lines("subscriber: "))
+                        .containsOnly("0 lost, 0 doubled, 0 reordered, 0 reported losses");
                 assertThat(traffic.lines("failed publishes: ")).containsExactly("0");
                 assertThat(traffic.output()).contains("Resumed");
             }

@@ -19,10 +19,14 @@ final class Workloads {
     /** Applies a file of {@code src/test/resources/k8s/cluster}, with sidecars where it has their label. */
     static void install(Kube kube, String name) throws IOException {
         // Kustomize reads only files below the kustomization.
-        String sidecarConfig = Kube.read("k8s/components/sidecar/configmap.yaml").replace(".nexusd:", "." + NAMESPACE + ":");
+        String sidecarConfig =
+                Kube.read("k8s/components/sidecar/configmap.yaml").replace(".nexusd:", "." + NAMESPACE + ":");
         Files.writeString(directory().resolve("config.yaml"), sidecarConfig);
-        Files.writeString(directory().resolve("workload.yaml"), Kube.read("src/test/resources/k8s/cluster/" + name + ".yaml"));
-        Files.writeString(directory().resolve("pod.yaml"), Kube.read("src/test/resources/k8s/cluster/pod.yaml").replace("IMAGE", Kube.IMAGE));
+        Files.writeString(
+                directory().resolve("workload.yaml"), Kube.read("src/test/resources/k8s/cluster/" + name + ".yaml"));
+        Files.writeString(
+                directory().resolve("pod.yaml"),
+                Kube.read("src/test/resources/k8s/cluster/pod.yaml").replace("IMAGE", Kube.IMAGE));
         apply(kube, """
                 resources: [workload.yaml]
                 components: [../../k8s/components/sidecar]

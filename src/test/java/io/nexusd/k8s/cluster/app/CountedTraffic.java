@@ -33,7 +33,12 @@ public final class CountedTraffic {
     private CountedTraffic(String address) {
         publishers = List.of(NexusdClient.connect(address), NexusdClient.connect(address));
         for (Tally tally : tallies) {
-            NexusdClient.connect(address).subscribe(Subscribe.to("traffic/+").awaitInterest(Duration.ofSeconds(20)).onEvent(tally::onEvent), tally::onMessage);
+            NexusdClient.connect(address)
+                    .subscribe(
+                            Subscribe.to("traffic/+")
+                                    .awaitInterest(Duration.ofSeconds(20))
+                                    .onEvent(tally::onEvent),
+                            tally::onMessage);
         }
     }
 
@@ -47,15 +52,19 @@ public final class CountedTraffic {
         var ticks = clock.scheduleAtFixedRate(this::publish, 0, TICK_MS, TimeUnit.MILLISECONDS);
         waitFor(() -> publishers.get(0).statistics().confirmed() >= 1000);
         System.out.println("flowing");
-        new BufferedReader(new InputStreamReader(System.in, UTF_8)).lines().forEach(phase ->
-                System.out.printf("%s: longest pauses of the subscribers %s ms%n", phase, tallies.stream().map(Tally::takeLongestPauseMs).toList()));
+        new BufferedReader(new InputStreamReader(System.in, UTF_8))
+                .lines()
+                .forEach(phase -> System.out.printf(
+                        "%s: longest pauses of the subscribers %s ms%n",
+                        phase, tallies.stream().map(Tally::takeLongestPauseMs).toList()));
         if (!ticks.cancel(false)) {
             System.out.println("publishing has ended early: " + ticks);
             System.exit(1);
         }
         clock.shutdown();
         waitFor(clock::isTerminated);
-        waitFor(() -> confirmed() == published.get() && tallies.stream().allMatch(tally -> tally.missing(published.get()) == 0));
+        waitFor(() -> confirmed() == published.get()
+                && tallies.stream().allMatch(tally -> tally.missing(published.get()) == 0));
         System.out.println("confirmed publishes: " + confirmed());
         System.out.println("failed publishes: " + (published.get() - confirmed()));
         tallies.forEach(tally -> System.out.println("subscriber: " + tally.result(published.get())));
@@ -66,15 +75,20 @@ public final class CountedTraffic {
             int number = published.getAndIncrement();
             int publisher = number % publishers.size();
             byte[] payload = ByteBuffer.allocate(PAYLOAD_BYTES).putInt(number).array();
-            publishers.get(publisher).publishAsync(Message.of("traffic/" + publisher, payload)).exceptionally(failure -> {
-                System.out.println("publish " + number + ": " + failure);
-                return null;
-            });
+            publishers
+                    .get(publisher)
+                    .publishAsync(Message.of("traffic/" + publisher, payload))
+                    .exceptionally(failure -> {
+                        System.out.println("publish " + number + ": " + failure);
+                        return null;
+                    });
         }
     }
 
     private long confirmed() {
-        return publishers.stream().mapToLong(client -> client.statistics().confirmed()).sum();
+        return publishers.stream()
+                .mapToLong(client -> client.statistics().confirmed())
+                .sum();
     }
 
     /** Gives up after a time, so that the counts show what is wrong. */

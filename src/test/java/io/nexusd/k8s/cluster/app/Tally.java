@@ -51,7 +51,10 @@ final class Tally {
     }
 
     synchronized String result(int published) {
-        String counts = "%d lost, %d doubled, %d reordered, %d reported losses".formatted(missing(published), doubled, reordered, reportedLosses);
-        return missing(published) == 0 ? counts : counts + "; lost between " + seen.nextClearBit(0) + " and " + seen.previousClearBit(published - 1);
+        String counts = "%d lost, %d doubled, %d reordered, %d reported losses"
+                .formatted(missing(published), doubled, reordered, reportedLosses);
+        return missing(published) == 0
+                ? counts
+                : counts + "; lost between " + seen.nextClearBit(0) + " and " + seen.previousClearBit(published - 1);
     }
 }

@@ -69,7 +69,8 @@ final class ListenerMethod implements MessageHandler {
     Subscribe options(UnaryOperator<String> placeholders) {
         Subscribe options = Subscribe.to(
                         Stream.of(annotation.value()).map(placeholders).toArray(String[]::new))
-                .group(placeholders.apply(annotation.group())).concurrency(annotation.concurrency());
+                .group(placeholders.apply(annotation.group()))
+                .concurrency(annotation.concurrency());
         if (annotation.retained()) {
             options = options.withRetained();
         }

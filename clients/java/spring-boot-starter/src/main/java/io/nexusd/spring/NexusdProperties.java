@@ -30,7 +30,8 @@ public record NexusdProperties(
         String clientId,
         String token,
         String tokenFile,
-        Duration timeout, Duration closeTimeout,
+        Duration timeout,
+        Duration closeTimeout,
         @DefaultValue Tls tls) {
     /**
      * The properties {@code nexusd.tls.*}.
@@ -68,7 +69,7 @@ public record NexusdProperties(
         ifSet(token, builder::token);
         ifSet(tokenFile, file -> builder.tokenFile(Path.of(file)));
         ifSet(timeout, builder::timeout);
-ifSet(closeTimeout, builder::closeTimeout);
+        ifSet(closeTimeout, builder::closeTimeout);
         tls.applyTo(builder);
         return builder;
     }
