@@ -30,6 +30,8 @@ admin:
   bind: 127.0.0.1
   # Its TCP port, 0 to 65535; 0 turns it off.
   port: 9091
+  # Host names under which a proxy on this host passes on requests for /varz and /configz. Not set: none.
+  host-names:
 
 log:
   # TRACE, DEBUG, INFO, WARN, ERROR or FATAL.

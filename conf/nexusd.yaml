@@ -57,6 +57,9 @@ app:
     # Origins of web pages that may use it, such as https://app.example, separated by commas; '*' allows all.
     # Not set: none. Programs other than browsers need no entry.
     cors-origins:
+    # Host names under which a proxy on this host passes on requests, without ports, separated by commas.
+    # Not set: none. The hosts of cors-origins need no entry.
+    host-names:
   # Maximum number of connections of other hosts, and as many again of this host. 1 to 10000000.
   max-connections: 10000
   # Maximum number of connections of one other host. 1 to 10000000.
@@ -89,7 +92,7 @@ admin:
   # Whether callers on other hosts may use the AdminService, on the application port, and /meshz, /explainz and /trafficz:
   # true or false. The AdminService shows subscriptions, the configuration, and messages.
   remote: false
-  # Names under which browsers may open the web console, such as that of an ingress or a Service: host names without ports,
+  # Names under which the web console and the views may be opened, such as that of an ingress or a Service: host names without ports,
   # separated by commas. IP addresses, localhost and node.name are always accepted. Not set: none.
   host-names:
   # With access rules, the paths that need the right admin: views (all except probes and metrics) or all (all except probes).

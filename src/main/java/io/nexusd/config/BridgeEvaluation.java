@@ -98,7 +98,10 @@ final class BridgeEvaluation {
                         values.get(BridgeKeys.CLUSTER),
                         values.get(BridgeKeys.DRAIN_TIMEOUT_MS)),
                 daemon(),
-                new Admin(values.get(BridgeKeys.ADMIN_BIND), values.get(BridgeKeys.ADMIN_PORT)),
+                new Admin(
+                        values.get(BridgeKeys.ADMIN_BIND),
+                        values.get(BridgeKeys.ADMIN_PORT),
+                        values.get(BridgeKeys.ADMIN_HOST_NAMES)),
                 new Settings.Log(values.get(BridgeKeys.LOG_LEVEL), values.get(BridgeKeys.LOG_FORMAT)),
                 engines,
                 routes);

@@ -81,6 +81,12 @@ final class BridgeKeys {
                     "TCP port of the HTTP server for probes and metrics; 0 turns it off.")
             .defaultsTo(9091)
             .in("port");
+    static final Key<List<String>> ADMIN_HOST_NAMES = Key.of(
+                    "admin.host-names",
+                    HttpKeys.hostNames(),
+                    BRIDGE,
+                    "Host names under which a proxy on this host passes on requests for /varz and /configz.")
+            .defaultIs(NONE);
     static final Key<Level> LOG_LEVEL = Key.of(
                     "log.level", oneOf(Level.class, Level::name), BRIDGE, "Level from which log lines are written.")
             .defaultsTo("INFO")
@@ -245,6 +251,7 @@ final class BridgeKeys {
             DAEMON_TOKEN_FILE,
             ADMIN_BIND,
             ADMIN_PORT,
+            ADMIN_HOST_NAMES,
             LOG_LEVEL,
             LOG_FORMAT);
 

@@ -26,14 +26,18 @@ final class HttpKeys {
                     "Origins of web pages that may use HTTP on the listener for applications; * allows all.")
             .defaultIs("none");
 
+    static final Key<List<String>> APP_HOST_NAMES = Key.of(
+                    "app.http.host-names",
+                    hostNames(),
+                    "frontend.grpc",
+                    "Host names under which a proxy on this host passes on HTTP requests, besides those of the allowed origins.")
+            .defaultIs("none");
+
     static final Key<List<String>> HOST_NAMES = Key.of(
                     "admin.host-names",
-                    list(
-                            "a list of host names such as console.example, without ports",
-                            "has an entry that is not a host name",
-                            Hosts::isHost),
+                    hostNames(),
                     "frontend.admin",
-                    "Names under which browsers may open the web console, besides localhost and node.name.")
+                    "Names under which the web console and the views may be opened, besides localhost and node.name.")
             .defaultIs("none");
 
     private HttpKeys() {}
@@ -65,6 +69,13 @@ final class HttpKeys {
                 return true;
             }
         };
+    }
+
+    static ValueType<List<String>> hostNames() {
+        return list(
+                "a list of host names such as console.example, without ports",
+                "has an entry that is not a host name",
+                Hosts::isHost);
     }
 
     /** Browsers send an origin without a path, in lower case. */

@@ -185,6 +185,7 @@ final class Keys {
             APP_MAX_TOPICS,
             HttpKeys.ENABLED,
             HttpKeys.CORS_ORIGINS,
+            HttpKeys.APP_HOST_NAMES,
             SecurityKeys.APP_MAX_CONNECTIONS,
             SecurityKeys.APP_MAX_CONNECTIONS_PER_ADDRESS,
             SecurityKeys.APP_HANDSHAKE_TIMEOUT_MS,

@@ -23,7 +23,8 @@ final class SettingsFactory {
                         v.get(Keys.APP_MAX_PAYLOAD_BYTES),
                         v.get(Keys.APP_MAX_SUBSCRIPTIONS),
                         v.get(Keys.APP_MAX_TOPICS),
-                        new Settings.Http(v.get(HttpKeys.ENABLED), v.get(HttpKeys.CORS_ORIGINS)),
+                        new Settings.Http(
+                                v.get(HttpKeys.ENABLED), v.get(HttpKeys.CORS_ORIGINS), v.get(HttpKeys.APP_HOST_NAMES)),
                         v.get(SecurityKeys.APP_MAX_CONNECTIONS),
                         v.get(SecurityKeys.APP_MAX_CONNECTIONS_PER_ADDRESS),
                         v.get(SecurityKeys.APP_HANDSHAKE_TIMEOUT_MS),

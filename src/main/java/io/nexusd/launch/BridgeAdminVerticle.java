@@ -86,7 +86,10 @@ final class BridgeAdminVerticle extends VerticleBase {
                             .encode());
             return;
         }
-        if (VIEWS.contains(request.path()) && DnsRebinding.isPossible(request)) {
+        if (VIEWS.contains(request.path())
+                && DnsRebinding.isPossible(request)
+                && config.get().settings().admin().hostNames().stream()
+                        .noneMatch(request.authority().host()::equalsIgnoreCase)) {
             send(
                     request,
                     421,
@@ -94,7 +97,7 @@ final class BridgeAdminVerticle extends VerticleBase {
                     new JsonObject()
                             .put(
                                     "error",
-                                    "the host may be the name of a foreign web site; use localhost or an IP address")
+                                    "the host may be the name of a foreign web site; use localhost or an IP address, or add the host to admin.host-names")
                             .encode());
             return;
         }

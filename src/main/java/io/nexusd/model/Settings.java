@@ -92,10 +92,12 @@ public record Settings(
      * Section {@code app.http}.
      *
      * @param corsOrigins the origins of web pages that may send requests; {@code *} allows all
+     * @param hostNames further names under which requests may come from this host
      */
-    public record Http(boolean enabled, List<String> corsOrigins) {
+    public record Http(boolean enabled, List<String> corsOrigins, List<String> hostNames) {
         public Http {
             corsOrigins = List.copyOf(corsOrigins);
+            hostNames = List.copyOf(hostNames);
         }
     }
 

@@ -46,6 +46,7 @@ class CheckConfigTest {
             app.max-topics-per-subscription: 1000  # default
             app.http.enabled: true  # default
             app.http.cors-origins:   # default, none
+            app.http.host-names:   # default, none
             app.max-connections: 10000  # default
             app.max-connections-per-address: 1000  # default
             app.handshake-timeout-ms: 10000  # default

@@ -37,6 +37,7 @@ final class Samples {
             Map.entry("mesh.tls.mode", new String[] {"optional", "required"}),
             Map.entry("mesh.tls.peers", new String[] {"*.a.example,spiffe://a/node/*", "*.b.example"}),
             Map.entry("app.http.enabled", new String[] {"false", "false"}),
+            Map.entry("app.http.host-names", new String[] {"a.example,b.example", "c.example"}),
             Map.entry("app.http.cors-origins", new String[] {"https://a.example,http://localhost:3000", "*"}),
             Map.entry("app.socket", new String[] {"/tmp/1.sock", "/tmp/2.sock"}),
             Map.entry("app.socket-mode", new String[] {"0600", "0666"}),

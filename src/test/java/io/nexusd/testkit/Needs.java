@@ -40,6 +40,7 @@ public enum Needs {
     PROMETHEUS("prometheus and promtool, Debian's package prometheus", () -> succeeds("prometheus", "--version")),
     COMPOSE("docker-compose, Debian's package of that name", () -> succeeds("docker-compose", "--version")),
     NATS_SERVER("nats-server, Debian's package of that name", () -> succeeds("nats-server", "--version")),
+    NGINX("nginx, Debian's package nginx-light", () -> succeeds("nginx", "-v")),
     KCAT("kcat, Debian's package of that name", () -> succeeds("kcat", "-V")),
     OPENSSL("openssl", () -> succeeds("openssl", "version")),
     BORINGSSL("Linux on x86-64 or ARM64, for the library of BoringSSL", OpenSsl::isAvailable),

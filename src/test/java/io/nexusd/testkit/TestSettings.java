@@ -78,7 +78,7 @@ public final class TestSettings {
                 maxPayloadBytes,
                 maxSubscriptions,
                 maxTopicsPerSubscription,
-                new Settings.Http(true, List.of()),
+                new Settings.Http(true, List.of(), List.of()),
                 10_000,
                 1000,
                 10_000,

@@ -134,6 +134,7 @@ final class ConnectionWorker {
         return new HttpRules(
                 app.http().enabled(),
                 app.http().corsOrigins(),
+                app.http().hostNames(),
                 app.maxPayloadBytes(),
                 settings.connections().maxMetadataBytes());
     }

@@ -100,7 +100,9 @@ public final class HttpFrontend {
         Optional<String> refusal = WebPages.refusal(
                 origin,
                 request.authority() == null ? "" : request.authority().host(),
-                DnsRebinding.isPossible(request) && !hasToken(request),
+                DnsRebinding.isPossible(request)
+                        && !hasToken(request)
+                        && !WebPages.isKnownHost(request.authority().host(), now),
                 now.origins());
         if (refusal.isPresent()) {
             exchange.refuse(Problem.of(GrpcStatus.PERMISSION_DENIED, refusal.get()));

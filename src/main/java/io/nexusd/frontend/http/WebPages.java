@@ -1,8 +1,10 @@
 package io.nexusd.frontend.http;
 
 import io.nexusd.telemetry.SafeText;
+import java.net.URI;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The rules for requests of web pages. A browser sends the requests of any page that its user visits, also to a daemon on his host, so only pages of
@@ -16,6 +18,15 @@ final class WebPages {
     /** Whether pages of an origin may send requests. */
     static boolean isAllowed(String origin, List<String> origins) {
         return origins.contains(ANY) || origins.contains(origin);
+    }
+
+    /** Whether the operator has named a host. A page sends no origin with a GET to its own host, so those of the origins count too. */
+    static boolean isKnownHost(String host, HttpRules rules) {
+        return Stream.concat(
+                        rules.hostNames().stream(),
+                        rules.origins().stream()
+                                .map(origin -> URI.create(origin).getHost()))
+                .anyMatch(host::equalsIgnoreCase);
     }
 
     /**
@@ -34,8 +45,9 @@ final class WebPages {
                             + " may not use this node; add this origin to app.http.cors-origins");
         }
         return isRebound && !origins.contains(ANY)
-                ? Optional.of("the host '" + SafeText.excerpt(host)
-                        + "' may be the name of a web page; use localhost or an address, or send a token")
+                ? Optional.of(
+                        "the host '" + SafeText.excerpt(host)
+                                + "' may be the name of a web page; use localhost or an address, send a token, or add the host to app.http.host-names")
                 : Optional.empty();
     }
 }

@@ -45,8 +45,13 @@ public record BridgeSettings(
      * Section {@code admin}.
      *
      * @param port 0: off
+     * @param hostNames further names under which the views may be opened
      */
-    public record Admin(String bind, int port) {}
+    public record Admin(String bind, int port, List<String> hostNames) {
+        public Admin {
+            hostNames = List.copyOf(hostNames);
+        }
+    }
 
     /** The kinds of engines. */
     public enum EngineType {
