@@ -119,12 +119,13 @@ class KafkaBridgeIT {
                       - from: commands.>
                         to: "do/{1}"
                 """.formatted(
-                        kafka.secureAddress(),
-                        certificates.authorities(),
-                        certificates.certificate("bridge"),
-                        certificates.key("bridge"),
-                        KafkaBroker.USER,
-                        Files.writeString(directory.resolve("password"), KafkaBroker.PASSWORD)));
+                kafka.secureAddress(),
+                certificates.authorities(),
+                certificates.certificate("bridge"),
+                certificates.key("bridge"),
+                KafkaBroker.USER,
+                Files.writeString(
+                        directory.resolve("password"), KafkaBroker.PASSWORD + "\r\n", StandardCharsets.UTF_16)));
         List<ReceivedMessage> commands = new CopyOnWriteArrayList<>();
         List<ReceivedMessage> dead = new CopyOnWriteArrayList<>();
         client.subscribe("do/#", commands::add);

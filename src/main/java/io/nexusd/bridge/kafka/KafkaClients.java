@@ -6,14 +6,15 @@ import io.nexusd.model.bridge.BridgeSettings.EngineSettings;
 import io.nexusd.model.bridge.BridgeSettings.RouteSettings;
 import io.nexusd.model.bridge.BridgeSettings.SaslMechanism;
 import io.nexusd.model.bridge.BridgeSettings.Start;
+import io.nexusd.security.CredentialFiles;
+import io.nexusd.security.Identity;
 import io.nexusd.security.Pem;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.CommonClientConfigs;
@@ -152,20 +153,25 @@ final class KafkaClients {
     private void addCertificates(Map<String, Object> client) throws IOException, GeneralSecurityException {
         if (!settings.ca().isEmpty()) {
             client.put(SslConfigs.SSL_TRUSTSTORE_TYPE_CONFIG, PEM);
-            client.put(SslConfigs.SSL_TRUSTSTORE_CERTIFICATES_CONFIG, certificates(settings.ca()));
+            client.put(SslConfigs.SSL_TRUSTSTORE_CERTIFICATES_CONFIG, pem(CredentialFiles.certificates(settings.ca())));
         }
         if (!settings.cert().isEmpty()) {
-            byte[] key =
-                    Pem.privateKey(Files.readString(Path.of(settings.key()))).getEncoded();
+            Identity identity = CredentialFiles.identity(settings.cert(), settings.key());
+            if (!List.of("RSA", "EC").contains(identity.key().getAlgorithm())) {
+                throw new IOException("'" + settings.key() + "' has a key of the kind "
+                        + identity.key().getAlgorithm()
+                        + ", which the Kafka library cannot read in PEM; use RSA or EC");
+            }
+            byte[] key = identity.key().getEncoded();
             client.put(SslConfigs.SSL_KEYSTORE_TYPE_CONFIG, PEM);
-            client.put(SslConfigs.SSL_KEYSTORE_CERTIFICATE_CHAIN_CONFIG, certificates(settings.cert()));
+            client.put(SslConfigs.SSL_KEYSTORE_CERTIFICATE_CHAIN_CONFIG, pem(identity.chain()));
             client.put(SslConfigs.SSL_KEYSTORE_KEY_CONFIG, Pem.encode(Pem.PRIVATE_KEY, key));
         }
     }
 
-    private static String certificates(String path) throws IOException, GeneralSecurityException {
+    private static String pem(List<X509Certificate> certificates) throws GeneralSecurityException {
         StringBuilder text = new StringBuilder();
-        for (X509Certificate certificate : Pem.certificates(Files.readString(Path.of(path)))) {
+        for (X509Certificate certificate : certificates) {
             text.append(Pem.encode(Pem.CERTIFICATE, certificate.getEncoded()));
         }
         return text.toString();
@@ -175,7 +181,7 @@ final class KafkaClients {
         String module = settings.saslMechanism() == SaslMechanism.PLAIN
                 ? "org.apache.kafka.common.security.plain.PlainLoginModule"
                 : "org.apache.kafka.common.security.scram.ScramLoginModule";
-        String password = Files.readString(Path.of(settings.passwordFile())).strip();
+        String password = CredentialFiles.password(settings.passwordFile());
         client.put(SaslConfigs.SASL_MECHANISM, settings.saslMechanism().text());
         client.put(
                 SaslConfigs.SASL_JAAS_CONFIG,

@@ -8,9 +8,9 @@ import io.nexusd.bridge.engine.EngineException;
 import io.nexusd.bridge.engine.PemFiles;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.bridge.BridgeSettings.EngineSettings;
+import io.nexusd.security.CredentialFiles;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Properties;
@@ -70,13 +70,13 @@ final class NatsConnections {
             options.sslContext(PemFiles.context(settings));
         }
         if (!settings.user().isEmpty()) {
-            String password = settings.passwordFile().isEmpty()
-                    ? ""
-                    : Files.readString(Path.of(settings.passwordFile())).strip();
+            String password =
+                    settings.passwordFile().isEmpty() ? "" : CredentialFiles.password(settings.passwordFile());
             options.userInfo(settings.user(), password);
         }
         if (!settings.credentials().isEmpty()) {
-            options.authHandler(Nats.credentials(settings.credentials()));
+            options.authHandler(Nats.staticCredentials(
+                    CredentialFiles.text(settings.credentials()).getBytes(StandardCharsets.UTF_8)));
         }
         if (!settings.options().isEmpty()) {
             Properties properties = new Properties();
