@@ -1,5 +1,6 @@
 package io.nexusd.client;
 
+import com.google.protobuf.WireFormat;
 import io.nexusd.client.ReceivedMessage.Kind;
 import io.nexusd.codec.HeaderDecoder;
 import io.nexusd.codec.MessageSlice;
@@ -14,9 +15,11 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
- * The decoder of the events of subscriptions. It decodes messages by hand and everything else by the generated parser. Lives on the event
+ * The decoder of the events of subscriptions. It decodes messages by hand and everything else by the generated parser,
+ * which also refuses malformed bytes and rewrites unusual ones. Lives on the event
  * loop of its client, and decodes one event after another.
  */
 final class MessageDecoder {
@@ -30,6 +33,9 @@ final class MessageDecoder {
     private static final VarHandle FIXED64 =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
+    /** The wire types of the fields of a message, by their numbers. A field of another type counts as unknown. */
+    private static final int[] WIRE_TYPES = wireTypes();
+
     private final Utf8StringCache texts = new Utf8StringCache();
     private final ProtoFieldReader event = new ProtoFieldReader();
     private final ProtoFieldReader batch = new ProtoFieldReader();
@@ -40,12 +46,22 @@ final class MessageDecoder {
     void decode(MessageSlice bytes, Acknowledger acknowledger, Receiver receiver) {
         byte[] array = bytes.array();
         event.reset(array, bytes.from(), bytes.to());
+        boolean isUsual = event.next()
+                && event.wireType() == ProtoFieldReader.LENGTH_DELIMITED
+                && event.end() == bytes.to()
+                && (event.number() != MessageEvent.MESSAGE_BATCH_FIELD_NUMBER || isUsualBatch(array));
+        if (!isUsual) {
+            array = bytes.parsed(MessageEvent.parser()).toByteArray();
+            event.reset(array, 0, array.length);
+        } else {
+            event.reset(array, bytes.from(), bytes.to());
+        }
         while (event.next()) {
             switch (event.number()) {
                 case MessageEvent.MESSAGE_BATCH_FIELD_NUMBER -> {
                     batch.reset(array, event.start(), event.end());
                     while (batch.next()) {
-                        if (batch.number() == MessageBatch.MESSAGES_FIELD_NUMBER) {
+                        if (batch.is(MessageBatch.MESSAGES_FIELD_NUMBER, ProtoFieldReader.LENGTH_DELIMITED)) {
                             receiver.onMessage(message(Kind.LIVE, array, batch.start(), batch.end(), acknowledger));
                         }
                     }
@@ -59,6 +75,25 @@ final class MessageDecoder {
                 default -> receiver.onEvent(bytes.parsed(MessageEvent.parser()));
             }
         }
+    }
+
+    private boolean isUsualBatch(byte[] array) {
+        return batch.reset(array, event.start(), event.end()).skipAll();
+    }
+
+    private static int[] wireTypes() {
+        int[] types = new int[Message.SOURCE_SEQUENCE_FIELD_NUMBER + 1];
+        Arrays.fill(types, ProtoFieldReader.LENGTH_DELIMITED);
+        IntStream.of(
+                        Message.TIMESTAMP_MS_FIELD_NUMBER,
+                        Message.SEQUENCE_NUMBER_FIELD_NUMBER,
+                        Message.DELIVERY_ID_FIELD_NUMBER,
+                        Message.DELIVERY_COUNT_FIELD_NUMBER,
+                        Message.RETAINED_FIELD_NUMBER,
+                        Message.TTL_MS_FIELD_NUMBER)
+                .forEach(number -> types[number] = ProtoFieldReader.VARINT);
+        types[Message.SOURCE_SEQUENCE_FIELD_NUMBER] = WireFormat.WIRETYPE_FIXED64;
+        return types;
     }
 
     private ReceivedMessage message(Kind kind, byte[] bytes, int from, int to, Acknowledger acknowledger) {
@@ -77,7 +112,11 @@ final class MessageDecoder {
         long sourceSequence = 0;
         headers.clear();
         fields.reset(bytes, from, to);
-        while (fields.next()) {
+        boolean isUsual = true;
+        while (isUsual && fields.next()) {
+            if (fields.number() < WIRE_TYPES.length && fields.wireType() != WIRE_TYPES[fields.number()]) {
+                continue;
+            }
             int start = fields.start();
             int end = fields.end();
             switch (fields.number()) {
@@ -89,7 +128,7 @@ final class MessageDecoder {
                 case Message.SOURCE_NODE_ID_FIELD_NUMBER -> source = texts.get(bytes, start, end);
                 case Message.CORRELATION_ID_FIELD_NUMBER -> correlationId = Utf8StringCache.decode(bytes, start, end);
                 case Message.SEQUENCE_NUMBER_FIELD_NUMBER -> sequence = fields.value();
-                case Message.HEADERS_FIELD_NUMBER -> headers.add(bytes, start, end);
+                case Message.HEADERS_FIELD_NUMBER -> isUsual = headers.add(bytes, start, end);
                 case Message.DELIVERY_ID_FIELD_NUMBER -> deliveryId = fields.value();
                 case Message.DELIVERY_COUNT_FIELD_NUMBER -> deliveryCount = (int) fields.value();
                 case Message.RETAINED_FIELD_NUMBER -> retained = fields.value() != 0;
@@ -99,6 +138,12 @@ final class MessageDecoder {
                     // A field of a later version.
                 }
             }
+            isUsual &= id != null && topic != null && contentType != null && source != null && correlationId != null;
+        }
+        if (!isUsual || !fields.isWellFormed()) {
+            byte[] usual =
+                    new MessageSlice(bytes, from, to).parsed(Message.parser()).toByteArray();
+            return message(kind, usual, 0, usual.length, acknowledger);
         }
         return new ReceivedMessage(
                 kind,

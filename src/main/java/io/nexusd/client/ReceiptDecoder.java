@@ -20,16 +20,26 @@ final class ReceiptDecoder {
 
     /** Completes the publishes of a batch with a PublishBatchResponse. */
     void complete(List<PendingPublish> publishes, MessageSlice bytes) {
-        batch.reset(bytes.array(), bytes.from(), bytes.to());
         int answered = 0;
-        while (answered < publishes.size() && batch.next()) {
-            if (batch.number() == PublishBatchResponse.RESPONSES_FIELD_NUMBER) {
-                complete(publishes.get(answered), bytes.array(), batch.start(), batch.end());
-                answered++;
+        try {
+            MessageSlice usual =
+                    batch.reset(bytes.array(), bytes.from(), bytes.to()).skipAll()
+                            ? bytes
+                            : MessageSlice.of(
+                                    bytes.parsed(PublishBatchResponse.parser()).toByteArray());
+            batch.reset(usual.array(), usual.from(), usual.to());
+            while (answered < publishes.size() && batch.next()) {
+                if (batch.is(PublishBatchResponse.RESPONSES_FIELD_NUMBER, ProtoFieldReader.LENGTH_DELIMITED)) {
+                    complete(publishes.get(answered), usual.array(), batch.start(), batch.end());
+                    answered++;
+                }
             }
-        }
-        for (PendingPublish publish : publishes.subList(answered, publishes.size())) {
-            fail(publish, new NexusdException(Reason.UNCONFIRMED, "the response of the daemon has no result for it"));
+        } finally {
+            for (PendingPublish publish : publishes.subList(answered, publishes.size())) {
+                fail(
+                        publish,
+                        new NexusdException(Reason.UNCONFIRMED, "the response of the daemon has no result for it"));
+            }
         }
     }
 
@@ -54,6 +64,9 @@ final class ReceiptDecoder {
                 case PublishResponse.SUBSCRIBERS_DROPPED_FIELD_NUMBER -> dropped = (int) response.value();
                 default -> simple = false;
             }
+            boolean isText = response.number() == PublishResponse.MESSAGE_ID_FIELD_NUMBER;
+            simple &= id != null
+                    && response.wireType() == (isText ? ProtoFieldReader.LENGTH_DELIMITED : ProtoFieldReader.VARINT);
         }
         if (simple && success && response.isWellFormed()) {
             confirm(publish, new Receipt(id, receivers, dropped, 0, List.of()));

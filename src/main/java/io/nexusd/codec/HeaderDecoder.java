@@ -49,7 +49,7 @@ public final class HeaderDecoder {
         String key = "";
         String value = "";
         fields.reset(bytes, from, to);
-        while (fields.next()) {
+        while (key != null && value != null && fields.next()) {
             if (fields.is(KEY, ProtoFieldReader.LENGTH_DELIMITED)) {
                 key = Utf8StringCache.decode(bytes, fields.start(), fields.end());
             } else if (fields.is(VALUE, ProtoFieldReader.LENGTH_DELIMITED)) {

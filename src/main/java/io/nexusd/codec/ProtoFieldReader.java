@@ -73,6 +73,22 @@ public final class ProtoFieldReader {
         return wellFormed;
     }
 
+    /** Moves past all fields; returns whether they are well-formed. */
+    public boolean skipAll() {
+        while (position < end && wellFormed) {
+            next();
+        }
+        return wellFormed;
+    }
+
+    /** Moves past all numbers of a packed field; returns whether they are well-formed. */
+    public boolean skipAllNumbers() {
+        while (position < end && wellFormed) {
+            nextNumber();
+        }
+        return wellFormed;
+    }
+
     /** Releases the array. */
     public void release() {
         reset(NOTHING, 0, 0);

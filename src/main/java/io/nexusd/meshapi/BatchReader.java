@@ -140,6 +140,9 @@ final class BatchReader {
                 }
             } else if (!hasSteps
                     && fields.is(EnvelopeBatch.NUMBER_STEPS_FIELD_NUMBER, ProtoFieldReader.LENGTH_DELIMITED)) {
+                if (!steps.reset(array, fields.start(), fields.end()).skipAllNumbers()) {
+                    return false;
+                }
                 hasSteps = true;
                 steps.reset(array, fields.start(), fields.end());
             } else if (fields.is(EnvelopeBatch.GROUP_TARGETS_FIELD_NUMBER, ProtoFieldReader.LENGTH_DELIMITED)) {
@@ -204,7 +207,7 @@ final class BatchReader {
         long sentNs = nowNs - transit.ofFrame(sentOnPeersClockNs(sentMonoUs, sentAtMs), nowNs);
         long limit = maxEventBytes.getAsLong();
         EnvelopeDecoder envelopes = new EnvelopeDecoder(texts);
-        String valid = "";
+        String valid = null;
         for (int i = 0; i < count; i++) {
             long number = nextNumber();
             if (i < first) {
