@@ -235,6 +235,6 @@ final class Replication {
 
     /** The number of nodes that have a job once it is confirmed. */
     int copies() {
-        return isEnabled && (isUsed ? standby != null : choose().isPresent()) ? 2 : 1;
+        return isEnabled && (isUsed ? isSynced : choose().isPresent()) ? 2 : 1;
     }
 }

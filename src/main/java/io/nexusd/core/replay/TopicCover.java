@@ -80,7 +80,7 @@ public final class TopicCover {
 
     private static boolean overlaps(String element, String filter) {
         if (!element.endsWith(ALL)) {
-            return Topic.matches(filter, element);
+            return hasSameStart(element, filter) && Topic.matches(filter, element);
         }
         int level = element.length() - 2;
         return element.equals(ALL)
@@ -89,4 +89,10 @@ public final class TopicCover {
                 || (filter.regionMatches(0, element, 0, level)
                         && (filter.length() == level || filter.charAt(level) == '/'));
     }
+
+/** Rules out most topics without splitting them, since every subscription is compared with every element of a cover. */
+private static boolean hasSameStart(String topic, String filter) {
+for (int i = 0; i < Math.min(topic.length(), filter.length()); i++) { if (topic.charAt(i) != filter.charAt(i)) { return filter.charAt(i) == '+' || filter.charAt(i) == '#'; } }
+return true;
+}
 }
