@@ -81,9 +81,10 @@ final class InboundLink {
     private final BatchReader batches;
     private NodeIdentity peer;
     private long heardMonoMs = MonotonicClock.nowMs();
-    private int beaconIntervalMs; private int unroutedBatches;
-/** The last note, until it is acknowledged; otherwise 0. */
-private long unacknowledgedNote;
+    private int beaconIntervalMs;
+    private int unroutedBatches;
+    /** The last note, until it is acknowledged; otherwise 0. */
+    private long unacknowledgedNote;
 
     private long reportedMonoMs = heardMonoMs;
     private final Set<Meters.Refused> loggedRefusals = EnumSet.noneOf(Meters.Refused.class);
@@ -273,7 +274,7 @@ private long unacknowledgedNote;
         shared.sequences().record(peer.id(), first, count);
         LinkAck.Builder ack = LinkAck.newBuilder().setThroughSequence(first + count - 1);
         unroutedBatches++;
-flowControl.route(new PeerMessages(messages, false), bytes, received -> {
+        flowControl.route(new PeerMessages(messages, false), bytes, received -> {
             for (SubscriberCount receipt : received.receipts()) {
                 ack.addReceipts(EnvelopeReceipt.newBuilder()
                         .setSequence(receipt.receipt())
@@ -282,23 +283,28 @@ flowControl.route(new PeerMessages(messages, false), bytes, received -> {
             }
             write(LinkFrame.newBuilder().setAck(ack));
             unroutedBatches--;
-acknowledgeNotes();
-shared.rpcs().ended(RpcMeters.LINK_BATCH, GrpcStatus.OK, nowNs);
+            acknowledgeNotes();
+            shared.rpcs().ended(RpcMeters.LINK_BATCH, GrpcStatus.OK, nowNs);
         });
     }
 
     private void onNote(LinkNote note) {
         unacknowledgedNote = note.getSequence();
-if (shared.sequences().record(peer.id(), note.getSequence(), 1) == 0) {
-flowControl.route(new Notes.Encoded(peer.id(), Bytes.wrap(note.getNote().toByteArray())), routed -> acknowledgeNotes());
-}
-reportActivity();
-}
+        if (shared.sequences().record(peer.id(), note.getSequence(), 1) == 0) {
+            flowControl.route(
+                    new Notes.Encoded(peer.id(), Bytes.wrap(note.getNote().toByteArray())),
+                    routed -> acknowledgeNotes());
+        }
+        reportActivity();
+    }
 
-/** Acknowledgements are cumulative, so that of a note must not precede the receipts of an earlier batch. */
-private void acknowledgeNotes() {
-if (unacknowledgedNote != 0 && unroutedBatches == 0) { write(LinkFrame.newBuilder().setAck(LinkAck.newBuilder().setThroughSequence(unacknowledgedNote))); unacknowledgedNote = 0; }
-}
+    /** Acknowledgements are cumulative, so that of a note must not precede the receipts of an earlier batch. */
+    private void acknowledgeNotes() {
+        if (unacknowledgedNote != 0 && unroutedBatches == 0) {
+            write(LinkFrame.newBuilder().setAck(LinkAck.newBuilder().setThroughSequence(unacknowledgedNote)));
+            unacknowledgedNote = 0;
+        }
+    }
 
     private void onRefused(Meters.Refused reason) {
         shared.meters().refused(reason);

@@ -1,201 +1,297 @@
 package io.nexusd.app;
 
-import org.junit.jupiter.api.BeforeEach;
-import io.grpc.stub.ClientCalls;
-import com.google.protobuf.ByteString;
-import io.nexusd.client.ForeignSubscription;
-import java.util.List;
-import java.util.stream.IntStream;
-import io.nexusd.proto.sidecar.AckRequest;
-import io.vertx.core.json.JsonObject;
-import java.util.Iterator;
-import org.junit.jupiter.api.extension.ExtendWith;
-import java.nio.ByteBuffer;
-import io.nexusd.proto.sidecar.AckMode;
-import io.nexusd.proto.sidecar.GapRecoveryMode;
-import io.nexusd.testkit.LoopbackMesh;
-import io.nexusd.testkit.LedgerCheck;
-import java.util.Set;
-import io.nexusd.proto.sidecar.MessageEvent;
-import org.junit.jupiter.api.Test;
-import java.util.Map;
-import io.nexusd.client.ForeignClient;
-import org.junit.jupiter.api.BeforeAll;
-import io.nexusd.proto.sidecar.SubscribeRequest;
-import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
-import io.nexusd.testkit.TestDaemon;
-import java.util.stream.Stream;
-import io.nexusd.proto.sidecar.PublishRequest;
-import io.grpc.CallOptions;
-import io.nexusd.testkit.ShowLogs;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import java.util.concurrent.CompletionStage;
-import io.nexusd.client.NexusdClient;
-import java.net.URI;
-import io.nexusd.testkit.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
 import io.grpc.Status;
+import io.grpc.stub.ClientCalls;
+import io.nexusd.client.ForeignClient;
+import io.nexusd.client.ForeignSubscription;
+import io.nexusd.client.NexusdClient;
 import io.nexusd.model.Position;
-import io.nexusd.proto.sidecar.Message;
+import io.nexusd.proto.sidecar.AckMode;
+import io.nexusd.proto.sidecar.AckRequest;
+import io.nexusd.proto.sidecar.GapRecoveryMode;
+import io.nexusd.proto.sidecar.MessageEvent;
+import io.nexusd.proto.sidecar.PublishRequest;
+import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
+import io.nexusd.proto.sidecar.SubscribeRequest;
+import io.nexusd.testkit.LedgerCheck;
+import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.LoopbackMesh;
+import io.nexusd.testkit.ShowLogs;
+import io.nexusd.testkit.TestDaemon;
+import io.vertx.core.json.JsonObject;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Recovery as a plain gRPC client and a reader of Server-Sent Events see it, in a mesh with default settings and the heap of a pod. */
 @ExtendWith(ShowLogs.class)
 @LongRun
 class RecoveryIT {
- private static LoopbackMesh mesh;
+    private static LoopbackMesh mesh;
 
- @BeforeAll
- static void start() { mesh = new LoopbackMesh("recovery", node -> node.javaOptions("-XX:MaxRAM=512m", "-XX:MaxRAMPercentage=45", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")); }
+    @BeforeAll
+    static void start() {
+        mesh = new LoopbackMesh(
+                "recovery",
+                node -> node.javaOptions(
+                        "-XX:MaxRAM=512m", "-XX:MaxRAMPercentage=45", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    }
 
- @AfterAll
- static void stop() { mesh.close(); }
+    @AfterAll
+    static void stop() {
+        mesh.close();
+    }
 
- @BeforeEach
- void complete() { mesh.complete(); }
+    @BeforeEach
+    void complete() {
+        mesh.complete();
+    }
 
- @AfterEach
- void balance() { mesh.nodes().stream().filter(TestDaemon::isAlive).forEach(node -> { LedgerCheck.awaitBalance(node); assertThat(node.metric("nexusd_bus_handler_failures_total")).isZero(); }); }
+    @AfterEach
+    void balance() {
+        mesh.nodes().stream().filter(TestDaemon::isAlive).forEach(node -> {
+            LedgerCheck.awaitBalance(node);
+            assertThat(node.metric("nexusd_bus_handler_failures_total")).isZero();
+        });
+    }
 
- @Test
- void shouldResumeAcrossADrainWithoutAPosition() throws Exception {
-  List<ForeignSubscription> before = Stream.generate(() -> client(0).subscribe(request("drain").build())).limit(3).toList();
-  ForeignSubscription durable = client(0).subscribe(request("drain").setAckMode(AckMode.ACK_EXPLICIT).build());
-  String eventId;
-  try (Stream<String> events = events(0, "")) {
-   publish(1, "drain", 0, 20);
-   eventId = events.filter(line -> line.startsWith("id: ")).skip(12).findFirst().orElseThrow().substring(4);
-  }
-  before.forEach(one -> one.awaitMessages(20));
-  client(0).acknowledge(AckRequest.newBuilder().setSubscriptionId(durable.awaitMessages(20).id()).setUpTo(20).build());
-  mesh.stop(0);
-  publish(1, "drain", 20, 30);
-  mesh.stop(1);
-  publish(2, "drain", 30, 40);
-  assertReplay(resume(before.get(0)), 20);
-  assertReplay(resume(before.get(1)).addTopics("drain").setLastMessageId(before.get(1).messages().get(9).getMessageId()), 10);
-  assertReplay(resume(before.get(2)).addTopics("drain").putLastSequencePerTopic("drain", 15), 15);
-  assertReplay(resume(durable).setGapRecoveryMode(GapRecoveryMode.GAP_RECOVERY_NONE).setOptions(request("drain").setAckMode(AckMode.ACK_EXPLICIT)), 20);
-  try (Stream<String> events = events(2, eventId)) {
-   List<JsonObject> data = events.takeWhile(line -> !line.equals("event: replay_complete")).filter(line -> line.startsWith("data: ")).map(line -> new JsonObject(line.substring(6))).toList();
-   assertThat(data.get(0).getBoolean("gap_detected")).isFalse();
-   assertThat(data.stream().skip(1).map(message -> message.getString("payload"))).containsExactlyElementsOf(numbers(12, 40));
-  }
- }
+    @Test
+    void shouldResumeAcrossADrainWithoutAPosition() throws Exception {
+        List<ForeignSubscription> before = Stream.generate(
+                        () -> client(0).subscribe(request("drain").build()))
+                .limit(3)
+                .toList();
+        ForeignSubscription durable = client(0)
+                .subscribe(request("drain").setAckMode(AckMode.ACK_EXPLICIT).build());
+        String eventId;
+        try (Stream<String> events = events(0, "")) {
+            publish(1, "drain", 0, 20);
+            eventId = events.filter(line -> line.startsWith("id: "))
+                    .skip(12)
+                    .findFirst()
+                    .orElseThrow()
+                    .substring(4);
+        }
+        before.forEach(one -> one.awaitMessages(20));
+        client(0)
+                .acknowledge(AckRequest.newBuilder()
+                        .setSubscriptionId(durable.awaitMessages(20).id())
+                        .setUpTo(20)
+                        .build());
+        mesh.stop(0);
+        publish(1, "drain", 20, 30);
+        mesh.stop(1);
+        publish(2, "drain", 30, 40);
+        assertReplay(resume(before.get(0)), 20);
+        assertReplay(
+                resume(before.get(1))
+                        .addTopics("drain")
+                        .setLastMessageId(before.get(1).messages().get(9).getMessageId()),
+                10);
+        assertReplay(resume(before.get(2)).addTopics("drain").putLastSequencePerTopic("drain", 15), 15);
+        assertReplay(
+                resume(durable)
+                        .setGapRecoveryMode(GapRecoveryMode.GAP_RECOVERY_NONE)
+                        .setOptions(request("drain").setAckMode(AckMode.ACK_EXPLICIT)),
+                20);
+        try (Stream<String> events = events(2, eventId)) {
+            List<JsonObject> data = events.takeWhile(line -> !line.equals("event: replay_complete"))
+                    .filter(line -> line.startsWith("data: "))
+                    .map(line -> new JsonObject(line.substring(6)))
+                    .toList();
+            assertThat(data.get(0).getBoolean("gap_detected")).isFalse();
+            assertThat(data.stream().skip(1).map(message -> message.getString("payload")))
+                    .containsExactlyElementsOf(numbers(12, 40));
+        }
+    }
 
- @Test
- void shouldFillAnOpenStreamAfterItsNodeWasFrozen() {
-  try (ForeignSubscription stream = client(0).subscribe(request("frozen").setReceiveRetained(true).build())) {
-   mesh.node(0).freeze();
-   try {
-    publish(1, "frozen", 0, 10);
-    await().atMost(LoopbackMesh.LIMIT).until(() -> client(1).peers().size() < 2);
-    numbers(10, 20).forEach(number -> client(1).publish(message("frozen", number).setRetain(true).build()));
-   } finally { mesh.node(0).thaw(); }
-   stream.awaitMessages(20);
-   await().until(() -> mesh.node(0).metric("nexusd_retained_messages") == 1);
-   publish(1, "frozen", 20, 21);
-   assertThat(stream.awaitMessages(21).payloads()).isEqualTo(numbers(0, 21));
-   assertThat(stream.events()).noneMatch(event -> event.hasBackpressureWarning() || event.hasRetainedMessage());
-  }
- }
+    @Test
+    void shouldFillAnOpenStreamAfterItsNodeWasFrozen() {
+        try (ForeignSubscription stream =
+                client(0).subscribe(request("frozen").setReceiveRetained(true).build())) {
+            mesh.node(0).freeze();
+            try {
+                publish(1, "frozen", 0, 10);
+                await().atMost(LoopbackMesh.LIMIT).until(() -> client(1).peers().size() < 2);
+                numbers(10, 20)
+                        .forEach(number -> client(1)
+                                .publish(message("frozen", number)
+                                        .setRetain(true)
+                                        .build()));
+            } finally {
+                mesh.node(0).thaw();
+            }
+            stream.awaitMessages(20);
+            await().until(() -> mesh.node(0).metric("nexusd_retained_messages") == 1);
+            publish(1, "frozen", 20, 21);
+            assertThat(stream.awaitMessages(21).payloads()).isEqualTo(numbers(0, 21));
+            assertThat(stream.events())
+                    .noneMatch(event -> event.hasBackpressureWarning() || event.hasRetainedMessage());
+        }
+    }
 
- @Test
- void shouldHoldThirtySecondsOfFiveThousandMessagesAcrossTheDrainOfTheirOrigin() {
-  ResumeSubscribeRequest.Builder resume = away("many");
-  try (NexusdClient publisher = NexusdClient.connect(mesh.at(1))) {
-   for (int i = 0; i < 150_000; i++) {
-    CompletionStage<?> confirmed = publisher.publishAsync(io.nexusd.client.Message.of("many", ByteBuffer.allocate(256).putInt(i).array()));
-    if (i % 1000 == 999) { confirmed.toCompletableFuture().join(); }
-   }
-  }
-  mesh.stop(1);
-  Iterator<MessageEvent> events = ClientCalls.blockingServerStreamingCall(client(2).calls(), ForeignClient.RESUME, CallOptions.DEFAULT.withDeadlineAfter(2, TimeUnit.MINUTES), resume.build());
-  assertThat(events.next().getSubscriptionInfo().getGapDetected()).isFalse();
-  int received = 0;
-  for (MessageEvent event = events.next(); !event.hasReplayComplete(); event = events.next()) {
-   if (!event.hasHeartbeat()) { assertThat(event.getReplayMessage().getPayload().asReadOnlyByteBuffer().getInt()).isEqualTo(received++); }
-  }
-  assertThat(received).isEqualTo(150_000);
- }
+    @Test
+    void shouldHoldThirtySecondsOfFiveThousandMessagesAcrossTheDrainOfTheirOrigin() {
+        ResumeSubscribeRequest.Builder resume = away("many");
+        try (NexusdClient publisher = NexusdClient.connect(mesh.at(1))) {
+            for (int i = 0; i < 150_000; i++) {
+                CompletionStage<?> confirmed = publisher.publishAsync(io.nexusd.client.Message.of(
+                        "many", ByteBuffer.allocate(256).putInt(i).array()));
+                if (i % 1000 == 999) {
+                    confirmed.toCompletableFuture().join();
+                }
+            }
+        }
+        mesh.stop(1);
+        Iterator<MessageEvent> events = ClientCalls.blockingServerStreamingCall(
+                client(2).calls(),
+                ForeignClient.RESUME,
+                CallOptions.DEFAULT.withDeadlineAfter(2, TimeUnit.MINUTES),
+                resume.build());
+        assertThat(events.next().getSubscriptionInfo().getGapDetected()).isFalse();
+        int received = 0;
+        for (MessageEvent event = events.next(); !event.hasReplayComplete(); event = events.next()) {
+            if (!event.hasHeartbeat()) {
+                assertThat(event.getReplayMessage()
+                                .getPayload()
+                                .asReadOnlyByteBuffer()
+                                .getInt())
+                        .isEqualTo(received++);
+            }
+        }
+        assertThat(received).isEqualTo(150_000);
+    }
 
- @Test
- void shouldReportAKilledOriginOnlyToThoseWhoMayHaveLostSomething() {
-  ResumeSubscribeRequest.Builder affected = away("killed");
-  ResumeSubscribeRequest.Builder other = away("spared");
-  try (ForeignSubscription plain = client(2).subscribe(request("killed").build())) {
-   publish(1, "killed", 0, 1);
-   plain.awaitMessages(1);
-   mesh.node(1).kill();
-   publish(0, "spared", 0, 3);
-   try (ForeignSubscription lost = client(2).resume(affected.build()); ForeignSubscription whole = client(2).resume(other.build())) {
-    lost.awaitEvents(events -> events.stream().anyMatch(RecoveryIT::isGap));
-    plain.awaitEvents(events -> events.stream().anyMatch(event -> event.getBackpressureWarning().getReason().equals("gap")));
-    publish(0, "spared", 3, 4);
-    assertThat(whole.awaitMessages(1).replayed()).isEqualTo(numbers(0, 3));
-    assertThat(whole.events()).noneMatch(RecoveryIT::isGap);
-    assertThat(mesh.node(2).metric("nexusd_gaps_total", "node_lost")).isGreaterThanOrEqualTo(2);
-   }
-  }
- }
+    @Test
+    void shouldReportAKilledOriginOnlyToThoseWhoMayHaveLostSomething() {
+        ResumeSubscribeRequest.Builder affected = away("killed");
+        ResumeSubscribeRequest.Builder other = away("spared");
+        try (ForeignSubscription plain = client(2).subscribe(request("killed").build())) {
+            publish(1, "killed", 0, 1);
+            plain.awaitMessages(1);
+            mesh.node(1).kill();
+            publish(0, "spared", 0, 3);
+            try (ForeignSubscription lost = client(2).resume(affected.build());
+                    ForeignSubscription whole = client(2).resume(other.build())) {
+                lost.awaitEvents(events -> events.stream().anyMatch(RecoveryIT::isGap));
+                plain.awaitEvents(events -> events.stream()
+                        .anyMatch(event ->
+                                event.getBackpressureWarning().getReason().equals("gap")));
+                publish(0, "spared", 3, 4);
+                assertThat(whole.awaitMessages(1).replayed()).isEqualTo(numbers(0, 3));
+                assertThat(whole.events()).noneMatch(RecoveryIT::isGap);
+                assertThat(mesh.node(2).metric("nexusd_gaps_total", "node_lost"))
+                        .isGreaterThanOrEqualTo(2);
+            }
+        }
+    }
 
- @Test
- void shouldReplayNothingThatHasExpired() {
-  ResumeSubscribeRequest.Builder resume = away("expiring");
-  client(1).publish(message("expiring", "old").setTtlMs(1).build());
-  publish(1, "expiring", 0, 40);
-  assertReplay(resume, 0);
- }
+    @Test
+    void shouldReplayNothingThatHasExpired() {
+        ResumeSubscribeRequest.Builder resume = away("expiring");
+        client(1).publish(message("expiring", "old").setTtlMs(1).build());
+        publish(1, "expiring", 0, 40);
+        assertReplay(resume, 0);
+    }
 
- @Test
- void shouldRefusePositionsThatAreNotOfThisMesh() {
-  ResumeSubscribeRequest.Builder resume = away("refused");
-  String foreign = new Position("other".hashCode(), "n", 0, Map.of(), Map.of(), Set.of()).text();
-  Map.of("nonsense!", "damaged", resume.getPosition().substring(1), "damaged", "A".repeat(1_000_000), "at most", foreign, "cluster").forEach((position, problem) -> {
-   Status status = client(2).tryResume(resume.clone().setPosition(position).build()).awaitEnd();
-   assertThat(status.getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
-   assertThat(status.getDescription()).startsWith("position").contains(problem, "resume without it");
-  });
- }
+    @Test
+    void shouldRefusePositionsThatAreNotOfThisMesh() {
+        ResumeSubscribeRequest.Builder resume = away("refused");
+        String foreign = new Position("other".hashCode(), "n", 0, Map.of(), Map.of(), Set.of()).text();
+        Map.of(
+                        "nonsense!",
+                        "damaged",
+                        resume.getPosition().substring(1),
+                        "damaged",
+                        "A".repeat(1_000_000),
+                        "at most",
+                        foreign,
+                        "cluster")
+                .forEach((position, problem) -> {
+                    Status status = client(2)
+                            .tryResume(resume.clone().setPosition(position).build())
+                            .awaitEnd();
+                    assertThat(status.getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
+                    assertThat(status.getDescription()).startsWith("position").contains(problem, "resume without it");
+                });
+    }
 
- private static boolean isGap(MessageEvent event) { return event.hasGap() || event.getSubscriptionInfo().getGapDetected(); }
+    private static boolean isGap(MessageEvent event) {
+        return event.hasGap() || event.getSubscriptionInfo().getGapDetected();
+    }
 
- /** Subscribes on the first node and leaves; returns the request that resumes from there. */
- private static ResumeSubscribeRequest.Builder away(String topic) {
-  SubscribeRequest options = request(topic).setAcceptPositions(true).build();
-  try (ForeignSubscription first = client(0).subscribe(options)) {
-   client(0).unsubscribe(first.id());
-   return resume(first).setOptions(options).setPosition(first.info().getPosition());
-  }
- }
+    /** Subscribes on the first node and leaves; returns the request that resumes from there. */
+    private static ResumeSubscribeRequest.Builder away(String topic) {
+        SubscribeRequest options = request(topic).setAcceptPositions(true).build();
+        try (ForeignSubscription first = client(0).subscribe(options)) {
+            client(0).unsubscribe(first.id());
+            return resume(first).setOptions(options).setPosition(first.info().getPosition());
+        }
+    }
 
- private static void assertReplay(ResumeSubscribeRequest.Builder request, int first) {
-  try (ForeignSubscription resumed = client(2).resume(request.build())) {
-   resumed.awaitEvents(events -> events.stream().anyMatch(MessageEvent::hasReplayComplete));
-   assertThat(resumed.replayed()).isEqualTo(numbers(first, 40));
-   assertThat(resumed.events()).noneMatch(RecoveryIT::isGap);
-  }
- }
+    private static void assertReplay(ResumeSubscribeRequest.Builder request, int first) {
+        try (ForeignSubscription resumed = client(2).resume(request.build())) {
+            resumed.awaitEvents(events -> events.stream().anyMatch(MessageEvent::hasReplayComplete));
+            assertThat(resumed.replayed()).isEqualTo(numbers(first, 40));
+            assertThat(resumed.events()).noneMatch(RecoveryIT::isGap);
+        }
+    }
 
- private static Stream<String> events(int node, String lastEventId) throws Exception {
-  HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + mesh.at(node) + "/v1/subscribe?filter=drain")).version(HttpClient.Version.HTTP_1_1).header("Last-Event-ID", lastEventId).build();
-  return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofLines()).body();
- }
+    private static Stream<String> events(int node, String lastEventId) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://" + mesh.at(node) + "/v1/subscribe?filter=drain"))
+                .version(HttpClient.Version.HTTP_1_1)
+                .header("Last-Event-ID", lastEventId)
+                .build();
+        return HttpClient.newHttpClient()
+                .send(request, HttpResponse.BodyHandlers.ofLines())
+                .body();
+    }
 
- private static ForeignClient client(int node) { return mesh.node(node).client(); }
+    private static ForeignClient client(int node) {
+        return mesh.node(node).client();
+    }
 
- private static SubscribeRequest.Builder request(String topic) { return SubscribeRequest.newBuilder().addTopics(topic).setAwaitInterestMs(60_000); }
+    private static SubscribeRequest.Builder request(String topic) {
+        return SubscribeRequest.newBuilder().addTopics(topic).setAwaitInterestMs(60_000);
+    }
 
- private static ResumeSubscribeRequest.Builder resume(ForeignSubscription of) { return ResumeSubscribeRequest.newBuilder().setSubscriptionId(of.id()).setGapRecoveryMode(GapRecoveryMode.GAP_RECOVERY_REPLAY_BUFFER); }
+    private static ResumeSubscribeRequest.Builder resume(ForeignSubscription of) {
+        return ResumeSubscribeRequest.newBuilder()
+                .setSubscriptionId(of.id())
+                .setGapRecoveryMode(GapRecoveryMode.GAP_RECOVERY_REPLAY_BUFFER);
+    }
 
- private static PublishRequest.Builder message(String topic, String payload) { return PublishRequest.newBuilder().setTopic(topic).setPayload(ByteString.copyFromUtf8(payload)); }
+    private static PublishRequest.Builder message(String topic, String payload) {
+        return PublishRequest.newBuilder().setTopic(topic).setPayload(ByteString.copyFromUtf8(payload));
+    }
 
- private static void publish(int node, String topic, int from, int to) { numbers(from, to).forEach(number -> client(node).publish(topic, number)); }
+    private static void publish(int node, String topic, int from, int to) {
+        numbers(from, to).forEach(number -> client(node).publish(topic, number));
+    }
 
- private static List<String> numbers(int from, int to) { return IntStream.range(from, to).mapToObj(String::valueOf).toList(); }
+    private static List<String> numbers(int from, int to) {
+        return IntStream.range(from, to).mapToObj(String::valueOf).toList();
+    }
 }

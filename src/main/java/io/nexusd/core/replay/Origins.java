@@ -27,7 +27,8 @@ import java.util.function.Consumer;
  * missing. Does no I/O. Not thread-safe.
  */
 final class Origins {
-    private static final int MAX_ORIGINS = 8192; private static final int MAX_UNKNOWN = 16;
+    private static final int MAX_ORIGINS = 8192;
+    private static final int MAX_UNKNOWN = 16;
 
     private final NotePeers peers;
     private final MeshClock clock;
@@ -265,9 +266,13 @@ final class Origins {
     /** The origins that may have messages after a position, with those that only the position names. */
     Surveyed survey(Position position) {
         Set<String> ids = new TreeSet<>();
-position.numbers().keySet().stream().filter(origins::containsKey).forEach(ids::add);
-// One unknown origin is enough for a gap, and a client can name thousands.
-position.numbers().keySet().stream().filter(id -> !origins.containsKey(id) && !position.reported().containsKey(id)).sorted().limit(MAX_UNKNOWN).forEach(ids::add);
+        position.numbers().keySet().stream().filter(origins::containsKey).forEach(ids::add);
+        // One unknown origin is enough for a gap, and a client can name thousands.
+        position.numbers().keySet().stream()
+                .filter(id -> !origins.containsKey(id) && !position.reported().containsKey(id))
+                .sorted()
+                .limit(MAX_UNKNOWN)
+                .forEach(ids::add);
         ids.add(position.home());
         origins.values().stream()
                 .filter(origin -> origin.end() > position.floor())

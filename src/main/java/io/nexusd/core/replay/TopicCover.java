@@ -90,9 +90,13 @@ public final class TopicCover {
                         && (filter.length() == level || filter.charAt(level) == '/'));
     }
 
-/** Rules out most topics without splitting them, since every subscription is compared with every element of a cover. */
-private static boolean hasSameStart(String topic, String filter) {
-for (int i = 0; i < Math.min(topic.length(), filter.length()); i++) { if (topic.charAt(i) != filter.charAt(i)) { return filter.charAt(i) == '+' || filter.charAt(i) == '#'; } }
-return true;
-}
+    /** Rules out most topics without splitting them, since every subscription is compared with every element of a cover. */
+    private static boolean hasSameStart(String topic, String filter) {
+        for (int i = 0; i < Math.min(topic.length(), filter.length()); i++) {
+            if (topic.charAt(i) != filter.charAt(i)) {
+                return filter.charAt(i) == '+' || filter.charAt(i) == '#';
+            }
+        }
+        return true;
+    }
 }

@@ -41,10 +41,10 @@ final class ReplayService implements NoteExchange.Protocol {
     private static final int PART_OF_HEAP = 4;
     private static final int TICKS_PER_FLOOR = 5;
     private static final int TRAIL_MESSAGES = 4096;
-/** The subscribers of a draining node get this time to resume elsewhere, before a large handover keeps both nodes busy. */
-private static final int RESUME_MS = 1000;
+    /** The subscribers of a draining node get this time to resume elsewhere, before a large handover keeps both nodes busy. */
+    private static final int RESUME_MS = 1000;
 
-private static final int SMALL_LOG_BYTES = 512 * 1024;
+    private static final int SMALL_LOG_BYTES = 512 * 1024;
 
     private final Bus bus;
     private final Meters meters;
@@ -155,12 +155,16 @@ private static final int SMALL_LOG_BYTES = 512 * 1024;
 
     /** Completes when another node has the logs, or none can take them. */
     Future<?> handOver(Vertx vertx, int withinMs) {
-long delayMs = hasTrail && notes.peers().hasMet() && node.bytes() > SMALL_LOG_BYTES ? Math.min(RESUME_MS, withinMs / 4) : 0;
-return vertx.timer(Math.max(1, delayMs), TimeUnit.MILLISECONDS).compose(v -> notes.ask(node::handOver)).onSuccess(isTaken -> {
-            if (!isTaken && notes.peers().hasMet()) {
-                LOG.info("no member can take over the origin log bytes={}", node.bytes());
-            }
-        });
+        long delayMs = hasTrail && notes.peers().hasMet() && node.bytes() > SMALL_LOG_BYTES
+                ? Math.min(RESUME_MS, withinMs / 4)
+                : 0;
+        return vertx.timer(Math.max(1, delayMs), TimeUnit.MILLISECONDS)
+                .compose(v -> notes.ask(node::handOver))
+                .onSuccess(isTaken -> {
+                    if (!isTaken && notes.peers().hasMet()) {
+                        LOG.info("no member can take over the origin log bytes={}", node.bytes());
+                    }
+                });
     }
 
     @Override

@@ -138,7 +138,8 @@ public final class RouterVerticle extends VerticleBase {
         bus.answer(
                 Lifecycle.HAND_OVER,
                 flush -> jobs.handOver()
-                        .compose(left -> replay.handOver(vertx, flush.withinMs()).map(new Lifecycle.Flushed(left)))
+                        .compose(
+                                left -> replay.handOver(vertx, flush.withinMs()).map(new Lifecycle.Flushed(left)))
                         .timeout(Math.max(1, flush.withinMs()), TimeUnit.MILLISECONDS));
         scheduleReaper(settings.delivery().ttlReaperIntervalMs());
         return Future.succeededFuture();

@@ -1,75 +1,107 @@
 package io.nexusd.core.replay;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import io.nexusd.model.Envelope;
-import java.util.UUID;
-import java.util.Map;
-import io.nexusd.model.Bytes;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.List;
-import io.nexusd.model.Packed;
-import java.util.Random;
-import java.util.HashMap;
-import java.util.Arrays;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.model.Bytes;
+import io.nexusd.model.Envelope;
+import io.nexusd.model.Packed;
 import io.nexusd.model.note.ReplayNote.Fetch;
 import io.nexusd.model.note.ReplayNote.Page;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OriginLogTest {
- private final OriginLog log = new OriginLog("n");
- private long number;
+    private final OriginLog log = new OriginLog("n");
+    private long number;
 
- @Test
- void shouldKeepAQuietTopicBesideAFlood() {
-  for (int i = 0; i < 50_000; i++) { append(i % 1000 == 0 ? "quiet" : "flood", 256, 1_000_000); }
-  assertThat(log.bytes()).isBetween(800_000L, 1_000_000L);
-  assertThat(read("quiet", 0).messages()).hasSize(50);
-  assertThat(read("quiet", 0).evictedThrough()).isZero();
-  assertThat(read("flood", 0).evictedThrough()).isPositive().isLessThan(read("flood", 0).messages().get(0).number());
- }
+    @Test
+    void shouldKeepAQuietTopicBesideAFlood() {
+        for (int i = 0; i < 50_000; i++) {
+            append(i % 1000 == 0 ? "quiet" : "flood", 256, 1_000_000);
+        }
+        assertThat(log.bytes()).isBetween(800_000L, 1_000_000L);
+        assertThat(read("quiet", 0).messages()).hasSize(50);
+        assertThat(read("quiet", 0).evictedThrough()).isZero();
+        assertThat(read("flood", 0).evictedThrough())
+                .isPositive()
+                .isLessThan(read("flood", 0).messages().get(0).number());
+    }
 
- @ParameterizedTest
- @ValueSource(ints = {1, 100, 5000})
- void shouldHoldThePromisedMessagesInAPod(int topics) {
-  for (int i = 0; i < 150_000; i++) { append("sensors/" + i % topics, 256, 55L << 20); }
-  assertThat(log.displacedThrough()).isZero();
- }
+    @ParameterizedTest
+    @ValueSource(ints = {1, 100, 5000})
+    void shouldHoldThePromisedMessagesInAPod(int topics) {
+        for (int i = 0; i < 150_000; i++) {
+            append("sensors/" + i % topics, 256, 55L << 20);
+        }
+        assertThat(log.displacedThrough()).isZero();
+    }
 
- @Test
- void shouldReturnOrReportEveryMessageWhateverItsSize() {
-  Random random = new Random(1);
-  Map<Long, Envelope> all = new HashMap<>();
-  for (int i = 0; i < 20_000; i++) { Envelope message = append("t/" + random.nextInt(random.nextBoolean() ? 3 : 9000), random.nextInt(1 << random.nextInt(16)), 60_000); all.put(message.number(), message); }
-  List<Packed> kept = read("#", 0).messages();
-  assertThat(kept.stream().map(Packed::number).toList()).isNotEmpty().isSorted();
-  kept.forEach(packed -> assertThat(packed.unpack()).isEqualTo(all.remove(packed.number())));
-  assertThat(all.values()).allMatch(message -> read(message.topic(), number).evictedThrough() >= message.number());
-  assertThat(read("other/#", 0).evictedThrough()).isZero();
- }
+    @Test
+    void shouldReturnOrReportEveryMessageWhateverItsSize() {
+        Random random = new Random(1);
+        Map<Long, Envelope> all = new HashMap<>();
+        for (int i = 0; i < 20_000; i++) {
+            Envelope message = append(
+                    "t/" + random.nextInt(random.nextBoolean() ? 3 : 9000),
+                    random.nextInt(1 << random.nextInt(16)),
+                    60_000);
+            all.put(message.number(), message);
+        }
+        List<Packed> kept = read("#", 0).messages();
+        assertThat(kept.stream().map(Packed::number).toList()).isNotEmpty().isSorted();
+        kept.forEach(packed -> assertThat(packed.unpack()).isEqualTo(all.remove(packed.number())));
+        assertThat(all.values())
+                .allMatch(message -> read(message.topic(), number).evictedThrough() >= message.number());
+        assertThat(read("other/#", 0).evictedThrough()).isZero();
+    }
 
- @Test
- void shouldKeepAllFieldsAndAcceptNoDamagedRecord() {
-  Envelope message = new Envelope("id", "t", Bytes.utf8("payload"), "text/ü", 5, "n", true, "ö", 7, Map.of("k", "", "", "ß"), 99).numbered(3);
-  Packed packed = Packed.of(message);
-  assertThat(packed.isWellFormed()).isTrue();
-  assertThat(packed.unpack()).isEqualTo(message);
-  Random random = new Random(1);
-  for (int i = 0; i < 20_000; i++) {
-   byte[] bytes = packed.records().array().clone();
-   bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
-   Packed damaged = new Packed("n", "t", Bytes.wrap(bytes), 0);
-   if (damaged.isWellFormed()) { assertThat(damaged.unpack().number()).isPositive(); }
-  }
- }
+    @Test
+    void shouldKeepAllFieldsAndAcceptNoDamagedRecord() {
+        Envelope message = new Envelope(
+                        "id", "t", Bytes.utf8("payload"), "text/ü", 5, "n", true, "ö", 7, Map.of("k", "", "", "ß"), 99)
+                .numbered(3);
+        Packed packed = Packed.of(message);
+        assertThat(packed.isWellFormed()).isTrue();
+        assertThat(packed.unpack()).isEqualTo(message);
+        Random random = new Random(1);
+        for (int i = 0; i < 20_000; i++) {
+            byte[] bytes = packed.records().array().clone();
+            bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
+            Packed damaged = new Packed("n", "t", Bytes.wrap(bytes), 0);
+            if (damaged.isWellFormed()) {
+                assertThat(damaged.unpack().number()).isPositive();
+            }
+        }
+    }
 
- private Envelope append(String topic, int bytes, long limit) {
-  byte[] payload = new byte[bytes];
-  Arrays.fill(payload, (byte) ++number);
-  Envelope message = new Envelope(new UUID(0, number).toString(), topic, Bytes.wrap(payload), "", 1, "n", false, "", 0, Map.of(), Envelope.NEVER).numbered(number);
-  log.append(message, limit);
-  return message;
- }
+    private Envelope append(String topic, int bytes, long limit) {
+        byte[] payload = new byte[bytes];
+        Arrays.fill(payload, (byte) ++number);
+        Envelope message = new Envelope(
+                        new UUID(0, number).toString(),
+                        topic,
+                        Bytes.wrap(payload),
+                        "",
+                        1,
+                        "n",
+                        false,
+                        "",
+                        0,
+                        Map.of(),
+                        Envelope.NEVER)
+                .numbered(number);
+        log.append(message, limit);
+        return message;
+    }
 
- private Page read(String filter, long after) { return log.read(new Fetch(0, "n", List.of(filter), after, Integer.MAX_VALUE), number, true); }
+    private Page read(String filter, long after) {
+        return log.read(new Fetch(0, "n", List.of(filter), after, Integer.MAX_VALUE), number, true);
+    }
 }
