@@ -21,7 +21,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out the effects of the {@link JobNode}: leases to the sessions, receipts, and the ledger. Lives on the event loop of the router. */
+/** Carries out the effects of the {@code JobNode}: leases to the sessions, receipts, and the ledger. Lives on the event loop of the router. */
 final class JobOutlet implements JobEffects {
     private static final Logger LOG = LoggerFactory.getLogger(JobOutlet.class);
 
