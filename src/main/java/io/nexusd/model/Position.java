@@ -176,7 +176,7 @@ public record Position(
         boolean matches = text.length() == UUID_LENGTH;
         for (int i = 0; matches && i < UUID_LENGTH; i++) {
             char c = text.charAt(i);
-            matches = i == 8 || i == 13 || i == 18 || i == 23
+            matches = (i == 8 || i == 13 || i == 18 || i == 23)
                     ? c == '-'
                     : (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
         }

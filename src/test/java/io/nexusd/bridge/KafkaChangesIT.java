@@ -10,6 +10,7 @@ import io.nexusd.testkit.KafkaBroker;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.TestCertificates;
 import io.vertx.core.json.JsonObject;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +55,7 @@ class KafkaChangesIT {
                 directory.resolve("kafka"),
                 new TestCertificates(Files.createDirectories(directory.resolve("certificates"))).node("kafka"));
         admin = kafka.admin();
-        issuer = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        issuer = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         issuer.createContext("/token", exchange -> {
             long now = Instant.now().getEpochSecond();
             String signed = encoded(JsonObject.of("alg", "RS256", "kid", "1")) + "."

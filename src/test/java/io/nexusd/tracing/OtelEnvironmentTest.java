@@ -3,6 +3,7 @@ package io.nexusd.tracing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -15,7 +16,7 @@ class OtelEnvironmentTest {
     @Test
     void shouldExportAsTheVariablesSay() throws Exception {
         CompletableFuture<String> request = new CompletableFuture<>();
-        HttpServer collector = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer collector = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         collector.createContext("/otlp/v1/traces", exchange -> {
             request.complete(exchange.getRequestHeaders().entrySet()
                     + new String(

@@ -36,9 +36,17 @@ class JobsKubeIT {
                 oldWorkers.awaitExit();
 
                 try (Program newWorkers = followWorkers(kube, "fast")) {
-                    Supplier<List<String>> runs = () -> Stream.of(oldWorkers, newWorkers).flatMap(log -> log.lines("done ").stream()).toList();
-                    await("distinct jobs done").atMost(Duration.ofMinutes(2)).until(() -> Set.copyOf(runs.get()).size(), done -> done == JobPublisher.JOBS);
-                    System.out.printf("%d jobs in %d runs, %d of them by new workers%n", JobPublisher.JOBS, runs.get().size(), newWorkers.lines("done ").size());
+                    Supplier<List<String>> runs = () -> Stream.of(oldWorkers, newWorkers)
+                            .flatMap(log -> log.lines("done ").stream())
+                            .toList();
+                    await("distinct jobs done")
+                            .atMost(Duration.ofMinutes(2))
+                            .until(() -> Set.copyOf(runs.get()).size(), done -> done == JobPublisher.JOBS);
+                    System.out.printf(
+                            "%d jobs in %d runs, %d of them by new workers%n",
+                            JobPublisher.JOBS,
+                            runs.get().size(),
+                            newWorkers.lines("done ").size());
                     assertThat(newWorkers.lines("done ")).isNotEmpty();
                 }
             }

@@ -14,8 +14,10 @@ public final class JobPublisher {
     public static void main(String[] args) {
         try (NexusdClient client = NexusdClient.connect("localhost:5672")) {
             CompletableFuture.allOf(IntStream.range(0, JOBS)
-                    .mapToObj(job -> client.publishAsync(Message.of("jobs", String.valueOf(job))).toCompletableFuture())
-                    .toArray(CompletableFuture<?>[]::new)).join();
+                            .mapToObj(job -> client.publishAsync(Message.of("jobs", String.valueOf(job)))
+                                    .toCompletableFuture())
+                            .toArray(CompletableFuture<?>[]::new))
+                    .join();
         }
     }
 }
