@@ -43,6 +43,7 @@ class EngineClustersIT {
     Path directory;
 
     @Test
+    @SuppressWarnings("try") // An interruption while the connection closes fails the test.
     void shouldKeepEveryMessageInOrderWithJetStream() throws Exception {
         List<NatsServer> servers = NatsServer.ofOtherVersion(directory, 3);
         String engine = "engines.nats.servers: "
