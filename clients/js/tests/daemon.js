@@ -77,7 +77,9 @@ class Daemon {
     });
     this.ended = once(this.process, 'exit');
     // A test process that fails leaves no daemon behind.
-    process.once('exit', () => this.process.kill('SIGKILL'));
+    const kill = () => this.process.kill('SIGKILL');
+    process.once('exit', kill);
+    this.process.once('exit', () => process.off('exit', kill));
   }
 
   /** Starts a daemon. Its settings are environment variables. */

@@ -93,7 +93,7 @@ test('should continue after a broken connection without loss or repetition', asy
   }
 });
 
-test('should report exactly how many messages are missing', async () => {
+test('should recover more messages than the history of their topic holds', async () => {
   const daemon = await Daemon.start('gap', { NEXUSD_HISTORY_MESSAGES_PER_TOPIC: '10' });
   const relay = await Relay.to(daemon);
   const subscriber = client(relay.address);
@@ -107,14 +107,30 @@ test('should report exactly how many messages are missing', async () => {
     relay.cut();
     await publish(5, 55);
     relay.restore();
-    await until('the last messages', () => received.numbers.length === 15);
-    assert.deepEqual(received.numbers, [...upTo(5), ...upTo(55).slice(45)]);
-    assert.deepEqual(received.gaps, [40]);
-    assert.equal(received.subscription.statistics.missed, 40);
+    await until('the last messages', () => received.numbers.length >= 55);
+    assert.deepEqual(received.numbers, upTo(55));
+    assert.deepEqual(received.gaps, []);
+    assert.equal(received.subscription.statistics.missed, 0);
   } finally {
     await Promise.all([subscriber.close(), publisher.close()]);
     relay.close();
     await daemon.kill();
+  }
+});
+
+test('should report a gap and continue when the next daemon belongs to another mesh', async () => {
+  const daemons = await Promise.all(['one', 'another'].map((name) => Daemon.start(name, { NEXUSD_CLUSTER_ID: name })));
+  const moving = client(...daemons.map((daemon) => daemon.address));
+  try {
+    const received = collect(await moving.subscribe('numbers'));
+    await daemons[0].kill();
+    await until('the gap', () => received.gaps.length > 0);
+    await moving.publish('numbers', '1');
+    await until('the message', () => received.numbers.length === 1);
+    assert.deepEqual(received.gaps, [undefined]);
+  } finally {
+    await moving.close();
+    await Promise.all(daemons.map((daemon) => daemon.kill()));
   }
 });
 
@@ -154,7 +170,7 @@ test('should move to the next daemon at once when one stops, and lose nothing', 
     assert.deepEqual(sorted(stayed.numbers), upTo(numbers.published));
     await until('all messages of the moved subscription', () => sorted(moved.numbers).length >= numbers.published);
     assert.deepEqual(sorted(moved.numbers), upTo(numbers.published));
-    assert.deepEqual(moved.gaps, [undefined]);
+    assert.deepEqual(moved.gaps, []);
   } finally {
     await Promise.all([moving.close(), staying.close()]);
     await Promise.all([stopped.kill(), other.kill()]);
@@ -182,10 +198,9 @@ test('should account for every message when a daemon is killed', async () => {
     assert.equal(failed, own.failures.length);
     await until('all messages', () => sorted(stayed.numbers).length >= numbers.published);
     assert.deepEqual(sorted(stayed.numbers), upTo(numbers.published));
-    // The other daemon has the last message that the subscription got, so nothing is missing, which no daemon can know.
     await until('all messages of the moved subscription', () => sorted(moved.numbers).length >= numbers.published);
     assert.deepEqual(sorted(moved.numbers), upTo(numbers.published));
-    assert.deepEqual(moved.gaps, [undefined]);
+    assert.deepEqual(moved.gaps, []);
   } finally {
     await Promise.all([moving.close(), staying.close()]);
     await Promise.all([killed.kill(), other.kill()]);

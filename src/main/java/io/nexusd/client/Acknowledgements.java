@@ -1,5 +1,6 @@
 package io.nexusd.client;
 
+import java.util.concurrent.CompletionStage;
 import io.nexusd.codec.MessageSlice;
 import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.transport.grpc.ClientCall;
@@ -70,7 +71,7 @@ final class Acknowledgements implements Acknowledger, Link.CallHandler {
     }
 
     /** Sends the waiting reports, and ends the call. Completes when the daemon has processed them, or cannot be reached. */
-    CompletableFuture<Void> end() {
+    CompletionStage<Void> end() {
         if (stopReports()) {
             sendLast();
         }

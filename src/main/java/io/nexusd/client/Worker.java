@@ -1,5 +1,6 @@
 package io.nexusd.client;
 
+import java.util.concurrent.CompletionStage;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.proto.sidecar.SubscriptionInfo;
 import io.nexusd.transport.grpc.ClientCall;
@@ -72,8 +73,8 @@ final class Worker {
 
     /** Ends all calls, and runs the action when the daemons have processed the reports or cannot be reached. */
     void end(Runnable then) {
-        CompletableFuture.allOf(calls.stream().map(Acknowledgements::end).toArray(CompletableFuture<?>[]::new))
-                .thenRun(then);
+        CompletionStage<Void> all = CompletableFuture.completedFuture(null);
+for (Acknowledgements call : calls) { all = all.runAfterBoth(call.end(), () -> {}); } all.thenRun(then);
     }
 
     private void check() {

@@ -1,5 +1,7 @@
 package io.nexusd.client;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -208,8 +210,8 @@ class ClientFailuresIT {
         }
     }
 
-    @Test
-    void shouldReportAnUnknownGapWhenItsDaemonIsReplaced() throws InterruptedException {
+    /** A daemon of another mesh refuses the position. */
+@ParameterizedTest @ValueSource(strings = {"default", "another"}) void shouldReportAnUnknownGapWhenItsDaemonIsReplaced(String cluster) throws InterruptedException {
         int port = FreePort.tcp();
         ReceivedAccount received = new ReceivedAccount();
         try (NexusdClient client = NexusdClient.connect("127.0.0.1:" + port)) {
@@ -219,7 +221,7 @@ class ClientFailuresIT {
                 await().atMost(LIMIT).until(() -> received.numbers().size() == 1);
                 daemon.kill();
             }
-            try (TestDaemon daemon = daemon("replacement", port).start().awaitReady()) {
+            try (TestDaemon daemon = daemon("replacement", port).environment("NEXUSD_CLUSTER_ID", cluster).start().awaitReady()) {
                 await().atMost(LIMIT).until(() -> !received.events(Gap.class).isEmpty());
                 assertThat(received.events(Gap.class)).extracting(Gap::missed).containsExactly(Gap.UNKNOWN);
                 client.publish("replaced", "2");

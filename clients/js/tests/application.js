@@ -1,0 +1,100 @@
+// The application that the scenarios of the daemon's tests drive. io.nexusd.client.scenario.Application describes its commands.
+'use strict';
+
+const { writeSync } = require('node:fs');
+const { createInterface } = require('node:readline');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { NexusdClient } = require('..');
+
+const PUBLISH_INTERVAL_MS = 2;
+
+class Role {
+  constructor(name, options) {
+    this.name = name;
+    this.options = options;
+    this.client = new NexusdClient({ addresses: options.at.split(',') });
+    this.client.on('disconnect', ({ address, reason }) => this.#print('disconnected', `${address} ${reason.message}`));
+  }
+
+  async run(command) {
+    await this[command]();
+    this.#print('did', command);
+  }
+
+  listen() {
+    return this.#subscribe((message) => this.#print('got', `${message.text()} ${Date.now()}`));
+  }
+
+  work() {
+    return this.#subscribe((message) => this.#work(message));
+  }
+
+  respond() {
+    const responder = (request) => this.#work(request).then(() => 'reply');
+    return this.client.respond(this.options.topic, responder, { awaitInterestMs: 60_000 });
+  }
+
+  publish() {
+    const startMs = performance.now();
+    let next = 0;
+    this.publishing = setInterval(() => {
+      while (next * PUBLISH_INTERVAL_MS < performance.now() - startMs) {
+        const number = next++;
+        this.lastPublish = this.client.publish(this.options.topic, `${this.name} ${number}`).then(
+          () => this.#print('confirmed', number),
+          (error) => this.#print('problem', `${error} ${error.cause}`),
+        );
+      }
+    }, PUBLISH_INTERVAL_MS);
+  }
+
+  async close() {
+    clearInterval(this.publishing);
+    await this.lastPublish;
+    await this.client.close();
+  }
+
+  async #subscribe(handler) {
+    const { topic, group, ack, window, limit, deliveries, dead, concurrency } = this.options;
+    const rules = { maxInFlight: window, timeoutMs: limit, maxDeliveries: deliveries, deadLetterTopic: dead };
+    const subscription = await this.client.subscribe(topic, { group, acknowledge: ack && rules, awaitInterestMs: 60_000 });
+    for (const event of ['gap', 'drop']) {
+      subscription.on(event, (details) => this.#print('problem', `${event} ${JSON.stringify(details)}`));
+    }
+    subscription.on('resume', (address) => this.#print('resumed', address));
+    subscription.forEach(handler, { concurrency }).catch((error) => this.#print('problem', error));
+  }
+
+  async #work(message) {
+    const [id, action, time] = message.text().split(' ');
+    const ms = Number(time);
+    this.#print('started', id);
+    if (action === 'crash') {
+      process.kill(process.pid, 'SIGKILL');
+    } else if (action === 'fail') {
+      this.faultEndMs ??= Date.now() + ms;
+      if (Date.now() < this.faultEndMs) throw new Error('a fault');
+    } else if (action === 'hang') {
+      // Blocks the event loop, as a computation does.
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, message.deliveryCount === 1 ? ms : 0);
+    } else if (ms > 0) {
+      if (action === 'extend') message.extend(300_000);
+      await sleep(ms);
+    }
+    this.#print('done', id);
+  }
+
+  #print(event, value) {
+    writeSync(1, `${this.name} ${event} ${value}\n`);
+  }
+}
+
+const roles = new Map();
+createInterface({ input: process.stdin })
+  .on('line', (line) => {
+    const [name, command, ...words] = line.split(' ');
+    const pairs = words.map((word) => word.split('=')).map(([key, value]) => [key, Number(value) || value]);
+    if (!roles.has(name)) roles.set(name, new Role(name, Object.fromEntries(pairs)));
+    roles.get(name).run(command);
+  })
+  .on('close', () => process.exit());

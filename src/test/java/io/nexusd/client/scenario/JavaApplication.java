@@ -1,0 +1,154 @@
+package io.nexusd.client.scenario;
+
+import java.util.concurrent.Future;
+import io.nexusd.client.Message;
+import io.nexusd.client.NexusdClient;
+import io.nexusd.client.ReceivedMessage;
+import io.nexusd.client.Subscribe;
+import io.nexusd.client.SubscriptionEvent;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The program of {@link Application} for the Java client. */
+final class JavaApplication {
+    private static final long PUBLISH_INTERVAL_MS = 2;
+
+    private final String name;
+    private final Map<String, String> options;
+    private final NexusdClient client;
+    private final AtomicLong faultEndMs = new AtomicLong();
+    private final ScheduledExecutorService publishing = Executors.newSingleThreadScheduledExecutor();
+
+    private JavaApplication(String name, Map<String, String> options) {
+        this.name = name;
+        this.options = options;
+        client = NexusdClient.connect(options.get("at").split(",", -1));
+    }
+
+    public static void main(String[] args) throws IOException {
+        Map<String, JavaApplication> roles = new HashMap<>();
+        BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (String line = input.readLine(); line != null; line = input.readLine()) {
+            String[] words = line.split(" ", -1);
+            Map<String, String> options = Stream.of(words)
+                    .skip(2)
+                    .map(word -> word.split("=", 2))
+                    .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+            JavaApplication role = roles.computeIfAbsent(words[0], name -> new JavaApplication(name, options));
+            new Thread(() -> role.run(words[1])).start();
+        }
+        System.exit(0);
+    }
+
+    private void run(String command) {
+        switch (command) {
+            case "listen" ->
+                client.subscribe(
+                        subscription(), message -> print("got", message.text() + " " + System.currentTimeMillis()));
+            case "work" -> client.subscribe(subscription(), this::work);
+            case "respond" ->
+                client.respond(subscription(), request -> {
+                    work(request);
+                    return request.reply("reply");
+                });
+            case "publish" -> publish();
+            case "close" -> close();
+            default -> throw new IllegalArgumentException(command);
+        }
+        print("did", command);
+    }
+
+    private Subscribe subscription() {
+        Subscribe subscribe = Subscribe.to(options.get("topic"))
+                .group(options.getOrDefault("group", ""))
+                .awaitInterest(Duration.ofMinutes(1))
+                .inFlight(number("window", 0), Duration.ofMillis(number("limit", 30_000)))
+                .giveUpAfter(number("deliveries", 0), options.getOrDefault("dead", ""))
+                .onEvent(event -> {
+                    if (event instanceof SubscriptionEvent.Resumed) {
+                        print("resumed", event);
+                    } else if (!(event instanceof SubscriptionEvent.Interrupted)) {
+                        print("problem", event);
+                    }
+                });
+        if (options.containsKey("concurrency")) {
+            subscribe = subscribe.concurrency(number("concurrency", 0));
+        }
+        return options.containsKey("ack") ? subscribe.acknowledged() : subscribe;
+    }
+
+    private void work(ReceivedMessage message) throws InterruptedException {
+        String[] job = message.text().split(" ", -1);
+        long ms = Long.parseLong(job[2]);
+        print("started", job[0]);
+        switch (job[1]) {
+            case "crash" -> Runtime.getRuntime().halt(1);
+            case "fail" -> {
+                faultEndMs.compareAndSet(0, System.currentTimeMillis() + ms);
+                if (System.currentTimeMillis() < faultEndMs.get()) {
+                    throw new IllegalStateException("a fault");
+                }
+            }
+            case "extend" -> {
+                message.extend(Duration.ofMinutes(5));
+                Thread.sleep(ms);
+            }
+            case "hang" -> Thread.sleep(message.deliveryCount() == 1 ? ms : 0);
+            default -> Thread.sleep(ms);
+        }
+        print("done", job[0]);
+    }
+
+    private void publish() {
+        AtomicInteger next = new AtomicInteger();
+        Future<?> unused = publishing.scheduleAtFixedRate(
+                () -> {
+                    int number = next.getAndIncrement();
+                    client.publishAsync(Message.of(options.get("topic"), name + " " + number))
+                            .whenComplete((receipt, failure) -> {
+                                if (failure == null) {
+                                    print("confirmed", number);
+                                } else {
+                                    print("problem", failure);
+                                }
+                            });
+                },
+                0,
+                PUBLISH_INTERVAL_MS,
+                TimeUnit.MILLISECONDS);
+    }
+
+    private void close() {
+        publishing.shutdown();
+        try {
+            publishing.awaitTermination(1, TimeUnit.MINUTES);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        while (client.statistics().pending() > 0) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+        }
+        client.close();
+    }
+
+    private int number(String option, int otherwise) {
+        return options.containsKey(option) ? Integer.parseInt(options.get(option)) : otherwise;
+    }
+
+    private void print(String event, Object value) {
+        System.out.println(name + " " + event + " " + value);
+    }
+}

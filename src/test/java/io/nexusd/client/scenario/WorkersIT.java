@@ -1,0 +1,268 @@
+package io.nexusd.client.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.client.Message;
+import io.nexusd.client.NexusdClient;
+import io.nexusd.client.ReceivedMessage;
+import io.nexusd.client.scenario.Application.Language;
+import io.nexusd.client.scenario.Application.Role;
+import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.Pause;
+import io.nexusd.testkit.ShowLogs;
+import io.nexusd.testkit.TcpProxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/**
+ * Workers of both clients with jobs that take time. The scenarios mostly wait, so they run at the same time. Jobs are published on node 0, and
+ * only node 2 is ever stopped.
+ */
+@LongRun
+@ExtendWith(ShowLogs.class)
+class WorkersIT {
+    private static final String FOR_EVER = "3600000";
+
+    private final ExecutorService threads = Executors.newFixedThreadPool(8);
+    private final List<Application> applications = new ArrayList<>();
+    private final List<DynamicTest> results = new ArrayList<>();
+    private final RestartableMesh mesh = new RestartableMesh("workers");
+    private NexusdClient publisher;
+
+    @AfterEach
+    void stop() {
+        threads.shutdownNow();
+        applications.forEach(Application::close);
+        if (publisher != null) {
+            publisher.close();
+        }
+        mesh.close();
+    }
+
+    @TestFactory
+    List<DynamicTest> shouldFinishJobs() {
+        Stream.of(Language.values()).map(Application::new).forEach(applications::add);
+        mesh.complete();
+        publisher = NexusdClient.connect(mesh.at(0));
+        inEachClient("a backlog that outlasts the time limit", queue -> backlog(queue, "", 150, 500));
+        begin("the node of a worker is stopped, and killed", () -> {
+            stoppedNode();
+            killedNode();
+        });
+        inEachClient("a backlog with two deliveries", queue -> backlog(queue, " limit=3000 deliveries=2", 50, 200));
+        inEachClient("a backlog without a group", this::withoutGroup);
+        inEachClient("a worker is killed in its next job", queue -> killedWorker(queue, 0));
+        inEachClient("a worker is killed in a prefetched job", queue -> killedWorker(queue, 100));
+        inEachClient("a job crashes its workers", this::crashingJob);
+        inEachClient("an idle worker on the same node", queue -> idleWorker(queue, 0, false));
+        inEachClient("an idle worker joins on another node", queue -> idleWorker(queue, 1, true));
+        inEachClient("prefetched jobs behind a long one", this::prefetchedJobs);
+        inEachClient("the only worker is away", this::absentWorker);
+        inEachClient("a fault of a second", this::passingFault);
+        inEachClient("a dead letter fails again", this::repeatedDeadLetter);
+        inEachClient("closing during a job and a request", this::closing);
+        inEachClient("an extended time limit", this::extended);
+        inEachClient("a late acknowledgement", queue -> backlog(queue, " limit=500", 2, 1500));
+        inEachClient("a concurrency above the default window", this::concurrent);
+        inEachClient("a connection breaks during a job", this::brokenConnection);
+        return results;
+    }
+
+    private void backlog(JobQueue queue, String options, int jobs, int durationMs) {
+        queue.worker(mesh.at(1) + options);
+        queue.publish(jobs, "sleep " + durationMs);
+        queue.assertEachRanOnce();
+    }
+
+    private void withoutGroup(JobQueue queue) {
+        queue.soleWorker(mesh.at(1) + " limit=3000 deliveries=2");
+        queue.publish(100, "sleep 0");
+        queue.publish(50, "sleep 200");
+        queue.assertEachRanOnce();
+        assertThat(queue.events("started").stream().map(Integer::valueOf).toList())
+                .isSorted();
+    }
+
+    private void killedWorker(JobQueue queue, int shortJobs) {
+        try (Application process = new Application(queue.application().language())) {
+            Role worker = queue.worker(process, mesh.at(1));
+            worker.awaitEvents("did", 1);
+            queue.publish(shortJobs, "sleep 0");
+            queue.publish(1, "sleep 30");
+            queue.publish(1, "hang " + FOR_EVER);
+            worker.awaitEvents("started", shortJobs + 2);
+            Pause.seconds(3);
+        }
+        queue.worker(mesh.at(1));
+        queue.assertEachRanOnce(String.valueOf(shortJobs + 1));
+    }
+
+    private void crashingJob(JobQueue queue) {
+        String where = mesh.at(1) + " deliveries=3";
+        for (int delivery = 1; delivery <= 3; delivery++) {
+            try (Application process = new Application(queue.application().language())) {
+                Role worker = queue.worker(process, where);
+                if (delivery == 1) {
+                    worker.awaitEvents("did", 1);
+                    queue.publish(1, "crash 0");
+                    queue.publish(20, "sleep 10");
+                }
+                Application.waitFor(
+                        "the crash of " + worker, () -> worker.events("started").contains("0"));
+            }
+        }
+        try (Application process = new Application(queue.application().language())) {
+            queue.worker(process, where);
+            queue.awaitAll();
+        }
+        assertThat(queue.events("done")).hasSize(20);
+        assertThat(queue.deadLetters()).extracting(ReceivedMessage::text).containsExactly("0 crash 0");
+    }
+
+    private void idleWorker(JobQueue queue, int node, boolean joinsLater) {
+        Role busy = queue.worker(mesh.at(0) + " window=1");
+        queue.publish(1, "extend " + FOR_EVER);
+        busy.awaitEvents("started", 1);
+        queue.publish(joinsLater ? 19 : 0, "sleep 10");
+        Role idle = queue.worker(mesh.at(node) + " window=1");
+        queue.publish(joinsLater ? 0 : 19, "sleep 10");
+        idle.awaitEvents("done", 19);
+        assertThat(idle.events("started")).hasSize(19).doesNotHaveDuplicates();
+    }
+
+    private void prefetchedJobs(JobQueue queue) {
+        Role busy = queue.worker(mesh.at(0) + " deliveries=1");
+        queue.publish(200, "sleep 0");
+        queue.awaitAll();
+        queue.publish(1, "extend " + FOR_EVER);
+        queue.publish(19, "sleep 0");
+        busy.awaitEvents("started", 201);
+        queue.worker(mesh.at(1) + " deliveries=1").awaitEvents("done", 19);
+        assertThat(queue.deadLetters()).isEmpty();
+    }
+
+    private void absentWorker(JobQueue queue) {
+        queue.worker(mesh.at(1)).close();
+        queue.publish(10, "sleep 0");
+        Pause.seconds(1);
+        queue.publish(10, "sleep 0");
+        queue.worker(mesh.at(1));
+        queue.assertEachRanOnce();
+    }
+
+    private void passingFault(JobQueue queue) {
+        queue.worker(mesh.at(1) + " deliveries=5");
+        queue.publish(1, "fail 1000");
+        queue.awaitAll();
+        assertThat(queue.deadLetters()).isEmpty();
+        assertThat(queue.events("started")).hasSizeBetween(2, 5);
+    }
+
+    private void repeatedDeadLetter(JobQueue queue) {
+        queue.worker(mesh.at(1) + " deliveries=2");
+        queue.publish(1, "fail " + FOR_EVER);
+        queue.awaitAll();
+        ReceivedMessage letter = queue.deadLetters().get(0);
+        publisher.publish(Message.of(queue.topic(), letter.payload()).headers(letter.headers()));
+        Application.waitFor("the second dead letter", () -> queue.deadLetters().size() == 2);
+        assertThat(queue.events("started")).hasSize(4);
+    }
+
+    private void closing(JobQueue queue) {
+        Role worker = queue.worker(mesh.at(1));
+        queue.publish(1, "sleep 2000");
+        queue.publish(5, "sleep 0");
+        worker.awaitEvents("started", 1);
+        worker.close();
+        assertThat(worker.events("done")).contains("0");
+        queue.worker(mesh.at(1));
+        queue.assertEachRanOnce();
+
+        String topic = "requests/" + queue.topic();
+        Role responder = queue.application().start("respond topic=" + topic + " at=" + mesh.at(1));
+        CompletionStage<ReceivedMessage> reply =
+                publisher.requestAsync(Message.of(topic, "0 sleep 2000"), Application.LIMIT);
+        responder.awaitEvents("started", 1);
+        responder.close();
+        assertThat(reply.thenApply(ReceivedMessage::text))
+                .succeedsWithin(Application.LIMIT)
+                .isEqualTo("reply");
+    }
+
+    private void extended(JobQueue queue) {
+        queue.worker(mesh.at(1) + " limit=3000 concurrency=2");
+        queue.publish(1, "extend 5000");
+        queue.assertEachRanOnce();
+    }
+
+    private void concurrent(JobQueue queue) {
+        Role worker = queue.worker(mesh.at(1) + " concurrency=300");
+        queue.publish(300, "extend " + FOR_EVER);
+        worker.awaitEvents("started", 300);
+        queue.publish(1, "sleep 0");
+        queue.worker(mesh.at(1)).awaitEvents("done", 1);
+        assertThat(worker.events("started")).hasSize(300);
+    }
+
+    private void brokenConnection(JobQueue queue) {
+        try (TcpProxy proxy = new TcpProxy(mesh.node(1).appPort())) {
+            Role worker = queue.worker("127.0.0.1:" + proxy.port());
+            queue.publish(1, "sleep 3000");
+            queue.publish(5, "sleep 0");
+            worker.awaitEvents("started", 1);
+            proxy.cut();
+            queue.assertEachRanOnce();
+            worker.close();
+        }
+    }
+
+    private void stoppedNode() {
+        List<JobQueue> queues = queues();
+        List<Role> workers =
+                queues.stream().map(queue -> queue.worker(mesh.at(2))).toList();
+        queues.forEach(queue -> queue.publish(40, "sleep 200"));
+        workers.forEach(worker -> worker.awaitEvents("done", 1));
+        mesh.stop(2);
+        mesh.complete();
+        queues.forEach(JobQueue::assertEachRanOnce);
+        workers.forEach(Role::close);
+    }
+
+    private void killedNode() {
+        List<JobQueue> queues = queues();
+        List<Role> workers =
+                queues.stream().map(queue -> queue.worker(mesh.at(2))).toList();
+        queues.forEach(queue -> queue.worker(mesh.at(1)));
+        queues.forEach(queue -> queue.publish(1000, "sleep 5"));
+        workers.forEach(worker -> worker.awaitEvents("done", 50));
+        mesh.node(2).kill();
+        queues.forEach(queue -> queue.publish(400, "sleep 5"));
+        queues.forEach(JobQueue::awaitAll);
+    }
+
+    private List<JobQueue> queues() {
+        return applications.stream()
+                .map(application -> new JobQueue(publisher, application))
+                .toList();
+    }
+
+    private void inEachClient(String name, Consumer<JobQueue> scenario) {
+        for (Application application : applications) {
+            begin(application.language() + ": " + name, () -> scenario.accept(new JobQueue(publisher, application)));
+        }
+    }
+
+    private void begin(String name, Runnable scenario) {
+        results.add(DynamicTest.dynamicTest(name, CompletableFuture.runAsync(scenario, threads)::join));
+    }
+}
