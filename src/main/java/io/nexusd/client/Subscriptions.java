@@ -1,5 +1,6 @@
 package io.nexusd.client;
 
+import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.client.NexusdException.Reason;
 import java.util.List;
 import java.util.Set;
@@ -10,7 +11,10 @@ import java.util.concurrent.Executor;
 
 /** The open subscriptions of a client, and what they share. Lives on the event loop of the client. */
 final class Subscriptions {
-    private final ClientLoop loop;
+    /** Short-lived programs end before it. */
+private static final long PREPARE_AFTER_MS = 1000;
+
+private final ClientLoop loop;
     private final Connections connections;
     private final ClientSettings settings;
     private final ClientCounters counters;
@@ -18,7 +22,7 @@ final class Subscriptions {
     /** Includes closed ones whose handlers still run. Other threads read it. */
     private final Set<SubscriptionStream> open = ConcurrentHashMap.newKeySet();
 
-    private boolean closed;
+    private boolean closed; private boolean prepared;
 
     Subscriptions(ClientLoop loop, Connections connections, ClientSettings settings, ClientCounters counters) {
         this.loop = loop;
@@ -64,9 +68,10 @@ final class Subscriptions {
         } else {
             open.add(subscription);
             // One more for the replies to requests.
-            connections.streams(open.size() + 1);
-        }
-    }
+            connections.streams(open.size() + 1); prepareResuming(); } }
+
+/** The maps in a request to resume need the descriptors of the protocol, whose loading would lengthen the first interruption. */
+private void prepareResuming() { if (!prepared) { prepared = true; loop.runAfter(PREPARE_AFTER_MS, () -> loop.vertx().executeBlocking(ResumeSubscribeRequest::getDescriptor)); } }
 
     void remove(SubscriptionStream subscription) {
         open.remove(subscription);

@@ -142,7 +142,7 @@ final class AcknowledgedDeliveries {
         int size = inFlight.size();
         return size > 0 && inFlight.bytes() >= queue.byteLimit()
                 ? 0
-                : Math.max(0, Math.min(inFlight.freeSlots(), rules.maxInFlight() - size));
+                : Math.max(0, Math.min(inFlight.freeSlots(), slots.maxInFlight() - size));
     }
 
     /** Applies the report of the application. Rejected messages may go to other members of the group or to the dead letter topic. */

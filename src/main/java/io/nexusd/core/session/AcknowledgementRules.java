@@ -8,14 +8,15 @@ package io.nexusd.core.session;
  * @param maxDeliveries the number of deliveries after which a message is given up; 0 for no limit
  * @param deadLetterTopic the topic on which given up messages are published; empty if they are dropped
  * @param concurrency the number of deliveries that the application runs at a time, in order; 0 if it does not state one
+ * @param isDefaultWindow whether the application has not set {@code maxInFlight}, so that a larger concurrency raises it
  */
 public record AcknowledgementRules(
-        int maxInFlight, long timeoutMs, int maxDeliveries, String deadLetterTopic, int concurrency) {
+        int maxInFlight, long timeoutMs, int maxDeliveries, String deadLetterTopic, int concurrency, boolean isDefaultWindow) {
     /** The largest value of {@code maxInFlight}. */
     public static final int MAX_IN_FLIGHT = 10_000;
 
     /** The rules of an application that states no concurrency. */
     public AcknowledgementRules(int maxInFlight, long timeoutMs, int maxDeliveries, String deadLetterTopic) {
-        this(maxInFlight, timeoutMs, maxDeliveries, deadLetterTopic, 0);
+        this(maxInFlight, timeoutMs, maxDeliveries, deadLetterTopic, 0, false);
     }
 }

@@ -2,13 +2,13 @@ package io.nexusd.core.session;
 
 /** How many deliveries an application runs at a time, and how many more it takes in advance. Not thread-safe. */
 final class HandlerSlots {
-    private final int maxInFlight;
+    private final AcknowledgementRules rules;
     private int concurrency;
     private int prefetch;
     private boolean isClosing;
 
     HandlerSlots(AcknowledgementRules rules) {
-        maxInFlight = rules.maxInFlight();
+        this.rules = rules;
         concurrency = rules.concurrency();
     }
 
@@ -32,12 +32,14 @@ final class HandlerSlots {
         return concurrency > 0;
     }
 
-    int running() {
+    int maxInFlight() { return rules.isDefaultWindow() ? Math.max(rules.maxInFlight(), concurrency) : rules.maxInFlight(); }
+
+int running() {
         return areStated() ? concurrency : Integer.MAX_VALUE;
     }
 
     /** The number of deliveries that the application may have. */
     int window() {
-        return isClosing ? 0 : areStated() ? Math.min(maxInFlight, concurrency + prefetch) : maxInFlight;
+        return isClosing ? 0 : areStated() ? Math.min(maxInFlight(), concurrency + prefetch) : maxInFlight();
     }
 }
