@@ -1,6 +1,5 @@
 package io.nexusd.client;
 
-import java.util.concurrent.CompletionStage;
 import io.nexusd.codec.MessageSlice;
 import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.transport.grpc.ClientCall;
@@ -9,6 +8,7 @@ import io.vertx.grpc.common.GrpcStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**

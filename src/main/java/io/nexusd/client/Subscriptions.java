@@ -1,7 +1,7 @@
 package io.nexusd.client;
 
-import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.client.NexusdException.Reason;
+import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -12,9 +12,9 @@ import java.util.concurrent.Executor;
 /** The open subscriptions of a client, and what they share. Lives on the event loop of the client. */
 final class Subscriptions {
     /** Short-lived programs end before it. */
-private static final long PREPARE_AFTER_MS = 1000;
+    private static final long PREPARE_AFTER_MS = 1000;
 
-private final ClientLoop loop;
+    private final ClientLoop loop;
     private final Connections connections;
     private final ClientSettings settings;
     private final ClientCounters counters;
@@ -22,7 +22,8 @@ private final ClientLoop loop;
     /** Includes closed ones whose handlers still run. Other threads read it. */
     private final Set<SubscriptionStream> open = ConcurrentHashMap.newKeySet();
 
-    private boolean closed; private boolean prepared;
+    private boolean closed;
+    private boolean prepared;
 
     Subscriptions(ClientLoop loop, Connections connections, ClientSettings settings, ClientCounters counters) {
         this.loop = loop;
@@ -68,10 +69,18 @@ private final ClientLoop loop;
         } else {
             open.add(subscription);
             // One more for the replies to requests.
-            connections.streams(open.size() + 1); prepareResuming(); } }
+            connections.streams(open.size() + 1);
+            prepareResuming();
+        }
+    }
 
-/** The maps in a request to resume need the descriptors of the protocol, whose loading would lengthen the first interruption. */
-private void prepareResuming() { if (!prepared) { prepared = true; loop.runAfter(PREPARE_AFTER_MS, () -> loop.vertx().executeBlocking(ResumeSubscribeRequest::getDescriptor)); } }
+    /** The maps in a request to resume need the descriptors of the protocol, whose loading would lengthen the first interruption. */
+    private void prepareResuming() {
+        if (!prepared) {
+            prepared = true;
+            loop.runAfter(PREPARE_AFTER_MS, () -> loop.vertx().executeBlocking(ResumeSubscribeRequest::getDescriptor));
+        }
+    }
 
     void remove(SubscriptionStream subscription) {
         open.remove(subscription);

@@ -1,6 +1,5 @@
 package io.nexusd.client;
 
-import java.util.concurrent.CompletionStage;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.proto.sidecar.SubscriptionInfo;
 import io.nexusd.transport.grpc.ClientCall;
@@ -8,6 +7,7 @@ import io.vertx.grpc.common.GrpcStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,7 +74,10 @@ final class Worker {
     /** Ends all calls, and runs the action when the daemons have processed the reports or cannot be reached. */
     void end(Runnable then) {
         CompletionStage<Void> all = CompletableFuture.completedFuture(null);
-for (Acknowledgements call : calls) { all = all.runAfterBoth(call.end(), () -> {}); } all.thenRun(then);
+        for (Acknowledgements call : calls) {
+            all = all.runAfterBoth(call.end(), () -> {});
+        }
+        all.thenRun(then);
     }
 
     private void check() {

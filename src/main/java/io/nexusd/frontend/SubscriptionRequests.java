@@ -54,7 +54,8 @@ public final class SubscriptionRequests {
                         request.hasAckTimeoutMs() ? request.getAckTimeoutMs() : DEFAULT_ACK_TIMEOUT_MS,
                         request.getMaxDeliveries(),
                         request.getDeadLetterTopic(),
-                        request.getConcurrency(), request.getMaxInFlight() == 0));
+                        request.getConcurrency(),
+                        request.getMaxInFlight() == 0));
             case UNRECOGNIZED ->
                 throw new SessionException(
                         SessionException.Reason.INVALID,

@@ -1,7 +1,5 @@
 package io.nexusd.client;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -23,6 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The account of the Java client while connections are cut and daemons are stopped, killed or halted: every message has one result. */
 @ExtendWith(ShowLogs.class)
@@ -211,7 +211,9 @@ class ClientFailuresIT {
     }
 
     /** A daemon of another mesh refuses the position. */
-@ParameterizedTest @ValueSource(strings = {"default", "another"}) void shouldReportAnUnknownGapWhenItsDaemonIsReplaced(String cluster) throws InterruptedException {
+    @ParameterizedTest
+    @ValueSource(strings = {"default", "another"})
+    void shouldReportAnUnknownGapWhenItsDaemonIsReplaced(String cluster) throws InterruptedException {
         int port = FreePort.tcp();
         ReceivedAccount received = new ReceivedAccount();
         try (NexusdClient client = NexusdClient.connect("127.0.0.1:" + port)) {
@@ -221,7 +223,10 @@ class ClientFailuresIT {
                 await().atMost(LIMIT).until(() -> received.numbers().size() == 1);
                 daemon.kill();
             }
-            try (TestDaemon daemon = daemon("replacement", port).environment("NEXUSD_CLUSTER_ID", cluster).start().awaitReady()) {
+            try (TestDaemon daemon = daemon("replacement", port)
+                    .environment("NEXUSD_CLUSTER_ID", cluster)
+                    .start()
+                    .awaitReady()) {
                 await().atMost(LIMIT).until(() -> !received.events(Gap.class).isEmpty());
                 assertThat(received.events(Gap.class)).extracting(Gap::missed).containsExactly(Gap.UNKNOWN);
                 client.publish("replaced", "2");

@@ -11,7 +11,12 @@ package io.nexusd.core.session;
  * @param isDefaultWindow whether the application has not set {@code maxInFlight}, so that a larger concurrency raises it
  */
 public record AcknowledgementRules(
-        int maxInFlight, long timeoutMs, int maxDeliveries, String deadLetterTopic, int concurrency, boolean isDefaultWindow) {
+        int maxInFlight,
+        long timeoutMs,
+        int maxDeliveries,
+        String deadLetterTopic,
+        int concurrency,
+        boolean isDefaultWindow) {
     /** The largest value of {@code maxInFlight}. */
     public static final int MAX_IN_FLIGHT = 10_000;
 

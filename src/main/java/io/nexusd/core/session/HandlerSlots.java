@@ -32,9 +32,11 @@ final class HandlerSlots {
         return concurrency > 0;
     }
 
-    int maxInFlight() { return rules.isDefaultWindow() ? Math.max(rules.maxInFlight(), concurrency) : rules.maxInFlight(); }
+    int maxInFlight() {
+        return rules.isDefaultWindow() ? Math.max(rules.maxInFlight(), concurrency) : rules.maxInFlight();
+    }
 
-int running() {
+    int running() {
         return areStated() ? concurrency : Integer.MAX_VALUE;
     }
 

@@ -55,8 +55,8 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class SidecarVerticle extends VerticleBase {
     private static final long EXPIRY_CHECK_MS = 1000;
-/** Keeps the work out of the start of the node. */
-private static final long LOAD_DESCRIPTORS_AFTER_MS = 500;
+    /** Keeps the work out of the start of the node. */
+    private static final long LOAD_DESCRIPTORS_AFTER_MS = 500;
 
     private final Bus bus;
     private final NodeId self;
@@ -99,8 +99,10 @@ private static final long LOAD_DESCRIPTORS_AFTER_MS = 500;
                 encoder);
         sessions.start();
         sessions.useBookmarks();
-// The maps in a request to resume need these descriptors. Loading them then would stop all subscriptions.
-vertx.setTimer(LOAD_DESCRIPTORS_AFTER_MS, timer -> vertx.executeBlocking(ResumeSubscribeRequest::getDescriptor, false));
+        // The maps in a request to resume need these descriptors. Loading them then would stop all subscriptions.
+        vertx.setTimer(
+                LOAD_DESCRIPTORS_AFTER_MS,
+                timer -> vertx.executeBlocking(ResumeSubscribeRequest::getDescriptor, false));
         acknowledgements = new AcknowledgeCalls(sessions);
         admin = new AdminCalls(vertx, bus, meters, () -> access, audit);
         bus.on(Lifecycle.READINESS_CHANGED, this::onReadiness);

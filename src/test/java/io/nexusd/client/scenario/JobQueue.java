@@ -1,6 +1,5 @@
 package io.nexusd.client.scenario;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.client.Message;
@@ -8,6 +7,7 @@ import io.nexusd.client.NexusdClient;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscribe;
 import io.nexusd.client.scenario.Application.Role;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -84,13 +84,18 @@ final class JobQueue {
                 () -> Set.copyOf(events("done")).size() + deadLetters.size() >= published.size());
     }
 
-    /** Asserts that each job has run once, and the named ones twice. A last job shows that no repeat was waiting. */
+    /** As {@link #assertRuns}, and that no worker was told of a loss. */
     void assertEachRanOnce(String... repeated) {
+        assertRuns(repeated);
+        assertThat(events("problem")).isEmpty();
+    }
+
+    /** Asserts that each job has run once, and the named ones twice. A last job shows that no repeat was waiting. */
+    void assertRuns(String... repeated) {
         awaitAll();
         publish(1, "sleep 0");
         awaitAll();
         assertThat(deadLetters).isEmpty();
-        assertThat(events("problem")).isEmpty();
         assertThat(events("started"))
                 .containsExactlyInAnyOrderElementsOf(
                         Stream.concat(published.stream(), Stream.of(repeated)).toList());

@@ -230,11 +230,16 @@ class WorkersIT {
         List<JobQueue> queues = queues();
         List<Role> workers =
                 queues.stream().map(queue -> queue.worker(mesh.at(2))).toList();
+        List<JobQueue> moving = queues();
+        moving.forEach(queue -> queue.worker(mesh.at(2, 1)));
+        moving.forEach(queue -> queue.publish(40, "sleep 200"));
         queues.forEach(queue -> queue.publish(40, "sleep 200"));
         workers.forEach(worker -> worker.awaitEvents("done", 1));
         mesh.stop(2);
         mesh.complete();
-        queues.forEach(JobQueue::assertEachRanOnce);
+        moving.forEach(JobQueue::assertEachRanOnce);
+        // A restarted node that does not meet its mesh within seconds reports a gap as a precaution.
+        queues.forEach(JobQueue::assertRuns);
         workers.forEach(Role::close);
     }
 
