@@ -18,11 +18,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Starts a mesh of three daemons in this process, sends messages from an application at one to an application at another, and prints
- * each step. The applications use the Java client. With {@link DemoSecurity}, all connections use TLS, the applications have
- * certificates and few rights, and the certificates of the nodes are replaced while messages flow.
+ * each step. At the end it restarts a node under traffic. The applications use the Java client. With {@link DemoSecurity}, all connections
+ * use TLS, the applications have certificates and few rights, and the certificates of the nodes are replaced while messages flow.
  */
 public final class Demo {
     /** The names of the applications in their certificates. */
@@ -77,6 +78,7 @@ public final class Demo {
                 .compose(complete -> security.isEmpty()
                         ? Future.succeededFuture(complete)
                         : demo.showSecurity(security.get()).map(complete))
+                .compose(complete -> demo.showRestart().map(isExact -> complete && isExact))
                 .transform(result -> demo.stop()
                         .transform(stopped -> Future.future(promise -> {
                             if (result.succeeded()) {
@@ -93,10 +95,11 @@ public final class Demo {
         return flags;
     }
 
-    private NexusdClient connect(String application, DemoNode node) {
-        String address = "127.0.0.1:" + node.appPort();
-        return security.map(files -> files.application(application, address))
-                .orElseGet(() -> NexusdClient.builder(address))
+    private NexusdClient connect(String application, DemoNode... nodes) {
+        String[] addresses =
+                Stream.of(nodes).map(node -> "127.0.0.1:" + node.appPort()).toArray(String[]::new);
+        return security.map(files -> files.application(application, addresses))
+                .orElseGet(() -> NexusdClient.builder(addresses))
                 .clientId("demo")
                 // The handler does not block, and a change of thread would add to the latency.
                 .handlerExecutor(Runnable::run)
@@ -193,6 +196,12 @@ public final class Demo {
             }
             return Future.failedFuture("it was not refused");
         });
+    }
+
+    private Future<Boolean> showRestart() {
+        NexusdClient subscriber = connect(SUBSCRIBER, mesh.node(3), mesh.node(2));
+        return step("the restart failed", new DemoRestart(vertx, mesh, publisher, this::print).run(subscriber))
+                .eventually(() -> Future.fromCompletionStage(subscriber.closeAsync()));
     }
 
     private int renewedLinks() {

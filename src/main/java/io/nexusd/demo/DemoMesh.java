@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The three daemons of a demo, on free ports of the loopback interface. They discover each other by multicast if that works. Otherwise, or if
@@ -34,6 +35,9 @@ final class DemoMesh {
     private final List<DemoNode> nodes = new ArrayList<>();
     /** One for each node. */
     private final List<NexusdClient> clients = new ArrayList<>();
+
+    /** Starts the last node again; null until the nodes were started. */
+    private Supplier<Future<Void>> startLast;
 
     /**
      * Creates a mesh without nodes.
@@ -73,6 +77,20 @@ final class DemoMesh {
     /** The client of an application at the node with a number from 1. */
     NexusdClient client(int number) {
         return clients.get(number - 1);
+    }
+
+    /** Closes the client of the last node, which has to precede {@link #restartLast}. */
+    Future<Void> closeLastClient() {
+        return close(clients.subList(SIZE - 1, SIZE));
+    }
+
+    /** Drains and stops the last node, and starts another in its place. */
+    Future<Void> restartLast() {
+        output.accept("stopping node " + SIZE + " while messages flow");
+        return nodes.remove(SIZE - 1).stop().compose(v -> {
+            output.accept("node " + SIZE + " has stopped");
+            return startLast.get();
+        });
     }
 
     /** Closes the clients, then drains and stops the nodes. */
@@ -117,6 +135,7 @@ final class DemoMesh {
 
     private Future<Void> startNodes(int multicastPort) {
         String cluster = "demo-" + UUID.randomUUID().toString().substring(0, 8);
+        startLast = () -> startNode(SIZE, cluster, multicastPort);
         Future<Void> started = Future.succeededFuture();
         for (int i = 1; i <= SIZE; i++) {
             int number = i;

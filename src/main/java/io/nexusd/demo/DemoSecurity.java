@@ -9,7 +9,7 @@ public interface DemoSecurity {
     List<String> flags(String node);
 
     /** Returns the options of a client with the certificate of an application. */
-    ClientBuilder application(String name, String address);
+    ClientBuilder application(String name, String... addresses);
 
     /** Replaces the certificates of all nodes. Blocks. */
     void renewNodes();

@@ -47,7 +47,7 @@ final class DemoTraffic {
 
     /** Opens the subscriptions, then begins to publish. */
     Future<Void> start() {
-        Subscribe worker = Subscribe.to("demo/orders/#").group("workers");
+        Subscribe worker = Subscribe.to("demo/orders/#").group("workers").acknowledged();
         Subscribe billing = Subscribe.to("demo/orders/#").manual().inFlight(16, ACK_TIMEOUT);
         Subscribe slow =
                 Subscribe.to("demo/sensors/#").manual().inFlight(1, ACK_TIMEOUT).queue(SLOW_QUEUE, WhenBehind.DEFAULT);

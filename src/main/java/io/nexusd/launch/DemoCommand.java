@@ -26,7 +26,8 @@ final class DemoCommand {
     private static final String USAGE = """
             Usage: nexusd demo [--secure | --stay]
             Starts three daemons in this process, on free ports of the loopback interface, waits until they have formed a mesh,
-            sends messages from one to another, prints the result, and stops them. It needs no configuration and leaves no files.
+            sends messages from one to another, restarts a node under traffic, prints what arrived, and stops them.
+            It needs no configuration and leaves no files.
 
               --secure   Uses TLS, certificates and access rules, which it creates in a temporary directory. Also shows a call that
                          the rules forbid, and new certificates for all nodes while messages flow.

@@ -78,12 +78,12 @@ final class DemoFiles implements DemoSecurity {
     }
 
     @Override
-    public ClientBuilder application(String name, String address) {
+    public ClientBuilder application(String name, String... addresses) {
         try {
             if (applications.add(name)) {
                 certificates.write(name, authority.app(name, VALIDITY), false);
             }
-            return NexusdClient.builder(address)
+            return NexusdClient.builder(addresses)
                     .tls(directory.resolve("ca.crt"))
                     .certificate(directory.resolve(name + ".crt"), directory.resolve(name + ".key"));
         } catch (IOException e) {

@@ -210,6 +210,9 @@ class LaunchIT {
                     .contains("every node knows the other two")
                     .contains("published 1000, received 1000, lost 0")
                     .contains("median")
+                    .containsSubsequence(
+                            "a subscriber at node 3", "node 3 has stopped", "the subscriber is now at node 2")
+                    .containsPattern("confirmed (\\d{3,}), received \\1, lost 0, repeated 0, out of order 0")
                     .contains("stopped 3 daemons");
         }
     }
@@ -250,6 +253,9 @@ class LaunchIT {
                     .contains("published 1000, received 1000, lost 0")
                     .contains("PERMISSION_DENIED")
                     .contains("all links use the new certificates")
+                    .containsSubsequence(
+                            "a subscriber at node 3", "node 3 has stopped", "the subscriber is now at node 2")
+                    .containsPattern("confirmed (\\d{3,}), received \\1, lost 0, repeated 0, out of order 0")
                     .contains("stopped 3 daemons");
         }
     }
