@@ -43,13 +43,53 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} drops messages for peers whose outbound queue is full"
           description: "The link is down, or carries fewer messages than are published; the log names the peer."
+      - alert: NexusdGaps
+        # A gap is often reported at the start of a node, before the first scrape.
+        expr: increase(nexusd_gaps_total[10m]) > 0 or (nexusd_gaps_total > 0 and on (job, instance) nexusd_uptime_seconds < 600)
+        labels:
+          severity: critical
+        annotations:
+          summary: "Subscribers of {{ $labels.instance }} have missed messages that cannot be recovered ({{ $labels.reason }})"
+          description: "They were told of the gap. The section Gaps of docs/delivery.md explains the reasons."
+      - alert: NexusdOriginLogShort
+        # 30 s is the default of history.linger-ms; change both together.
+        expr: nexusd_origin_log_covered_seconds < 30
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The origin log of {{ $labels.instance }} covers only {{ $value }} s"
+          description: "A subscriber of its busiest topics that is away for longer gets a gap. Raise history.log-bytes, and the heap to four times that."
+      - alert: NexusdJobBacklogHigh
+        expr: nexusd_jobs_bytes / nexusd_jobs_limit_bytes > 0.5
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The jobs of {{ $labels.instance }} use {{ $value | humanizePercentage }} of their limit"
+          description: "At the limit, jobs are refused or dropped. nexusd-cli GROUPS shows which group needs more workers."
+      - alert: NexusdJobsWithoutCopy
+        expr: nexusd_jobs_copies == 1 and nexusd_jobs_bytes > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has the only copy of its jobs"
+          description: "They would be lost with the node. It has no peer that can stand by, or jobs.standby is false."
+      - alert: NexusdDeadLettersLost
+        expr: increase(nexusd_messages_dropped_total{reason="undeliverable"}[10m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has given up messages that no dead letter topic took"
+          description: "The log names them (message given up, dead letter lost). Set a dead letter topic, and declare a group for it in jobs.groups."
       - alert: NexusdPeerLost
         expr: increase(nexusd_mesh_peers_gone_total{reason="dead"}[5m]) > 0
         labels:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has lost a peer"
-          description: "The peer crashed, hangs, or is disconnected; messages queued for it were dropped as peer_down."
+          description: "The peer crashed, hangs, or is disconnected. NexusdGaps fires if subscribers cannot recover what they have missed."
       - alert: NexusdMeshSplit
         expr: max by (job) (nexusd_mesh_peers{state="alive"}) - on (job) min by (job) (nexusd_mesh_peers{state="alive"}) > 0
         for: 2m

@@ -110,6 +110,7 @@ class MetricsIT {
         TestCertificates certificates = new TestCertificates(dir).node("a");
         publishing = TestDaemon.onLoopback("metrics-a")
                 .environment("NEXUSD_NODE_NAME", "a")
+                .environment("NEXUSD_JOBS_GROUPS", "workers/jobs/#")
                 .environment("NEXUSD_MESH_PORT", String.valueOf(mesh))
                 .environment("NEXUSD_MESH_TLS_MODE", "optional")
                 .environment("NEXUSD_TLS_CA", certificates.authorities().toString())
@@ -196,6 +197,12 @@ class MetricsIT {
                 .isPositive();
         assertThat(publishing.metric("nexusd_mesh_rpc_requests_total", "GetNodeState"))
                 .isPositive();
+    }
+
+    @Test
+    void shouldAlertOnLossesAndOnlyOnLosses() {
+        assertThat(PrometheusServer.check("", "test", "rules", "src/test/resources/alerts/delivery.yaml"))
+                .isEmpty();
     }
 
     @Test
