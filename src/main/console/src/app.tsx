@@ -6,6 +6,7 @@ import { link, route } from "./route";
 import { Clients } from "./screens/clients";
 import { Config } from "./screens/config";
 import { Explain } from "./screens/explain";
+import { Groups } from "./screens/groups";
 import { Ledger } from "./screens/ledger";
 import { Mesh } from "./screens/mesh";
 import { Messages } from "./screens/messages";
@@ -21,16 +22,17 @@ import { Shortcuts, showShortcuts } from "./ui/shortcuts";
 import { type Theme, theme } from "./ui/theme";
 
 export const SCREENS = [
-  { id: "", title: "Overview", screen: Overview },
-  { id: "mesh", title: "Mesh", screen: Mesh },
-  { id: "rates", title: "Rates", screen: Rates },
-  { id: "messages", title: "Messages", screen: Messages },
-  { id: "topics", title: "Topics", screen: Topics },
-  { id: "clients", title: "Clients", screen: Clients },
-  { id: "explain", title: "Explain", screen: Explain },
-  { id: "ledger", title: "Ledger", screen: Ledger },
-  { id: "config", title: "Configuration", screen: Config },
-  { id: "send", title: "Send", screen: Send },
+  { id: "", title: "Overview", key: "1", screen: Overview },
+  { id: "mesh", title: "Mesh", key: "2", screen: Mesh },
+  { id: "rates", title: "Rates", key: "3", screen: Rates },
+  { id: "messages", title: "Messages", key: "4", screen: Messages },
+  { id: "topics", title: "Topics", key: "5", screen: Topics },
+  { id: "clients", title: "Clients", key: "6", screen: Clients },
+  { id: "groups", title: "Groups", key: "g", screen: Groups },
+  { id: "explain", title: "Explain", key: "7", screen: Explain },
+  { id: "ledger", title: "Ledger", key: "8", screen: Ledger },
+  { id: "config", title: "Configuration", key: "9", screen: Config },
+  { id: "send", title: "Send", key: "0", screen: Send },
 ];
 
 export function App() {

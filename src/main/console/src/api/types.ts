@@ -143,9 +143,39 @@ export interface Explanation {
     nodes: string[];
     next?: string;
     next_is_local?: boolean;
+    jobs?: boolean;
   }[];
   retained?: { message_id: string; timestamp_ms: number; payload_bytes: number; content_type?: string };
   peers_if_retained: number;
+}
+
+export interface JobGroup {
+  group: string;
+  filter: string;
+  backlog: number;
+  oldest_age_ms: number;
+  running: number;
+  redelivered: number;
+  dead_letters: number;
+  workers: number;
+  bytes: number;
+  single_copy: number;
+  declared: boolean;
+}
+
+/** GET /groups. */
+export interface JobGroups {
+  groups: JobGroup[];
+  groups_not_shown?: number;
+  silent_nodes: string[];
+}
+
+export interface Delivery {
+  log_covered_ms: number;
+  recovered: number;
+  /** By reason. */
+  gaps: Record<string, number>;
+  job_copies: number;
 }
 
 export interface Ledger {
@@ -204,6 +234,9 @@ export interface HistorySample {
   delivered: number;
   forwarded: number;
   dropped: number;
+  /** The part of `dropped` that is no loss. */
+  superseded: number;
+  gaps: number;
   queued: number;
 }
 
@@ -220,6 +253,7 @@ export interface Sample {
   ready: boolean;
   reasons: string[];
   ledger: Ledger;
+  delivery: Delivery;
   membership: { alive: number; suspected: number; gone: Record<string, number>; reconnects: number };
   config_differs: number;
   peers: LivePeer[];

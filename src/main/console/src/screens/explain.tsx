@@ -73,7 +73,7 @@ function Receivers({ found }: { found: Explanation }) {
         {found.groups.map((each) => (
           <li key={`${each.group} ${each.filter}`}>
             <b>{each.group}</b>: {plural(each.subscriptions.length, "member")} on this node
-            {each.nodes.length > 0 && `, others on ${names(each.nodes)}`}. Next is {each.next === undefined ? "nobody" : each.next_is_local ? clientName(each.next) : each.next}. <Filters filters={[each.filter]} />
+            {each.nodes.length > 0 && `, others on ${names(each.nodes)}`}. {outcome(each)} <Filters filters={[each.filter]} />
           </li>
         ))}
       </List>
@@ -87,6 +87,13 @@ function Receivers({ found }: { found: Explanation }) {
       </List>
     </>
   );
+}
+
+function outcome(group: Explanation["groups"][number]): string {
+  if (group.jobs) {
+    return group.subscriptions.length + group.nodes.length === 0 ? "The job waits here until the group has a worker." : "The job goes to the first free worker.";
+  }
+  return `Next is ${group.next === undefined ? "nobody" : group.next_is_local ? clientName(group.next) : group.next}.`;
 }
 
 function List({ title, none, children }: { title: string; none: string; children: ComponentChildren }) {

@@ -8,6 +8,7 @@ import { Levels } from "../ui/levels";
 import { Mark } from "../ui/mark";
 import { Empty, Loaded } from "../ui/notes";
 import { type Column, Table } from "../ui/table";
+import { Recovery } from "./recovery";
 
 const STATES = {
   balanced: { level: "good", text: "Balanced: every message is accounted for" },
@@ -18,8 +19,8 @@ const STATES = {
 const EXPLANATIONS: Record<string, string> = {
   delivered: "to applications of this node",
   forwarded: "acknowledged by other nodes",
-  dropped: "with a reason",
-  queued: "for a slow receiver, a link or an acknowledgement",
+  dropped: "with a reason; superseded is no loss, as another copy took the place",
+  queued: "for a slow receiver, a link, a worker or an acknowledgement",
 };
 
 /** The account of all messages since the start of the node. */
@@ -30,6 +31,7 @@ export function Ledger() {
     <>
       <h1>Ledger</h1>
       {ledger === undefined ? <Empty>Waiting for values…</Empty> : <Account ledger={ledger} />}
+      {sample.value !== undefined && <Recovery delivery={sample.value.delivery} />}
       <h2>Dropped messages by topic</h2>
       <Loaded resource={full.value}>
         {(data) => (

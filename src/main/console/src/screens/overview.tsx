@@ -11,6 +11,7 @@ import { config, mesh } from "../state/resources";
 import { Levels } from "../ui/levels";
 import { Mark } from "../ui/mark";
 import { Bar, Empty, Problems } from "../ui/notes";
+import { Recovery } from "./recovery";
 import { Totals } from "./totals";
 
 const ROWS = 4;
@@ -31,6 +32,7 @@ export function Overview() {
         {now !== undefined && <Dropped sample={now} />}
         <Totals height={130} />
         {now !== undefined && !now.dropped_topics?.length && <Reasons dropped={now.ledger.dropped} />}
+        {now !== undefined && <Recovery delivery={now.delivery} />}
       </Question>
       <Question title="Slow receivers" screen="clients" answer={speedAnswer(now)}>
         {now !== undefined && <Slowest sample={now} />}

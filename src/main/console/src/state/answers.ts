@@ -1,4 +1,4 @@
-import type { Client, Config, LivePeer, Mesh, Sample } from "../api/types";
+import type { Client, Config, JobGroups, LivePeer, Mesh, Sample } from "../api/types";
 import { count, duration, names, plural, span } from "../format";
 import type { Change } from "./changes";
 import { groups } from "./mesh";
@@ -16,7 +16,9 @@ export interface Losses {
   /** Time that is covered. */
   windowMs: number;
   dropped: number;
-  /** Whether messages were dropped in the last seconds. */
+  /** Reports to subscribers that messages cannot be recovered. */
+  gaps: number;
+  /** Whether there was a drop or a gap in the last seconds. */
   now: boolean;
 }
 
@@ -57,10 +59,30 @@ export function lossAnswer(sample: Sample | undefined, losses: Losses): Answer {
     return { level: "bad", text: `${plural(Math.abs(sample.ledger.unaccounted), "message")} unaccounted for` };
   }
   const period = losses.windowMs < 10_000 ? "since you opened this page" : `in the last ${span(losses.windowMs)}`;
+  if (losses.gaps > 0) {
+    const dropped = losses.dropped > 0 ? ` and ${plural(losses.dropped, "message")} dropped` : "";
+    return { level: losses.now ? "bad" : "watch", text: `${plural(losses.gaps, "gap")} reported${dropped} ${period}` };
+  }
   if (losses.dropped > 0) {
     return { level: losses.now ? "bad" : "watch", text: `${plural(losses.dropped, "message")} dropped ${period}` };
   }
   return { level: "good", text: `Nothing dropped ${period}` };
+}
+
+export function groupsAnswer({ groups: all, silent_nodes: silent }: JobGroups): Answer {
+  if (silent.length > 0) {
+    return { level: "bad", text: `No answer from ${names(silent, 10)}: the jobs and workers there are not counted` };
+  }
+  const unattended = new Set(all.filter((one) => one.backlog > 0 && one.workers === 0).map((one) => one.group));
+  if (unattended.size > 0) {
+    return { level: "watch", text: `Jobs wait without a worker in ${names([...unattended])}` };
+  }
+  const single = all.reduce((total, one) => total + one.single_copy, 0);
+  if (single > 0) {
+    return { level: "watch", text: `${plural(single, "job")} without a second copy` };
+  }
+  const backlog = all.reduce((total, one) => total + one.backlog, 0);
+  return { level: "good", text: backlog === 0 ? "No job is waiting" : `${plural(backlog, "job")} waiting for a free worker` };
 }
 
 export function speedAnswer(sample: Sample | undefined): Answer {

@@ -35,7 +35,8 @@ export const totals = new Recorder((_: HistorySample) => ALL, {
   published: counter((all) => all.published),
   delivered: counter((all) => all.delivered),
   forwarded: counter((all) => all.forwarded),
-  dropped: counter((all) => all.dropped),
+  dropped: counter((all) => all.dropped - all.superseded),
+  gaps: counter((all) => all.gaps),
   queued: gauge((all) => all.queued),
 });
 export const topicRates = new Recorder((topic: TopicTotals) => topic.topic, {
@@ -67,15 +68,17 @@ export function togglePause(): void {
   });
 }
 
-/** Messages dropped in the recorded minutes. */
+/** Messages dropped and gaps reported in the recorded minutes. */
 export const losses = computed<Losses>(() => {
-  const rates = sample.value === undefined ? [] : totals.series(ALL, "dropped");
+  const drops = sample.value === undefined ? [] : totals.series(ALL, "dropped");
+  const gaps = sample.value === undefined ? [] : totals.series(ALL, "gaps");
   const { times } = totals;
-  const dropped = rates.reduce<number>((total, rate, i) => total + (rate ?? 0) * (times[i]! - (times[i - 1] ?? times[i]!)), 0);
+  const amount = (rates: typeof drops) => Math.round(rates.reduce<number>((total, rate, i) => total + (rate ?? 0) * (times[i]! - (times[i - 1] ?? times[i]!)), 0));
   return {
     windowMs: times.length < 2 ? 0 : (times.at(-1)! - times[0]!) * 1000,
-    dropped: Math.round(dropped),
-    now: rates.slice(-SAMPLES_OF_NOW).some((rate) => (rate ?? 0) > 0),
+    dropped: amount(drops),
+    gaps: amount(gaps),
+    now: [drops, gaps].some((rates) => rates.slice(-SAMPLES_OF_NOW).some((rate) => (rate ?? 0) > 0)),
   };
 });
 
@@ -152,6 +155,8 @@ function onSample(next: Sample): void {
     delivered: sum(ledger.delivered),
     forwarded: sum(ledger.forwarded),
     dropped: sum(ledger.dropped),
+    superseded: ledger.dropped.superseded ?? 0,
+    gaps: sum(next.delivery.gaps),
     queued: sum(ledger.queued),
   });
   topicRates.record(next.at_ms, next.mono_ms, next.topics);

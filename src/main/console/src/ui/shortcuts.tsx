@@ -11,13 +11,14 @@ export function showShortcuts(): void {
   open.value = true;
 }
 
-/** Handles single keys while no field has the focus. `screens` are reached by 1, 2, … 9, 0. */
-export function listen(screens: { id: string }[]): void {
+/** Handles single keys while no field has the focus. */
+export function listen(screens: { id: string; key: string }[]): void {
   addEventListener("keydown", (event) => {
     const target = event.target as HTMLElement;
     if (event.ctrlKey || event.metaKey || event.altKey || target.matches("input, textarea, select") || open.value) {
       return;
     }
+    const screen = screens.find(({ key }) => key === event.key);
     if (event.key === "?") {
       showShortcuts();
     } else if (!enabled.value) {
@@ -26,11 +27,8 @@ export function listen(screens: { id: string }[]): void {
       togglePause();
     } else if (event.key === "/") {
       document.querySelector<HTMLElement>("main input")?.focus();
-    } else if (/^\d$/.test(event.key)) {
-      const screen = screens[(Number(event.key) + 9) % 10];
-      if (screen !== undefined) {
-        location.hash = `#/${screen.id}`;
-      }
+    } else if (screen !== undefined) {
+      location.hash = `#/${screen.id}`;
     } else {
       return;
     }
@@ -38,7 +36,7 @@ export function listen(screens: { id: string }[]): void {
   });
 }
 
-export function Shortcuts({ screens }: { screens: { id: string; title: string }[] }) {
+export function Shortcuts({ screens }: { screens: { id: string; title: string; key: string }[] }) {
   const dialog = useRef<HTMLDialogElement>(null);
   useEffect(() => {
     if (open.value) {
@@ -49,10 +47,10 @@ export function Shortcuts({ screens }: { screens: { id: string; title: string }[
     <dialog ref={dialog} onClose={() => (open.value = false)} aria-labelledby="shortcuts-title">
       <h2 id="shortcuts-title">Keyboard</h2>
       <dl class="keys">
-        {screens.map((screen, i) => (
+        {screens.map((screen) => (
           <div key={screen.id}>
             <dt>
-              <kbd>{(i + 1) % 10}</kbd>
+              <kbd>{screen.key}</kbd>
             </dt>
             <dd>{screen.title}</dd>
           </div>

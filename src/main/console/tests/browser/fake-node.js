@@ -27,10 +27,10 @@ export function startFakeNode(files, { nodes = 3, topics = 12, clients = 5, brok
     const dropped = broken ? Math.floor(seconds() * 7) : 0;
     return {
       published: passed,
-      targets: passed * 2,
+      targets: passed * 3,
       delivered: { local: passed, remote: 0, replay: 0, retained: 0 },
       forwarded: Object.fromEntries(names.slice(1, 3).map((name, i) => [name, i === 0 ? passed - dropped : 0])),
-      dropped: { queue_full: dropped, expired: 0 },
+      dropped: { queue_full: dropped, expired: 0, superseded: passed },
       queued: { subscribers: 0, links: 0, unacknowledged: 0, groups: 0 },
       unaccounted: 0,
       state: "balanced",
@@ -58,11 +58,16 @@ export function startFakeNode(files, { nodes = 3, topics = 12, clients = 5, brok
     },
     topics: () => ({ mono_ms: seconds() * 1000, topics: totals(), others: { published: 0, from_peers: 0, bytes: 0 }, filters: [{ filter: "plant/#", subscriptions: clients, waiting: 0, peers: nodes - 1 }] }),
     config: () => ({ file: "", watching: false, digest: "00", entries: [{ key: "node.name", value: names[0], source: "flag --name" }] }),
+    groups: () => ({
+      groups: [{ group: "resize", filter: "plant/images/#", backlog: 1200, oldest_age_ms: 95_000, running: 8, redelivered: 3, dead_letters: 1, workers: 4, bytes: 610_000, single_copy: broken ? 400 : 0, declared: true }],
+      silent_nodes: broken ? names.slice(1, 3) : [],
+    }),
     "config/differences": () => ({ nodes: names, uncompared: [], differences: [] }),
   };
   const node = (i) => ({ id: ids[i], name: names[i], cluster: "plant", version: "0.1.0", started_at_ms: startedAtMs - 300_000, endpoint: `10.0.0.${i + 1}:5671`, app_port: 5672, protocol: 2 });
   const sample = () => ({
     at_ms: Date.now(), mono_ms: seconds() * 1000, missed: 0, ready: true, reasons: [], ledger: ledger(),
+    delivery: { log_covered_ms: 60_000, recovered: 0, gaps: {}, job_copies: 2 },
     membership: { alive: nodes - 1, suspected: 0, gone: {}, reconnects: 0 }, config_differs: 0,
     peers: others(0).map((i) => ({ ...peer(0, i), name: names[i], queued: 0, forwarded: Math.floor(seconds() * 100) })),
     topics: totals(), others: { published: 0, from_peers: 0, bytes: 0 }, dropped_topics: droppedTopics(), total_clients: clients,

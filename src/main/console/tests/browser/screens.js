@@ -7,6 +7,7 @@ export const SCREENS = [
   { name: "messages", hash: "messages?filter=demo/%23", text: /^demo\// },
   { name: "topics", hash: "topics", text: /^demo/ },
   { name: "clients", hash: "clients", text: /^demo\// },
+  { name: "groups", hash: "groups", text: /^demo\// },
   { name: "explain", hash: "explain?topic=demo/temperature", text: /receivers? for a message on/ },
   { name: "ledger", hash: "ledger", text: /Each published message has/ },
   { name: "config", hash: "config", text: "node.name" },

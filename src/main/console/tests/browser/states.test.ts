@@ -40,6 +40,23 @@ test("a split mesh of 100 nodes, lost messages and a slow receiver are seen at o
   await page.close();
 });
 
+test("superseded messages are no loss", async () => {
+  const { node, page } = await open({});
+  await expect.poll(() => node.sent(), { timeout: 60_000 }).toBeGreaterThan(4);
+  await page.getByText("No message was dropped since this node started.").waitFor();
+  await page.getByRole("heading", { name: /Nothing dropped/ }).waitFor();
+  expect(await page.title()).not.toMatch(/^✕/);
+  await page.close();
+});
+
+test("the groups name the nodes that did not answer", async () => {
+  const { page } = await open({ broken: true });
+  await page.keyboard.press("g");
+  await page.getByText(/No answer from node2.*node3/).waitFor();
+  expect(await page.getByRole("row", { name: /resize/ }).innerText()).toMatch(/1,200[\s\S]*400/);
+  await page.close();
+});
+
 test("a lost connection is reported, the old values stay, and the console connects again", async () => {
   const { node, page } = await open({});
   await page.getByRole("heading", { name: /Whole/ }).waitFor();

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { applicationOf, changeAnswer, lossAnswer, meshAnswer, slowest, speedAnswer } from "../../src/state/answers";
+import { applicationOf, changeAnswer, groupsAnswer, lossAnswer, meshAnswer, slowest, speedAnswer } from "../../src/state/answers";
 import { allChanges, changesBetween } from "../../src/state/changes";
 import { client, meshOf, peer, sampleWith } from "./samples";
 
-const NONE = { windowMs: 300_000, dropped: 0, now: false };
+const NONE = { windowMs: 300_000, dropped: 0, gaps: 0, now: false };
 
 test("the mesh is whole, alone, split or has problems", () => {
   expect(meshAnswer(undefined).level).toBe("unknown");
@@ -17,6 +17,21 @@ test("messages that are dropped now are worse than earlier ones", () => {
   expect(lossAnswer(sampleWith(), NONE)).toEqual({ level: "good", text: "Nothing dropped in the last 5 min" });
   expect(lossAnswer(sampleWith(), { ...NONE, dropped: 12 })).toEqual({ level: "watch", text: "12 messages dropped in the last 5 min" });
   expect(lossAnswer(sampleWith(), { ...NONE, dropped: 12, now: true }).level).toBe("bad");
+});
+
+test("a gap is a loss, also if this node has dropped nothing", () => {
+  expect(lossAnswer(sampleWith(), { ...NONE, gaps: 1, now: true })).toEqual({ level: "bad", text: "1 gap reported in the last 5 min" });
+  expect(lossAnswer(sampleWith(), { ...NONE, gaps: 2, dropped: 3 }).text).toBe("2 gaps reported and 3 messages dropped in the last 5 min");
+});
+
+test("groups need attention without a worker, a second copy or an answer", () => {
+  const group = { group: "mail", filter: "a", backlog: 2, oldest_age_ms: 5, running: 1, redelivered: 0, dead_letters: 0, workers: 1, bytes: 9, single_copy: 0, declared: false };
+  const answer = (changed: object, silent: string[] = []) => groupsAnswer({ groups: [{ ...group, ...changed }], silent_nodes: silent });
+  expect(answer({})).toEqual({ level: "good", text: "2 jobs waiting for a free worker" });
+  expect(answer({ workers: 0, backlog: 0 }).level).toBe("good");
+  expect(answer({ workers: 0 })).toEqual({ level: "watch", text: "Jobs wait without a worker in mail" });
+  expect(answer({ single_copy: 3 })).toEqual({ level: "watch", text: "3 jobs without a second copy" });
+  expect(answer({}, ["node2"]).text).toContain("No answer from node2");
 });
 
 test("an unbalanced ledger is reported before dropped messages", () => {

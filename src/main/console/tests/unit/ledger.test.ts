@@ -22,5 +22,5 @@ test("the lines of the ledger add up to the targets", () => {
 
 test("reasons are listed with their numbers, the most frequent first", () => {
   expect(reasons({ expired: 3, queue_full: 1200, peer_down: 0 })).toBe("1,200 queue full, 3 expired");
-  expect(reasons({ expired: 0 })).toBe("");
+  expect(reasons({ expired: 0, superseded: 5 })).toBe("");
 });

@@ -9,6 +9,7 @@ export function sampleWith(changed: Partial<Sample> = {}): Sample {
     ready: true,
     reasons: [],
     ledger: { published: 0, targets: 0, delivered: {}, forwarded: {}, dropped: {}, queued: {}, unaccounted: 0, state: "balanced" },
+    delivery: { log_covered_ms: 60_000, recovered: 0, gaps: {}, job_copies: 2 },
     membership: { alive: 0, suspected: 0, gone: {}, reconnects: 0 },
     config_differs: 0,
     peers: [],

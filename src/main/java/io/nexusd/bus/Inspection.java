@@ -215,6 +215,7 @@ public final class Inspection {
      *
      * @param nextMember the local member that gets the next message, empty where there is none
      * @param nextNode the node that gets the next message where there is no local member
+     * @param isJob whether the message waits for a free worker, so that there is no next receiver
      */
     public record GroupMatch(
             String group,
@@ -222,7 +223,8 @@ public final class Inspection {
             List<Long> members,
             List<NodeId> nodes,
             Optional<Long> nextMember,
-            Optional<NodeId> nextNode) {
+            Optional<NodeId> nextNode,
+            boolean isJob) {
         public GroupMatch {
             members = List.copyOf(members);
             nodes = List.copyOf(nodes);

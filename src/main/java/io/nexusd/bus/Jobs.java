@@ -1,9 +1,12 @@
 package io.nexusd.bus;
 
 import static io.nexusd.bus.Component.CORE_ROUTING;
+import static io.nexusd.bus.Component.FRONTEND_ADMIN;
 import static io.nexusd.bus.Component.FRONTEND_GRPC;
 
 import io.nexusd.model.Envelope;
+import io.nexusd.model.note.JobNote.Action;
+import io.nexusd.model.note.JobNote.Figures;
 import io.nexusd.model.note.JobNote.Result;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +24,10 @@ public final class Jobs {
     /** Asks whether the groups of a resumed worker have kept their jobs. On a node that has just started, the reply waits for its peers. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
     public static final Query<Resumed, Boolean> CONTINUES = Query.patient("jobs.continues");
+
+    /** Sums the figures of groups over the mesh, and applies the action of an operator on every node. */
+    @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
+    public static final Query<CountGroups, GroupTotals> CENSUS = Query.patient("jobs.census");
 
     private Jobs() {}
 
@@ -56,4 +63,19 @@ public final class Jobs {
 
     /** A worker that has resumed, and whether its session was on this node before. */
     public record Resumed(long handle, boolean wasHere) {}
+
+    /** Selects groups. An empty name or filter stands for any. */
+    public record CountGroups(String name, String filter, Action action) {}
+
+    /**
+     * The groups of the mesh, as they were before the action.
+     *
+     * @param silent the names of the members that did not answer
+     */
+    public record GroupTotals(List<Figures> groups, List<String> silent) {
+        public GroupTotals {
+            groups = List.copyOf(groups);
+            silent = List.copyOf(silent);
+        }
+    }
 }

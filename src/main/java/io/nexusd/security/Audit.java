@@ -124,6 +124,21 @@ public final class Audit {
         }
     }
 
+    /** A caller, who may be anonymous, has purged or deleted a group. */
+    public void droppedJobs(Caller caller, String action, String group, String filter, long jobs) {
+        if (isLogged(Kind.GRANTED, action + " " + caller.principal())) {
+            LOG.warn(
+                    "jobs dropped action={} principal={} by={} from={} group={} filter={} jobs={}",
+                    action,
+                    shown(caller),
+                    by(caller),
+                    caller.address(),
+                    new LogValue(SafeText.excerpt(group)),
+                    new LogValue(SafeText.excerpt(filter)),
+                    jobs);
+        }
+    }
+
     /** An open call or a subscription was ended, because the caller is no longer accepted or has lost a right. */
     public void revoked(Caller caller, Refusal refusal) {
         if (isLogged(Kind.REVOKED, caller.principal())) {

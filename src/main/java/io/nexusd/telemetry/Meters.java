@@ -249,13 +249,13 @@ public final class Meters {
 
     /** Counts messages on a topic that did not reach a target. */
     public void dropped(Dropped reason, String topic, long messages) {
-        if (messages > 0) {
-            dropped(reason, messages);
+        dropped(reason, messages);
+        if (messages > 0 && reason != Dropped.SUPERSEDED) {
             droppedTopics.add(reason, topic, messages);
         }
     }
 
-    /** The dropped messages by topic. */
+    /** The dropped messages by topic, without the superseded ones. */
     public DroppedTopics droppedTopics() {
         return droppedTopics;
     }

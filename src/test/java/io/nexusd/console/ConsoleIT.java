@@ -107,6 +107,7 @@ class ConsoleIT {
         List<TestDaemon> daemons = IntStream.rangeClosed(1, 3)
                 .mapToObj(i -> TestDaemon.onLoopback("node" + i)
                         .environment("NEXUSD_NODE_NAME", "node" + i)
+                        .environment("NEXUSD_JOBS_GROUPS", "archive/demo/temperature")
                         .environment("NEXUSD_MESH_PORT", i == 1 ? String.valueOf(port) : "0")
                         .environment("NEXUSD_PEERS_STATIC", "127.0.0.1:" + port)
                         .environment("NEXUSD_PEERS_RETRY_INTERVAL_MS", "200")

@@ -46,6 +46,7 @@ import picocli.CommandLine.ScopeType;
             Pubsub.class,
             Mesh.class,
             Clients.class,
+            Groups.class,
             Explain.class,
             Debug.class,
             Help.class,

@@ -46,7 +46,8 @@ final class Explain extends Subcommand {
                         List.copyOf(one.getFiltersList())));
         response.getGroupsList().stream()
                 .sorted(Comparator.comparing(ExplainedGroup::getGroup).thenComparing(ExplainedGroup::getFilter))
-                .forEach(one -> table.row("group", one.getNext(), why(one), List.of(one.getFilter())));
+                .forEach(one -> table.row(
+                        "group", one.getJobs() ? one.getGroup() : one.getNext(), why(one), List.of(one.getFilter())));
         if (response.hasRetained()) {
             RetainedInfo retained = response.getRetained();
             table.row(
@@ -80,8 +81,13 @@ final class Explain extends Subcommand {
             members.add(group.getSubscriptionIdsCount() + " here");
         }
         if (group.getNodesCount() > 0) {
-            members.add("others on "
+            members.add((group.getJobs() && members.isEmpty() ? "on " : "others on ")
                     + String.join(", ", group.getNodesList().stream().sorted().toList()));
+        }
+        if (group.getJobs()) {
+            return members.isEmpty()
+                    ? "a job: waits here until the group has a worker"
+                    : "a job for the first free worker (" + String.join(", ", members) + ")";
         }
         return "next in group " + group.getGroup() + " (" + String.join(", ", members) + ")"
                 + (group.getNextIsLocal() && group.getNodesCount() > 0 ? ": local members have priority" : "");

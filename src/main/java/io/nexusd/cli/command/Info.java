@@ -6,6 +6,7 @@ import io.nexusd.cli.render.Output;
 import io.nexusd.cli.render.Table;
 import io.nexusd.cli.render.Text;
 import io.nexusd.proto.admin.ConfigEntry;
+import io.nexusd.proto.admin.DeliveryInfo;
 import io.nexusd.proto.admin.GetConfigRequest;
 import io.nexusd.proto.admin.GetConfigResponse;
 import io.nexusd.proto.admin.GetInfoRequest;
@@ -76,26 +77,37 @@ final class Info extends Subcommand {
 
     private void server() {
         GetInfoResponse info = daemon().admin("GetInfo", GetInfoRequest.getDefaultInstance(), GetInfoResponse.parser());
-        output(Section.SERVER)
-                .fields(new Fields()
-                        .add("name", info.getName())
-                        .add("id", info.getInstanceUuid())
-                        .add("cluster", info.getClusterId())
-                        .add("version", info.getVersion())
-                        .add("state", Cell.state(info.getReady() ? "ready" : "not ready"))
-                        .add("reasons", List.copyOf(info.getReasonsList()))
-                        .add("uptime_ms", Cell.duration(info.getNowMs() - info.getStartedAtMs()))
-                        .add("mesh", info.getMeshEndpoint())
-                        .add("app_port", info.getAppPort())
-                        .add("peers", info.getPeers())
-                        .add("subscriptions", info.getSubscriptions())
-                        .add("topics", info.getTopics())
-                        .add("retained", info.getRetained())
-                        .add("pid", info.getPid())
-                        .add("java", info.getJavaVersion())
-                        .add("system", info.getOs())
-                        .add("config_file", info.getConfigFile())
-                        .add("config_digest", info.getConfigDigest()));
+        Fields fields = new Fields()
+                .add("name", info.getName())
+                .add("id", info.getInstanceUuid())
+                .add("cluster", info.getClusterId())
+                .add("version", info.getVersion())
+                .add("state", Cell.state(info.getReady() ? "ready" : "not ready"))
+                .add("reasons", List.copyOf(info.getReasonsList()))
+                .add("uptime_ms", Cell.duration(info.getNowMs() - info.getStartedAtMs()))
+                .add("mesh", info.getMeshEndpoint())
+                .add("app_port", info.getAppPort())
+                .add("peers", info.getPeers())
+                .add("subscriptions", info.getSubscriptions())
+                .add("topics", info.getTopics())
+                .add("retained", info.getRetained())
+                .add("pid", info.getPid())
+                .add("java", info.getJavaVersion())
+                .add("system", info.getOs())
+                .add("config_file", info.getConfigFile())
+                .add("config_digest", info.getConfigDigest());
+        if (info.hasDelivery()) {
+            DeliveryInfo delivery = info.getDelivery();
+            fields.add("log_covered_ms", Cell.duration(delivery.getLogCoveredDurationMs()))
+                    .add("recovered", delivery.getRecovered())
+                    .add(
+                            "gaps",
+                            delivery.getGapsMap().values().stream()
+                                    .mapToLong(Long::longValue)
+                                    .sum())
+                    .add("job_copies", delivery.getJobCopies());
+        }
+        output(Section.SERVER).fields(fields);
     }
 
     private void stats() {

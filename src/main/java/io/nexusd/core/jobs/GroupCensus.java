@@ -1,5 +1,6 @@
 package io.nexusd.core.jobs;
 
+import io.nexusd.bus.Jobs.GroupTotals;
 import io.nexusd.core.jobs.GroupTable.Group;
 import io.nexusd.core.peers.NotePeers;
 import io.nexusd.model.Capability;
@@ -25,14 +26,7 @@ public final class GroupCensus {
     private static final long TIMEOUT_NS = 2_000_000_000L;
     private static final int MAX_OPEN = 256;
 
-    /**
-     * The groups of the mesh, as they were before the action.
-     *
-     * @param silent the names of the members that did not answer
-     */
-    public record Total(List<Figures> groups, List<String> silent) {}
-
-    private record Open(Map<String, Figures> sums, Set<NodeId> awaited, long untilNs, Consumer<Total> reply) {
+    private record Open(Map<String, Figures> sums, Set<NodeId> awaited, long untilNs, Consumer<GroupTotals> reply) {
         void add(List<Figures> figures) {
             figures.forEach(one -> sums.merge(one.group(), one, Figures::plus));
         }
@@ -51,7 +45,7 @@ public final class GroupCensus {
     }
 
     /** Asks every node. An empty name or filter stands for any. */
-    public void take(String name, String filter, Action action, Consumer<Total> reply) {
+    public void take(String name, String filter, Action action, Consumer<GroupTotals> reply) {
         Census census = new Census(++lastId, name, filter, action);
         Open taking = new Open(
                 new TreeMap<>(),
@@ -96,7 +90,7 @@ public final class GroupCensus {
                     || taking.untilNs() - peers.clock().nowNs() <= 0;
             if (isOver) {
                 taking.reply()
-                        .accept(new Total(
+                        .accept(new GroupTotals(
                                 List.copyOf(taking.sums().values()),
                                 taking.awaited().stream().map(peers::name).toList()));
             }

@@ -86,6 +86,9 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     }
 
     void listen(Bus bus) {
+        bus.answer(
+                Jobs.CENSUS,
+                asked -> notes.ask(reply -> node.census().take(asked.name(), asked.filter(), asked.action(), reply)));
         bus.on(Jobs.REPORTED, reported -> {
             node.onReported(reported);
             notes.wake();
@@ -147,6 +150,11 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
                     admission == Admission.UNATTENDED);
         }
         return distinct.size();
+    }
+
+    /** Those of these groups that get a job of their own. */
+    List<String> distinct(List<String> groups) {
+        return node.intake().distinct(groups);
     }
 
     /** Reports the outcomes of the jobs of a batch under its receipt. */

@@ -109,7 +109,7 @@ public final class RouterVerticle extends VerticleBase {
         LocalSubscriptions subscriptions =
                 new LocalSubscriptions(vertx, bus, meters, routes, retained, localDelivery, replay.node()::start, jobs);
         subscriptions.listen();
-        new RoutingInspector(vertx, routes, subscriptions.interest(), history, retainedStore).answerOn(bus, tap);
+        new RoutingInspector(vertx, routes, subscriptions.interest(), history, retainedStore, jobs).answerOn(bus, tap);
 
         groupMessages = new GroupMessages(
                 vertx,

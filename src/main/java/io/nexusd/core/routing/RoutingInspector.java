@@ -20,6 +20,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Answers the queries about the state and the decisions of the router. Read-only, except that a query of a topic makes it the most recently
@@ -31,13 +32,21 @@ final class RoutingInspector {
     private final Interest interest;
     private final History history;
     private final RetainedStore retained;
+    private final JobService jobs;
 
-    RoutingInspector(Vertx vertx, RouteTable routes, Interest interest, History history, RetainedStore retained) {
+    RoutingInspector(
+            Vertx vertx,
+            RouteTable routes,
+            Interest interest,
+            History history,
+            RetainedStore retained,
+            JobService jobs) {
         this.vertx = vertx;
         this.routes = routes;
         this.interest = interest;
         this.history = history;
         this.retained = retained;
+        this.jobs = jobs;
     }
 
     /** Registers the handlers of the queries. */
@@ -65,8 +74,13 @@ final class RoutingInspector {
         List<PeerMatch> peers = route.peers().stream()
                 .map(id -> new PeerMatch(id, matching(routes.interestOf(id), topic)))
                 .toList();
-        List<GroupMatch> groups =
-                route.sharedFilters().stream().map(this::group).toList();
+        List<String> pulled = jobs.groupsOf(topic);
+        List<GroupMatch> groups = Stream.concat(
+                        route.sharedFilters().stream()
+                                .filter(text -> !pulled.contains(text))
+                                .map(text -> group(text, false)),
+                        jobs.distinct(pulled).stream().map(text -> group(text, true)))
+                .toList();
         return new Explanation(
                 subscriptions,
                 peers,
@@ -75,7 +89,7 @@ final class RoutingInspector {
                 routes.peers().size());
     }
 
-    private GroupMatch group(String text) {
+    private GroupMatch group(String text, boolean isJob) {
         SharedFilter shared = SharedFilter.of(text).orElseThrow();
         GroupAssignment groups = routes.groups();
         return new GroupMatch(
@@ -83,8 +97,9 @@ final class RoutingInspector {
                 shared.filter(),
                 groups.members(text),
                 groups.nodes(text),
-                groups.nextMember(text),
-                groups.nextNode(text));
+                isJob ? Optional.empty() : groups.nextMember(text),
+                isJob ? Optional.empty() : groups.nextNode(text),
+                isJob);
     }
 
     private static List<String> matching(Collection<String> filters, String topic) {

@@ -6,9 +6,11 @@ import static io.nexusd.security.Requirement.INSPECT;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
 import io.nexusd.frontend.admin.inspect.Inspector;
+import io.nexusd.proto.admin.DeleteGroupRequest;
 import io.nexusd.proto.admin.ExplainRequest;
 import io.nexusd.proto.admin.GetClientsRequest;
 import io.nexusd.proto.admin.GetConfigRequest;
+import io.nexusd.proto.admin.GetGroupsRequest;
 import io.nexusd.proto.admin.GetInfoRequest;
 import io.nexusd.proto.admin.GetMemoryRequest;
 import io.nexusd.proto.admin.GetMeshConfigRequest;
@@ -20,6 +22,7 @@ import io.nexusd.proto.admin.GetStatsRequest;
 import io.nexusd.proto.admin.GetTopicsRequest;
 import io.nexusd.proto.admin.GetTrafficRequest;
 import io.nexusd.proto.admin.LogLevelRequest;
+import io.nexusd.proto.admin.PurgeGroupRequest;
 import io.nexusd.proto.admin.SleepRequest;
 import io.nexusd.proto.admin.WatchRequest;
 import io.nexusd.security.Access;
@@ -47,6 +50,7 @@ public final class AdminCalls {
     private final Meters meters;
     private final Supplier<Access> access;
     private final Watchers watchers;
+    private final Audit audit;
 
     /**
      * Creates the methods of one node.
@@ -59,6 +63,7 @@ public final class AdminCalls {
         this.vertx = vertx;
         this.bus = bus;
         this.meters = meters;
+        this.audit = audit;
         this.watchers = new Watchers(bus, access, audit);
     }
 
@@ -68,7 +73,9 @@ public final class AdminCalls {
      * @param readiness the readiness as that event loop knows it
      */
     public List<GrpcMethod> unary(Supplier<ReadinessChanged> readiness) {
-        AdminService queries = new AdminService(vertx, bus, new Inspector(vertx, bus, meters, readiness), access);
+        Inspector inspector = new Inspector(vertx, bus, meters, readiness);
+        AdminService queries = new AdminService(vertx, bus, inspector, access);
+        GroupCalls groups = new GroupCalls(bus, inspector, access, audit);
         GrpcService admin = new GrpcService(ServiceNames.ADMIN, Loop.CONNECTION, settings -> MAX_REQUEST_BYTES, false);
         return List.of(
                 admin.unary("GetInfo", INSPECT, GetInfoRequest.parser(), queries::getInfo),
@@ -85,6 +92,9 @@ public final class AdminCalls {
                 admin.unary("GetRetained", INSPECT, GetRetainedRequest.parser(), queries::getRetained),
                 admin.unary("Explain", INSPECT, ExplainRequest.parser(), queries::explain),
                 admin.unary("GetTraffic", INSPECT, GetTrafficRequest.parser(), queries::getTraffic),
+                admin.unary("GetGroups", INSPECT, GetGroupsRequest.parser(), groups::list),
+                admin.unary("PurgeGroup", ADMINISTER, PurgeGroupRequest.parser(), groups::purge),
+                admin.unary("DeleteGroup", ADMINISTER, DeleteGroupRequest.parser(), groups::delete),
                 admin.unary("GetObject", INSPECT, GetObjectRequest.parser(), queries::getObject));
     }
 

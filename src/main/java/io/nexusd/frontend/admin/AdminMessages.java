@@ -9,6 +9,7 @@ import io.nexusd.bus.Inspection.Subscriptions;
 import io.nexusd.bus.LogControl.LevelInForce;
 import io.nexusd.bus.Membership.PeerView;
 import io.nexusd.frontend.admin.inspect.ConfigDifference;
+import io.nexusd.frontend.admin.inspect.DeliveryStatus;
 import io.nexusd.frontend.admin.inspect.FilterInterest;
 import io.nexusd.frontend.admin.inspect.MemberConfig;
 import io.nexusd.frontend.admin.inspect.MemoryUse;
@@ -23,6 +24,7 @@ import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.admin.Client;
 import io.nexusd.proto.admin.ConfigEntry;
+import io.nexusd.proto.admin.DeliveryInfo;
 import io.nexusd.proto.admin.ExplainResponse;
 import io.nexusd.proto.admin.ExplainedGroup;
 import io.nexusd.proto.admin.ExplainedPeer;
@@ -53,7 +55,7 @@ import java.util.List;
 final class AdminMessages {
     private AdminMessages() {}
 
-    static GetInfoResponse info(NodeStatus node, Holdings holdings, Effective effective) {
+    static GetInfoResponse info(NodeStatus node, Holdings holdings, Effective effective, DeliveryStatus delivery) {
         NodeIdentity self = node.self();
         return GetInfoResponse.newBuilder()
                 .setInstanceUuid(self.id().value())
@@ -75,6 +77,11 @@ final class AdminMessages {
                 .setOs(node.process().os())
                 .setConfigFile(effective.file())
                 .setConfigDigest(effective.digest())
+                .setDelivery(DeliveryInfo.newBuilder()
+                        .setLogCoveredDurationMs(delivery.logCoveredMs())
+                        .setRecovered(delivery.recovered())
+                        .putAllGaps(delivery.gaps())
+                        .setJobCopies(delivery.jobCopies()))
                 .build();
     }
 
@@ -282,6 +289,7 @@ final class AdminMessages {
                         .addAllSubscriptionIds(group.subscriptions())
                         .addAllNodes(group.nodes())
                         .setNext(group.next())
+                        .setJobs(group.isJob())
                         .setNextIsLocal(group.isNextLocal())));
         receivers.retained().ifPresent(envelope -> response.setRetained(retained(envelope)));
         return response.build();

@@ -79,11 +79,12 @@ final class AdminService {
         Future<Holdings> holdings = inspector.holdings();
         Future<Effective> configuration = inspector.configuration();
         return Future.all(node, holdings, configuration)
-                .map(all -> AdminMessages.info(node.result(), holdings.result(), configuration.result()));
+                .map(all -> AdminMessages.info(
+                        node.result(), holdings.result(), configuration.result(), inspector.delivery()));
     }
 
     Future<GetStatsResponse> getStats(Caller caller, GetStatsRequest request) {
-        return inspector.meters().map(AdminMessages::stats);
+        return seenBy(caller).meters().map(AdminMessages::stats);
     }
 
     Future<GetMemoryResponse> getMemory(Caller caller, GetMemoryRequest request) {

@@ -64,7 +64,11 @@ final class HttpViews {
         List.of("/livez", "/healthz", "/health").forEach(path -> add(path, NONE, (model, parameters) -> live()));
         List.of("/readyz", "/ready").forEach(path -> add(path, NONE, (model, parameters) -> ready()));
         add("/metrics", METRICS, (model, parameters) -> metrics());
-        add("/varz", VIEW, (model, parameters) -> render(model.node(), node -> views().node(node, model.ledger())));
+        add(
+                "/varz",
+                VIEW,
+                (model, parameters) ->
+                        render(model.node(), node -> views().node(node, model.ledger(), model.delivery())));
         add("/peerz", VIEW, (model, parameters) -> render(model.peers(), views()::peers));
         add("/subz", VIEW, (model, parameters) -> render(model.subscriptions(), views()::subscriptions));
         add("/configz", VIEW, (model, parameters) -> render(model.configuration(), views()::configuration));

@@ -6,6 +6,7 @@ import io.nexusd.bus.Inspection.Subscriptions;
 import io.nexusd.bus.Inspection.TopicTraffic;
 import io.nexusd.bus.Inspection.Traffic;
 import io.nexusd.bus.Membership.PeerView;
+import io.nexusd.frontend.admin.inspect.DeliveryStatus;
 import io.nexusd.frontend.admin.inspect.Ledger;
 import io.nexusd.frontend.admin.inspect.MeshView;
 import io.nexusd.frontend.admin.inspect.NodeStatus;
@@ -40,7 +41,7 @@ final class JsonViews {
         this.nowMs = nowMs;
     }
 
-    JsonObject node(NodeStatus node, Ledger ledger) {
+    JsonObject node(NodeStatus node, Ledger ledger, DeliveryStatus delivery) {
         return identity(node.self())
                 .put("uptime_ms", node.process().uptimeMs())
                 .put("pid", node.process().pid())
@@ -51,6 +52,7 @@ final class JsonViews {
                 .put("ready", node.readiness().ready())
                 .put("reasons", new JsonArray(node.readiness().reasons()))
                 .put("handler_failures", node.handlerFailures())
+                .put("delivery", JsonRenderer.delivery(delivery))
                 .put("ledger", JsonRenderer.ledger(ledger));
     }
 

@@ -93,6 +93,7 @@ class CompletionTest {
                         "PUBSUB",
                         "MESH",
                         "CLIENT",
+                        "GROUPS",
                         "EXPLAIN",
                         "DEBUG",
                         "HELP",

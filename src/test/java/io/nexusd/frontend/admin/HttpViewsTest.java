@@ -163,7 +163,8 @@ class HttpViewsTest {
                                 List.of(11L),
                                 List.of(identity(2).id(), removed),
                                 Optional.of(11L),
-                                Optional.empty())),
+                                Optional.empty(),
+                                false)),
                         Optional.empty(),
                         4)));
         HttpAnswer answer = get("/explainz", Map.of("topic", "a/b"), true);

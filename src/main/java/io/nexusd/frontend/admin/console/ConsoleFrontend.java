@@ -91,6 +91,7 @@ public final class ConsoleFrontend {
                         .answer("GET", "/retained", INSPECT, node::retained)
                         .answer("DELETE", "/retained", INSPECT, publisher::clearRetained)
                         .answer("GET", "/clients", INSPECT, node::clients)
+                        .answer("GET", "/groups", INSPECT, mesh::groups)
                         .answer("GET", "/explain", INSPECT, node::explain)
                         .answer("GET", "/ledger", INSPECT, node::ledger)
                         .answer("GET", "/config", INSPECT, node::configuration)

@@ -4,6 +4,7 @@ import io.nexusd.bus.Inspection.Subscriptions;
 import io.nexusd.bus.Inspection.Traffic;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
 import io.nexusd.bus.Membership.PeerView;
+import io.nexusd.frontend.admin.inspect.DeliveryStatus;
 import io.nexusd.frontend.admin.inspect.Ledger;
 import io.nexusd.frontend.admin.inspect.MembershipCounts;
 import io.nexusd.frontend.admin.inspect.PeerTable;
@@ -29,6 +30,7 @@ record LiveSample(
         ReadinessChanged readiness,
         Ledger ledger,
         LedgerShape.State state,
+        DeliveryStatus delivery,
         MembershipCounts membership,
         PeerTable peers,
         Traffic traffic,
@@ -49,6 +51,7 @@ record LiveSample(
                 .put("ready", readiness.ready())
                 .put("reasons", new JsonArray(readiness.reasons()))
                 .put("ledger", LedgerShape.of(ledger, state))
+                .put("delivery", JsonRenderer.delivery(delivery))
                 .put(
                         "membership",
                         JsonRenderer.counts(membership.members())
@@ -93,6 +96,8 @@ record LiveSample(
                 .put("delivered", sum(ledger.delivered().values()))
                 .put("forwarded", sum(ledger.forwarded().values()))
                 .put("dropped", sum(ledger.dropped().values()))
+                .put("superseded", ledger.dropped().getOrDefault("superseded", 0L))
+                .put("gaps", sum(delivery.gaps().values()))
                 .put("queued", sum(ledger.queued().values()));
     }
 

@@ -44,6 +44,7 @@ final class LiveSampler {
                     inspector.readiness(),
                     ledger,
                     judge(ledger),
+                    inspector.delivery(),
                     inspector.membership(),
                     peers.result(),
                     busiestFirst(traffic.result()),

@@ -2,28 +2,34 @@ package io.nexusd.frontend.admin.console;
 
 import static io.nexusd.frontend.admin.console.Shapes.putList;
 
+import io.nexusd.bus.Jobs.GroupTotals;
 import io.nexusd.frontend.admin.inspect.ConfigDifference;
 import io.nexusd.frontend.admin.inspect.Inspector;
 import io.nexusd.frontend.admin.inspect.MemberConfig;
 import io.nexusd.frontend.admin.inspect.MeshReport;
 import io.nexusd.frontend.admin.inspect.MeshView;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.SharedFilter;
+import io.nexusd.model.note.JobNote.Figures;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The requests of the API that ask other nodes. Requests within a few seconds share an answer, which contains no topics. */
+/** The requests of the API that ask other nodes. Requests within a few seconds share an answer, of which each caller gets what it may see. */
 final class MeshQueries {
     private record Mesh(MeshReport report, long atMs) {}
 
     private final CachedAnswer<Mesh> mesh;
     private final CachedAnswer<JsonObject> differences;
+    private final CachedAnswer<GroupTotals> groups;
 
     MeshQueries(Inspector inspector) {
+        groups = new CachedAnswer<>(inspector::groups);
         mesh = new CachedAnswer<>(
                 () -> inspector.mesh().map(views -> new Mesh(MeshReport.of(views), System.currentTimeMillis())));
         differences = new CachedAnswer<>(
@@ -37,6 +43,33 @@ final class MeshQueries {
 
     Future<JsonObject> differences(ApiRequest request) {
         return differences.get();
+    }
+
+    Future<JsonObject> groups(ApiRequest request) {
+        return groups.get().map(request.visible()::ofGroups).map(totals -> {
+            // If the list is cut, it keeps the groups that need attention.
+            List<Figures> sorted = totals.groups().stream()
+                    .sorted(Comparator.comparingLong(Figures::waiting).reversed())
+                    .toList();
+            return putList(new JsonObject(), "groups", sorted, MeshQueries::group)
+                    .put("silent_nodes", new JsonArray(totals.silent()));
+        });
+    }
+
+    private static JsonObject group(Figures figures) {
+        SharedFilter shared = SharedFilter.of(figures.group()).orElseThrow();
+        return new JsonObject()
+                .put("group", shared.group())
+                .put("filter", shared.filter())
+                .put("backlog", figures.waiting())
+                .put("oldest_age_ms", figures.oldestAgeMs())
+                .put("running", figures.running())
+                .put("redelivered", figures.redelivered())
+                .put("dead_letters", figures.deadLetters())
+                .put("workers", figures.workers())
+                .put("bytes", figures.bytes())
+                .put("single_copy", figures.singleCopy())
+                .put("declared", figures.isDeclared());
     }
 
     private static JsonObject mesh(MeshReport report, long atMs, boolean withViews) {

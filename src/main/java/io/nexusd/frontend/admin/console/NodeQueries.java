@@ -47,7 +47,9 @@ final class NodeQueries {
     Future<JsonObject> node(ApiRequest request) {
         Future<NodeStatus> node = inspector.node();
         Future<MemoryUse> memory = inspector.memory();
-        return Future.all(node, memory).map(all -> node(node.result(), memory.result()));
+        return Future.all(node, memory)
+                .map(all -> node(node.result(), memory.result())
+                        .put("delivery", JsonRenderer.delivery(inspector.delivery())));
     }
 
     private static JsonObject node(NodeStatus node, MemoryUse memory) {

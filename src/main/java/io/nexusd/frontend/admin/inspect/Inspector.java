@@ -12,6 +12,8 @@ import io.nexusd.bus.Inspection.SubscriptionStatus;
 import io.nexusd.bus.Inspection.Subscriptions;
 import io.nexusd.bus.Inspection.TopicHoldings;
 import io.nexusd.bus.Inspection.Traffic;
+import io.nexusd.bus.Jobs;
+import io.nexusd.bus.Jobs.GroupTotals;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Membership.PeerView;
@@ -19,6 +21,7 @@ import io.nexusd.bus.Membership.Peers;
 import io.nexusd.frontend.admin.inspect.InspectionException.Reason;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Topic;
+import io.nexusd.model.note.JobNote.Action;
 import io.nexusd.telemetry.DroppedTopics.DroppedOnTopic;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
@@ -99,12 +102,23 @@ public final class Inspector {
         return MembershipCounts.read(meters.registry());
     }
 
+    public DeliveryStatus delivery() {
+        return DeliveryStatus.read(meters.registry());
+    }
+
+    /** The acknowledged groups, each summed over the mesh. */
+    public Future<GroupTotals> groups() {
+        return bus.request(Jobs.CENSUS, new Jobs.CountGroups("", "", Action.NONE))
+                .map(visible::ofGroups);
+    }
+
     public ReadinessChanged readiness() {
         return readiness.get();
     }
 
     public Future<List<MeterValue>> meters() {
-        return vertx.executeBlocking(() -> MeterValue.readAll(meters.registry()));
+        return vertx.executeBlocking(() -> MeterValue.readAll(meters.registry()))
+                .map(visible::ofMeters);
     }
 
     public Future<MemoryUse> memory() {

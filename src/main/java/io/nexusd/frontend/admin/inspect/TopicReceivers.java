@@ -38,6 +38,7 @@ public record TopicReceivers(
      * @param nodes names of the other nodes with members
      * @param next the id or the name of the next receiver, empty when there is none
      * @param isNextLocal whether the next receiver is a subscription of this node
+     * @param isJob whether the message waits for a free worker, so that there is no next receiver
      */
     public record Group(
             String group,
@@ -45,7 +46,8 @@ public record TopicReceivers(
             List<String> subscriptions,
             List<String> nodes,
             String next,
-            boolean isNextLocal) {}
+            boolean isNextLocal,
+            boolean isJob) {}
 
     /** The names behind the handles and ids of an explanation. */
     private record Names(Map<Long, SubscriptionStatus> subscriptions, Map<NodeId, PeerView> peers) {
@@ -96,6 +98,7 @@ public record TopicReceivers(
                         .map(names::of)
                         .or(() -> match.nextNode().map(names::of))
                         .orElse(""),
-                match.nextMember().isPresent());
+                match.nextMember().isPresent(),
+                match.isJob());
     }
 }

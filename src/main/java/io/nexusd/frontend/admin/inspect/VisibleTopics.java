@@ -3,7 +3,9 @@ package io.nexusd.frontend.admin.inspect;
 import io.nexusd.bus.Inspection.RetainedPage;
 import io.nexusd.bus.Inspection.Subscriptions;
 import io.nexusd.bus.Inspection.Traffic;
+import io.nexusd.bus.Jobs.GroupTotals;
 import io.nexusd.bus.Membership.PeerView;
+import io.nexusd.model.SharedFilter;
 import io.nexusd.security.Access;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.DroppedTopics.DroppedOnTopic;
@@ -65,6 +67,21 @@ public final class VisibleTopics {
 
     public List<DroppedOnTopic> ofDropped(List<DroppedOnTopic> all) {
         return all.stream().filter(one -> isVisible.test(one.topic())).toList();
+    }
+
+    public GroupTotals ofGroups(GroupTotals all) {
+        return new GroupTotals(
+                all.groups().stream().filter(one -> isVisible.test(one.group())).toList(), all.silent());
+    }
+
+    /** The meters without those of hidden groups. */
+    List<MeterValue> ofMeters(List<MeterValue> all) {
+        return all.stream()
+                .filter(one -> !one.labels().containsKey("filter")
+                        || isVisible.test(new SharedFilter(
+                                        one.labels().get("group"), one.labels().get("filter"))
+                                .interest()))
+                .toList();
     }
 
     RetainedPage of(RetainedPage page) {

@@ -2,6 +2,7 @@ package io.nexusd.frontend.admin.json;
 
 import io.nexusd.bus.Configuration.Effective;
 import io.nexusd.bus.Inspection.TopicTraffic;
+import io.nexusd.frontend.admin.inspect.DeliveryStatus;
 import io.nexusd.frontend.admin.inspect.Ledger;
 import io.nexusd.frontend.admin.inspect.StateNames;
 import io.nexusd.frontend.admin.inspect.TopicReceivers;
@@ -91,12 +92,24 @@ public final class JsonRenderer {
         });
         putList(json, "groups", receivers.groups(), one -> {
             JsonObject group = new JsonObject().put("group", one.group()).put("filter", one.filter());
+            if (one.isJob()) {
+                group.put("jobs", true);
+            }
             putList(group, "subscriptions", one.subscriptions(), id -> id);
             return putList(group, "nodes", one.nodes(), name -> name)
                     .put("next", one.next())
                     .put("next_is_local", one.isNextLocal());
         });
         return json.put("peers_if_retained", receivers.members());
+    }
+
+    /** Renders how well a node protects messages. */
+    public static JsonObject delivery(DeliveryStatus delivery) {
+        return new JsonObject()
+                .put("log_covered_ms", delivery.logCoveredMs())
+                .put("recovered", delivery.recovered())
+                .put("gaps", counts(delivery.gaps()))
+                .put("job_copies", delivery.jobCopies());
     }
 
     /** Adds the state of the configuration, without its file and its keys. */

@@ -1,0 +1,170 @@
+package io.nexusd.cli.command;
+
+import io.nexusd.cli.CliException;
+import io.nexusd.cli.render.Cell;
+import io.nexusd.cli.render.Table;
+import io.nexusd.cli.render.Text;
+import io.nexusd.proto.admin.DeleteGroupRequest;
+import io.nexusd.proto.admin.DeleteGroupResponse;
+import io.nexusd.proto.admin.GetGroupsRequest;
+import io.nexusd.proto.admin.GetGroupsResponse;
+import io.nexusd.proto.admin.JobGroup;
+import io.nexusd.proto.admin.PurgeGroupRequest;
+import io.nexusd.proto.admin.PurgeGroupResponse;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** The commands on the acknowledged groups of the mesh. */
+@Command(
+        name = "GROUPS",
+        description = "The acknowledged groups of the mesh and their jobs. Default: LIST.",
+        subcommands = {Groups.ListAll.class, Groups.Purge.class, Groups.Delete.class})
+final class Groups implements CommandGroup {
+    @Override
+    public String defaultCommand() {
+        return "LIST";
+    }
+
+    private static String noAnswer(List<String> nodes) {
+        return "no answer from " + Text.safe(String.join(", ", nodes));
+    }
+
+    /** Lists the groups. */
+    @Command(name = "LIST", description = "Lists the groups with their jobs and workers, summed over the mesh.")
+    static final class ListAll extends Subcommand {
+        @Override
+        void run() {
+            GetGroupsResponse response =
+                    daemon().admin("GetGroups", GetGroupsRequest.getDefaultInstance(), GetGroupsResponse.parser());
+            Table table = new Table(
+                    "group",
+                    "filter",
+                    "backlog",
+                    "oldest_age_ms=oldest",
+                    "running",
+                    "workers",
+                    "redelivered",
+                    "dead_letters",
+                    "single_copy",
+                    "bytes=size",
+                    "declared");
+            for (JobGroup group : response.getGroupsList()) {
+                table.row(
+                        group.getName(),
+                        group.getFilter(),
+                        group.getBacklog(),
+                        Cell.duration(group.getOldestAgeMs()),
+                        group.getRunning(),
+                        group.getWorkers(),
+                        group.getRedelivered(),
+                        group.getDeadLetters(),
+                        group.getSingleCopy(),
+                        Cell.bytes(group.getBytes()),
+                        group.getDeclared());
+            }
+            if (!table.isEmpty() || output().isJson()) {
+                output().table(table);
+            } else {
+                output().line("There is no acknowledged group.");
+            }
+            long single = response.getGroupsList().stream()
+                    .mapToLong(JobGroup::getSingleCopy)
+                    .sum();
+            if (single > 0) {
+                output().note(Text.count(single, "job")
+                        + " without a second copy, which needs another node and jobs.standby");
+            }
+            if (response.getSilentNodesCount() > 0) {
+                output().note(noAnswer(response.getSilentNodesList()) + "; the jobs and workers there are not counted");
+            }
+        }
+    }
+
+    /** A command that drops jobs. */
+    abstract static class Change extends Subcommand {
+        @Parameters(index = "0", paramLabel = "name", description = "The name of the group.")
+        String name;
+
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "filter",
+                description = "One of its filters, as GROUPS lists it. Default: all.")
+        private String filter;
+
+        /** The filter of the request. An unset variable of a script must not select all filters. */
+        String filter() {
+            if (filter != null && filter.isEmpty()) {
+                throw new CliException(
+                        CliException.USAGE, "filter is empty; name one, or omit it for all filters of the group");
+            }
+            return filter == null ? "" : filter;
+        }
+
+        void requireAnswers(List<String> silent) {
+            if (!silent.isEmpty()) {
+                output().flush();
+                throw new CliException(
+                        CliException.TIMED_OUT,
+                        noAnswer(silent) + "; the jobs there may remain, so check GROUPS later");
+            }
+        }
+    }
+
+    /** Drops the backlog of a group. */
+    @Command(name = "PURGE", description = "Drops the waiting jobs of a group on all nodes.")
+    static final class Purge extends Change {
+        @Override
+        void run() {
+            PurgeGroupRequest request = PurgeGroupRequest.newBuilder()
+                    .setName(name)
+                    .setFilter(filter())
+                    .build();
+            PurgeGroupResponse response = daemon().admin("PurgeGroup", request, PurgeGroupResponse.parser());
+            Table table = new Table("group", "filter", "dropped", "running");
+            response.getGroupsList()
+                    .forEach(group ->
+                            table.row(group.getName(), group.getFilter(), group.getBacklog(), group.getRunning()));
+            output().table(table);
+            requireAnswers(response.getSilentNodesList());
+        }
+    }
+
+    /** Ends a group. */
+    @Command(name = "DELETE", description = "Drops all jobs of a group on all nodes, and ends it if it is unused.")
+    static final class Delete extends Change {
+        @Override
+        void run() {
+            DeleteGroupRequest request = DeleteGroupRequest.newBuilder()
+                    .setName(name)
+                    .setFilter(filter())
+                    .build();
+            DeleteGroupResponse response = daemon().admin("DeleteGroup", request, DeleteGroupResponse.parser());
+            Table table = new Table("group", "filter", "dropped", "ended");
+            for (JobGroup group : response.getGroupsList()) {
+                boolean remains = group.getWorkers() > 0 || group.getDeclared();
+                // A node that did not answer may have workers.
+                boolean isKnown = remains || response.getSilentNodesCount() == 0;
+                table.row(
+                        group.getName(),
+                        group.getFilter(),
+                        group.getBacklog() + group.getRunning(),
+                        isKnown ? !remains : null);
+            }
+            output().table(table);
+            for (JobGroup group : response.getGroupsList()) {
+                String remains = Text.safe(
+                        "'" + group.getName() + "' on '" + group.getFilter() + "' remains and gets new jobs: ");
+                if (group.getWorkers() > 0) {
+                    output().note(remains + "stop its " + Text.count(group.getWorkers(), "worker")
+                            + ", then delete it again");
+                }
+                if (group.getDeclared()) {
+                    output().note(remains + "remove it from jobs.groups on all nodes, then delete it again");
+                }
+            }
+            requireAnswers(response.getSilentNodesList());
+        }
+    }
+}
