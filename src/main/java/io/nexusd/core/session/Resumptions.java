@@ -110,23 +110,27 @@ final class Resumptions {
                 wantsRetained || request.recovery() == GapRecovery.REPLAY);
         lifecycle
                 .route(session)
-                .compose(subscribed -> request.position().isPresent()
-                        ? Future.succeededFuture(request.replayedFrom())
-                        : bookmarks.find(caller, request).map(found -> found.map(ReplayNote.Bookmark::position)))
-                .onSuccess(position -> {
-                    if (session.catchUp().hasPosition() && (session.sink() == sink || session.sink() == null)) {
-                        // At once, so that the position outlasts a stream that breaks meanwhile.
-                        position.ifPresent(found -> session.catchUp().moveTo(found, true));
-                    }
-                    start(
-                            new ResumeDecision(session, request, false, meters),
-                            sink,
-                            position,
-                            options.isShared()
-                                    ? Future.succeededFuture(NOTHING_REPLAYED)
-                                    : bus.request(Interests.REPLAY, replay));
+                .compose(subscribed -> {
+                    // Before the search, which can take seconds: the history holds less of that time than the queue.
+                    Future<Replayed> replayed = options.isShared()
+                            ? Future.succeededFuture(NOTHING_REPLAYED)
+                            : bus.request(Interests.REPLAY, replay);
+                    return position(caller, request).onSuccess(position -> {
+                        if (session.catchUp().hasPosition() && (session.sink() == sink || session.sink() == null)) {
+                            // At once, so that the position outlasts a stream that breaks meanwhile.
+                            position.ifPresent(found -> session.catchUp().moveTo(found, true));
+                        }
+                        start(new ResumeDecision(session, request, false, meters), sink, position, replayed);
+                    });
                 })
                 .onFailure(e -> sink.end(EndReason.NOT_READY));
+    }
+
+    /** The position that the request states, or else the one that a drain has left for it. */
+    private Future<Optional<Position>> position(Caller caller, ResumeOptions request) {
+        return request.position().isPresent()
+                ? Future.succeededFuture(request.replayedFrom())
+                : bookmarks.find(caller, request).map(found -> found.map(ReplayNote.Bookmark::position));
     }
 
     private void start(
