@@ -29,6 +29,8 @@ final class Origin {
     long changedNs;
     /** Until then, subscriptions hold back newer messages, because its log will probably come within reach. */
     long expectedUntilNs;
+    /** Until then, another fetched retained message of it is no news. */
+    long checkedUntilNs;
 
     boolean isOlder;
     /** Whether it fell silent on an open connection, so that it may have published on topics that it could not announce. */
@@ -44,6 +46,7 @@ final class Origin {
         this.id = id;
         changedNs = nowNs;
         expectedUntilNs = nowNs;
+        checkedUntilNs = nowNs;
     }
 
     /** A number that its messages are taken not to exceed; the largest one while it runs. */

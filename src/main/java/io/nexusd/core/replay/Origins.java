@@ -29,6 +29,7 @@ import java.util.function.Consumer;
 final class Origins {
     private static final int MAX_ORIGINS = 8192;
     private static final int MAX_UNKNOWN = 16;
+    private static final long CHECK_INTERVAL_NS = 1_000_000_000L;
 
     private final NotePeers peers;
     private final MeshClock clock;
@@ -194,6 +195,21 @@ final class Origins {
         interruptions.accept(new Interrupted(origin.id, topics, origin.received, origin.absentSince));
         if (!origin.holders.isEmpty()) {
             origin.absentSince = Long.MAX_VALUE;
+        }
+    }
+
+    /**
+     * A retained message was fetched from a store. Its origin forwards such messages to every member, so it may have removed this node, which
+     * would learn that only from its next greeting.
+     */
+    void onRetainedFetched(String id, String topic) {
+        Origin origin = origins.get(id);
+        if (origin == null || origin == own || origin.isOlder || origin.holders.isEmpty() || origin.sealedAt > 0) {
+            return;
+        }
+        if (origin.topics.add(topic, 1) != null || origin.checkedUntilNs - clock.nowNs() <= 0) {
+            origin.checkedUntilNs = clock.nowNs() + CHECK_INTERVAL_NS;
+            interrupt(origin);
         }
     }
 

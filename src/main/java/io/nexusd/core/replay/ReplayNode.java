@@ -126,6 +126,11 @@ public final class ReplayNode {
         }
     }
 
+    /** To be called before subscriptions get a retained message from the store of a peer, which must not overtake earlier messages. */
+    public void onRetainedFetched(Envelope message) {
+        origins.onRetainedFetched(message.source(), message.topic());
+    }
+
     /** The position of a subscription that begins now. */
     public Position start() {
         return position(clock.next());

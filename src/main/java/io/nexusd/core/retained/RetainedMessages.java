@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +46,7 @@ public final class RetainedMessages implements RetainedPublishes {
     private final RouteTable routes;
     private final RetainedStore store;
     private final RetainedSync sync;
+    private final Consumer<Envelope> beforeFound;
     /** Handles of the subscriptions that get retained messages. */
     private final Set<Long> wanting = new HashSet<>();
     /** Messages that the subscriptions in {@link #wanting} got when they were fetched from a peer. */
@@ -65,9 +67,17 @@ public final class RetainedMessages implements RetainedPublishes {
      * Creates the retained messages of a node and registers the handlers of their queries.
      *
      * @param maxEventBytes maximum size of a message as an event; larger ones of peers are ignored
+     * @param beforeFound gets each fetched message before the subscriptions that want it
      */
     public RetainedMessages(
-            Vertx vertx, Bus bus, Meters meters, RouteTable routes, RetainedStore store, long maxEventBytes) {
+            Vertx vertx,
+            Bus bus,
+            Meters meters,
+            RouteTable routes,
+            RetainedStore store,
+            long maxEventBytes,
+            Consumer<Envelope> beforeFound) {
+        this.beforeFound = beforeFound;
         this.meters = meters;
         this.maxEventBytes = maxEventBytes;
         this.vertx = vertx;
@@ -215,6 +225,9 @@ public final class RetainedMessages implements RetainedPublishes {
             if (wanting.contains(handle)) {
                 receivers.add(handle);
             }
+        }
+        if (!receivers.isEmpty()) {
+            beforeFound.accept(envelope);
         }
         SessionOwner.group(receivers)
                 .forEach((owner, handles) -> bus.publish(

@@ -91,7 +91,8 @@ public final class RouterVerticle extends VerticleBase {
                 meters,
                 routes,
                 retainedStore,
-                EventSize.limit(settings.app().maxPayloadBytes()));
+                EventSize.limit(settings.app().maxPayloadBytes()),
+                fetched -> replay.node().onRetainedFetched(fetched));
         tap = new MessageTap(vertx, bus);
         confirmations =
                 new Confirmations(vertx, bus, self, () -> settings.node().name());
