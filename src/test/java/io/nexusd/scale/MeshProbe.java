@@ -4,6 +4,7 @@ import io.nexusd.model.Endpoint;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.vertx.core.Future;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -26,12 +27,16 @@ final class MeshProbe {
     /** The number of messages that each subscriber should have. */
     private final int[] expected;
 
+    /** The number of messages that each subscriber has missed in a partition. */
+    private final int[] missed;
+
     private int nextNumber;
 
     private MeshProbe(Applications applications, List<Applications.Connection> connections) {
         this.applications = applications;
         this.connections = connections;
         expected = new int[connections.size()];
+        missed = new int[connections.size()];
     }
 
     static MeshProbe connect(Applications applications, List<Endpoint> daemons) {
@@ -88,8 +93,10 @@ final class MeshProbe {
         return tookMs;
     }
 
-    /** Checks that a message of each daemon is delivered exactly once at each daemon. */
+    /** Checks that a message of each daemon, and each that a partition has held back, is delivered exactly once at each daemon. */
     void assertMessagesCross() {
+        Arrays.setAll(expected, i -> expected[i] + missed[i]);
+        Arrays.fill(missed, 0);
         assertMessagesCross(everybody());
     }
 
@@ -136,8 +143,8 @@ final class MeshProbe {
     }
 
     private void publish(List<Integer> publishers, List<Integer> receivers) {
-        for (int receiver : receivers) {
-            expected[receiver] += publishers.size();
+        for (int receiver : everybody()) {
+            (receivers.contains(receiver) ? expected : missed)[receiver] += publishers.size();
         }
         int first = nextNumber;
         nextNumber += publishers.size();
