@@ -643,7 +643,7 @@
               <outputFile>${project.build.directory}/nexusd-bridge.jar</outputFile>
               <transformers combine.children="append">
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <mainClass>io.nexusd.launch.BridgeMain</mainClass>
+                  <mainClass>io.nexusd.bridge.launch.BridgeMain</mainClass>
                   <manifestEntries>
                     <Implementation-Title>NexusD bridge</Implementation-Title>
                     <Implementation-Version>${project.version}</Implementation-Version>
@@ -691,8 +691,6 @@
                   <artifact>io.nexusd:nexusd</artifact>
                   <excludes>
                     <exclude>io/nexusd/bridge/**</exclude>
-                    <exclude>io/nexusd/*/bridge/**</exclude>
-                    <exclude>io/nexusd/*/Bridge*</exclude>
                   </excludes>
                 </filter>
               </filters>

@@ -54,6 +54,17 @@ class ArchitectureRulesTest {
     }
 
     @Test
+    void shouldFindASharedPackageThatKnowsOneAboveIt() throws ClassNotFoundException {
+        assertViolated(ArchitectureTest.CODECS_DO_NOT_KNOW_THE_TRANSPORT, "codec.KnowsACall");
+        assertViolated(ArchitectureTest.TELEMETRY_DOES_NOT_KNOW_THE_BUS, "telemetry.KnowsTheBus");
+    }
+
+    @Test
+    void shouldFindAClassOfTheDaemonThatKnowsTheBridge() throws ClassNotFoundException {
+        assertViolated(ArchitectureTest.THE_DAEMON_DOES_NOT_KNOW_THE_BRIDGE, "core.KnowsTheBridge");
+    }
+
+    @Test
     void shouldFindAReadModelWithAnEncoding() throws ClassNotFoundException {
         assertViolated(ArchitectureTest.READ_MODEL_HAS_NO_ENCODING, "admin.inspect.KnowsJson");
     }

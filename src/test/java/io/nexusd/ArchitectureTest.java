@@ -80,6 +80,31 @@ class ArchitectureTest {
                     "io.nexusd.proto..");
 
     @ArchTest
+    static final ArchRule CODECS_DO_NOT_KNOW_THE_TRANSPORT = noClasses()
+            .that()
+            .resideInAPackage("io.nexusd..codec..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.nexusd.transport..");
+
+    @ArchTest
+    static final ArchRule TELEMETRY_DOES_NOT_KNOW_THE_BUS = noClasses()
+            .that()
+            .resideInAPackage("io.nexusd..telemetry..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.nexusd.bus..");
+
+    /** The jar of the daemon leaves the package out. */
+    @ArchTest
+    static final ArchRule THE_DAEMON_DOES_NOT_KNOW_THE_BRIDGE = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.nexusd.bridge..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.nexusd.bridge..");
+
+    @ArchTest
     static final ArchRule READ_MODEL_HAS_NO_ENCODING = noClasses()
             .that()
             .resideInAPackage("io.nexusd..admin.inspect..")
@@ -183,7 +208,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule NOTHING_DEPENDS_ON_LAUNCH = noClasses()
             .that()
-            .resideOutsideOfPackage("io.nexusd.launch..")
+            .resideOutsideOfPackages("io.nexusd.launch..", "io.nexusd.bridge.launch..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.nexusd.launch..");
@@ -195,6 +220,11 @@ class ArchitectureTest {
             .notDependOnEachOther()
             .ignoreDependency(alwaysTrue(), resideInAnyPackage(SHARED))
             .ignoreDependency(resideInAPackage("io.nexusd.launch.."), resideInAnyPackage(COMPONENTS))
+            // The bridge is a second program, which loads its configuration and starts as the daemon does.
+            .ignoreDependency(resideInAPackage("io.nexusd.bridge.config.."), resideInAPackage("io.nexusd.config.."))
+            .ignoreDependency(
+                    resideInAPackage("io.nexusd.bridge.launch.."),
+                    resideInAnyPackage("io.nexusd.launch..", "io.nexusd.demo.."))
             .ignoreDependency(
                     resideInAPackage("io.nexusd.frontend.."),
                     resideInAnyPackage("io.nexusd.core.session..", "io.nexusd.core.publish.."))

@@ -2,7 +2,7 @@ package io.nexusd.bench;
 
 import io.nexusd.client.NexusdClient;
 import io.nexusd.model.Endpoint;
-import io.nexusd.transport.ClientOptions;
+import io.nexusd.transport.connect.ClientOptions;
 import java.util.List;
 import java.util.Optional;
 

@@ -2,9 +2,9 @@ package io.nexusd.bench;
 
 import io.nexusd.cli.CliException;
 import io.nexusd.model.Endpoint;
-import io.nexusd.transport.ClientOptions;
-import io.nexusd.transport.Connector;
-import io.nexusd.transport.HttpClients;
+import io.nexusd.transport.connect.ClientOptions;
+import io.nexusd.transport.connect.Connector;
+import io.nexusd.transport.connect.HttpClients;
 import io.nexusd.transport.grpc.ClientCall;
 import io.nexusd.transport.grpc.ServiceNames;
 import io.vertx.core.Future;

@@ -1,13 +1,13 @@
 package io.nexusd.bridge;
 
 import io.nexusd.bridge.engine.Engine;
+import io.nexusd.bridge.model.BridgeSettings;
+import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
 import io.nexusd.bridge.route.RetainedRoute;
 import io.nexusd.bridge.route.Route;
 import io.nexusd.bridge.route.RouteStatus;
 import io.nexusd.bridge.route.SinkRoute;
 import io.nexusd.bridge.route.SourceRoute;
-import io.nexusd.model.bridge.BridgeSettings;
-import io.nexusd.model.bridge.BridgeSettings.RouteSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

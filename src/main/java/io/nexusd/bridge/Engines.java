@@ -2,8 +2,8 @@ package io.nexusd.bridge;
 
 import io.nexusd.bridge.engine.Engine;
 import io.nexusd.bridge.kafka.KafkaEngine;
+import io.nexusd.bridge.model.BridgeSettings.EngineSettings;
 import io.nexusd.bridge.nats.NatsEngine;
-import io.nexusd.model.bridge.BridgeSettings.EngineSettings;
 
 /** Creates the engines of the configuration. */
 final class Engines {

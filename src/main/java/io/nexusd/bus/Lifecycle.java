@@ -24,7 +24,7 @@ public final class Lifecycle {
      * mesh listener. The bridge sends it too, without a receiver.
      */
     @Flow(
-            from = {FRONTEND_ADMIN, FRONTEND_GRPC, LAUNCH, MESHAPI},
+            from = {FRONTEND_ADMIN, FRONTEND_GRPC, MESHAPI},
             to = {CORE_ROUTING, FRONTEND_ADMIN, GOSSIP, LAUNCH, SYSTEMD})
     public static final Address<ListenerBound> LISTENER_BOUND = new Address<>("lifecycle.listener-bound");
 

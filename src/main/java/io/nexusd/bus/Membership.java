@@ -10,6 +10,7 @@ import static io.nexusd.bus.Component.MESHAPI;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.RemovalReason;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -78,22 +79,10 @@ public final class Membership {
      *
      * @param successor the next instance of the same node, where one is known
      */
-    public record PeerDown(NodeId id, Reason reason, Optional<NodeId> successor) {}
+    public record PeerDown(NodeId id, RemovalReason reason, Optional<NodeId> successor) {}
 
     /** A member that is suspected, or no longer suspected. */
     public record PeerSuspected(NodeId id, boolean suspected) {}
-
-    /** The reason why a member was removed. */
-    public enum Reason {
-        /** It was silent for the peer timeout. */
-        DEAD,
-        /** It announced that it leaves. */
-        LEFT,
-        /** A new instance of the node answers at its endpoint. */
-        REPLACED,
-        /** It was removed from the configuration of this node, or this node from the configuration of the peer. */
-        DISMISSED
-    }
 
     /** The interest of a member: distinct filters in ascending byte order. */
     public record PeerInterest(NodeId id, List<String> filters) {

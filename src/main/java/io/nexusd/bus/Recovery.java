@@ -4,6 +4,7 @@ import static io.nexusd.bus.Component.CORE_ROUTING;
 import static io.nexusd.bus.Component.FRONTEND_GRPC;
 
 import io.nexusd.model.Envelope;
+import io.nexusd.model.Loss;
 import io.nexusd.model.Position;
 import io.nexusd.model.note.ReplayNote.Bookmark;
 import java.util.List;
@@ -37,18 +38,6 @@ public final class Recovery {
     public static final Query<LookUp, LookedUp> LOOK_UP = Query.patient("recovery.look-up");
 
     private Recovery() {}
-
-    /** The reason why messages cannot be recovered. */
-    public enum Loss {
-        /** They have left the log of their origin. */
-        EVICTED,
-        /** The node with the log was killed, or has not returned in time. */
-        NODE_LOST,
-        /** A node of the mesh keeps no log. */
-        OLDER_NODE,
-        /** The mesh cannot tell what the subscription has received. */
-        UNKNOWN_POSITION
-    }
 
     /**
      * The origins that may have messages after a position.

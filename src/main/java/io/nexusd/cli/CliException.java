@@ -1,7 +1,7 @@
 package io.nexusd.cli;
 
 import io.nexusd.client.NexusdException;
-import io.nexusd.transport.grpc.GrpcStatusException;
+import io.nexusd.codec.GrpcStatusException;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.concurrent.TimeoutException;
 

@@ -2,8 +2,8 @@ package io.nexusd.client;
 
 import io.nexusd.security.CredentialFiles;
 import io.nexusd.security.Identity;
-import io.nexusd.transport.ClientOptions;
-import io.nexusd.transport.ClientTls;
+import io.nexusd.transport.connect.ClientOptions;
+import io.nexusd.transport.tls.ClientTls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;

@@ -5,7 +5,6 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.EncodedForm;
 import io.nexusd.model.Envelope;
 import io.nexusd.proto.mesh.MessageEnvelope;
-import io.nexusd.transport.grpc.GrpcStatusException;
 import java.util.Arrays;
 
 /**

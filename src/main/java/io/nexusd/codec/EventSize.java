@@ -1,8 +1,6 @@
 package io.nexusd.codec;
 
 import io.nexusd.model.Envelope;
-import io.nexusd.transport.grpc.BoundedResponse;
-import io.nexusd.transport.grpc.GrpcFrames;
 import java.util.Map;
 
 /** The size of a message as a MessageEvent of its own, which is how subscribers get it, and the limit of that size. */
@@ -18,6 +16,9 @@ public final class EventSize {
      * the lifetime of a retained message, the tags and lengths of the event and of a batch, and a trace context that the daemon adds.
      */
     public static final int FIXED_EVENT_BYTES = 2 * 38 + 4 * 11 + 13 + 2 * 6 + 124;
+
+    /** The size of the prefix that gRPC puts before each message. */
+    public static final int FRAME_PREFIX_BYTES = 5;
 
     private static final int RETAINED_BYTES = 2;
 
@@ -88,7 +89,7 @@ public final class EventSize {
             size += RETAINED_BYTES;
             size += envelope.ttlMs() == 0 ? 0 : 1 + ProtoFieldWriter.varintBytes(envelope.ttlMs());
         }
-        return GrpcFrames.PREFIX_BYTES + ProtoFieldWriter.delimitedBytes(size);
+        return FRAME_PREFIX_BYTES + ProtoFieldWriter.delimitedBytes(size);
     }
 
     private static int headBytes(Envelope envelope) {

@@ -1,6 +1,5 @@
 package io.nexusd.codec;
 
-import io.nexusd.transport.grpc.GrpcStatusException;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.LinkedHashMap;
 import java.util.Map;

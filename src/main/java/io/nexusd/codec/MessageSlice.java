@@ -4,7 +4,6 @@ import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
-import io.nexusd.transport.grpc.GrpcStatusException;
 import io.vertx.grpc.common.GrpcStatus;
 
 /**

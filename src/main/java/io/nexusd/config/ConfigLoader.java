@@ -3,6 +3,11 @@ package io.nexusd.config;
 import io.nexusd.config.Flags.Given;
 import io.nexusd.config.LoadResult.Loaded;
 import io.nexusd.config.LoadResult.ShowAndExit;
+import io.nexusd.config.keys.Keys;
+import io.nexusd.config.source.ConfigSources;
+import io.nexusd.config.source.EnvironmentLayer;
+import io.nexusd.config.source.FileSource;
+import io.nexusd.config.source.Problem;
 import io.nexusd.model.Version;
 import io.nexusd.security.CertificateNames;
 import io.nexusd.security.SecuritySettings;
@@ -82,7 +87,7 @@ public final class ConfigLoader {
                 : FileSource.named(Keys.TABLE, fromEnvironment, "environment " + EnvironmentLayer.CONFIG, workingDir);
     }
 
-    static String report(List<Problem> problems, String program) {
+    public static String report(List<Problem> problems, String program) {
         StringBuilder text = new StringBuilder("nexusd: the configuration has ")
                 .append(problems.size() == 1 ? "a problem" : problems.size() + " problems")
                 .append(":\n");

@@ -1,5 +1,9 @@
 package io.nexusd.config;
 
+import io.nexusd.config.keys.SecurityKeys;
+import io.nexusd.config.source.ConfigSources;
+import io.nexusd.config.source.NamedFile;
+import io.nexusd.config.source.Snapshot;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

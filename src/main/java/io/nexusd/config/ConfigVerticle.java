@@ -10,6 +10,15 @@ import io.nexusd.bus.Configuration.Shared;
 import io.nexusd.bus.Configuration.SharedHash;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Lifecycle.ConfigChanged;
+import io.nexusd.config.keys.SecurityKeys;
+import io.nexusd.config.schema.Key;
+import io.nexusd.config.schema.SafeValue;
+import io.nexusd.config.security.CertificateExpiry;
+import io.nexusd.config.security.Revocations;
+import io.nexusd.config.source.FilesStore;
+import io.nexusd.config.source.FilesStoreFactory;
+import io.nexusd.config.source.Problem;
+import io.nexusd.config.source.Snapshot;
 import io.nexusd.security.SecuritySettings;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
@@ -33,7 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ConfigVerticle extends VerticleBase {
     /** Edits are detected within this interval plus the time until the file is stable. */
-    static final int SCAN_INTERVAL_MS = 1000;
+    public static final int SCAN_INTERVAL_MS = 1000;
 
     private static final Logger LOG = LoggerFactory.getLogger(ConfigVerticle.class);
     private static final long NEVER = -1;

@@ -1,7 +1,16 @@
 package io.nexusd.config;
 
 import io.nexusd.bus.Configuration.Entry;
-import io.nexusd.config.Values.Value;
+import io.nexusd.config.keys.Keys;
+import io.nexusd.config.keys.SecurityKeys;
+import io.nexusd.config.keys.SettingsFactory;
+import io.nexusd.config.schema.Key;
+import io.nexusd.config.schema.Values;
+import io.nexusd.config.schema.Values.Value;
+import io.nexusd.config.source.ConfigSources;
+import io.nexusd.config.source.Layers;
+import io.nexusd.config.source.NamedFile;
+import io.nexusd.config.source.Snapshot;
 import io.nexusd.model.Settings;
 import io.nexusd.security.SecuritySettings;
 import java.util.ArrayList;
@@ -84,7 +93,7 @@ public final class EffectiveConfig {
     }
 
     /** Returns the paths of the files of certificates, keys, tokens and access rules. */
-    List<String> namedPaths() {
+    public List<String> namedPaths() {
         return SecurityKeys.FILES.stream()
                 .map(values::get)
                 .filter(path -> !path.isEmpty())
@@ -112,7 +121,7 @@ public final class EffectiveConfig {
         return value(Keys.ADMIN_PORT).source().equals(Layers.DEFAULT);
     }
 
-    ConfigSources sources() {
+    public ConfigSources sources() {
         return sources;
     }
 
@@ -121,7 +130,7 @@ public final class EffectiveConfig {
         return values.shown(key);
     }
 
-    Value<?> value(Key<?> key) {
+    public Value<?> value(Key<?> key) {
         return values.find(key).orElseThrow();
     }
 }

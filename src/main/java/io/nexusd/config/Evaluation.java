@@ -1,6 +1,18 @@
 package io.nexusd.config;
 
-import io.nexusd.config.Values.Value;
+import io.nexusd.config.keys.CrossRules;
+import io.nexusd.config.keys.DiscoveryKeys;
+import io.nexusd.config.keys.Keys;
+import io.nexusd.config.schema.Key;
+import io.nexusd.config.schema.Values;
+import io.nexusd.config.schema.Values.Value;
+import io.nexusd.config.security.SecurityLoader;
+import io.nexusd.config.source.ConfigSources;
+import io.nexusd.config.source.Layers;
+import io.nexusd.config.source.Problem;
+import io.nexusd.config.source.RawValue;
+import io.nexusd.config.source.Snapshot;
+import io.nexusd.config.source.StatefulSetPeers;
 import io.nexusd.security.SecuritySettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Evaluates the sources of the daemon's configuration. */
-final class Evaluation {
+public final class Evaluation {
     /**
      * A valid configuration, or at least one problem.
      *
@@ -52,7 +64,7 @@ final class Evaluation {
     }
 
     /** Returns the paths of the files that the valid values of keys name. */
-    static List<String> namedFiles(ConfigSources sources, Snapshot files, List<Key<String>> keys) {
+    public static List<String> namedFiles(ConfigSources sources, Snapshot files, List<Key<String>> keys) {
         Values values = new Evaluation(sources, files).values();
         return keys.stream()
                 .flatMap(key -> values.find(key).stream())

@@ -1,5 +1,8 @@
 package io.nexusd.config;
 
+import io.nexusd.config.keys.DiscoveryKeys;
+import io.nexusd.config.keys.Keys;
+import io.nexusd.config.schema.Key;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,5 +1,11 @@
 package io.nexusd.config;
 
+import io.nexusd.config.keys.DiscoveryKeys;
+import io.nexusd.config.keys.Keys;
+import io.nexusd.config.schema.Key;
+import io.nexusd.config.schema.SafeValue;
+import io.nexusd.config.schema.Suggestion;
+import io.nexusd.config.source.Problem;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

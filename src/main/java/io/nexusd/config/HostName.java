@@ -1,5 +1,7 @@
 package io.nexusd.config;
 
+import io.nexusd.config.keys.Keys;
+import io.nexusd.config.schema.ValueType;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

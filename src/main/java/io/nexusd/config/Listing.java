@@ -1,12 +1,14 @@
 package io.nexusd.config;
 
 import io.nexusd.bus.Configuration.Entry;
+import io.nexusd.config.schema.KeyTable;
+import io.nexusd.config.schema.SafeValue;
 import io.nexusd.telemetry.SafeText;
 import java.util.List;
 import java.util.Optional;
 
 /** The output of {@code --check-config}. */
-final class Listing {
+public final class Listing {
     private Listing() {}
 
     /**
@@ -14,7 +16,8 @@ final class Listing {
      *
      * @param notes further lines, which become comments
      */
-    static String of(Optional<String> file, KeyTable keys, List<Entry> entries, String digest, List<String> notes) {
+    public static String of(
+            Optional<String> file, KeyTable keys, List<Entry> entries, String digest, List<String> notes) {
         StringBuilder text = new StringBuilder("# configuration file: ")
                 .append(file.orElse("none"))
                 .append('\n');

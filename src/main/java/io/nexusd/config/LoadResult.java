@@ -1,5 +1,6 @@
 package io.nexusd.config;
 
+import io.nexusd.config.source.Problem;
 import java.util.List;
 
 /** The result of evaluating the command line and the configuration. */

@@ -1,6 +1,10 @@
 package io.nexusd.config;
 
 import io.nexusd.bus.Configuration.SharedValue;
+import io.nexusd.config.keys.Keys;
+import io.nexusd.config.keys.SecurityKeys;
+import io.nexusd.config.schema.Key;
+import io.nexusd.config.schema.SafeValue;
 import io.nexusd.model.Crc64;
 import io.nexusd.security.Sha256;
 import java.util.ArrayList;

@@ -11,7 +11,6 @@ import io.nexusd.bus.Links.LocalHeartbeat;
 import io.nexusd.bus.Links.PeerConnected;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Membership.PeerDown;
-import io.nexusd.bus.Membership.Reason;
 import io.nexusd.bus.Notes;
 import io.nexusd.bus.Retention;
 import io.nexusd.bus.Routing;
@@ -19,6 +18,7 @@ import io.nexusd.core.flow.DrainWait;
 import io.nexusd.dialer.Candidate.Source;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.RemovalReason;
 import io.nexusd.model.Settings;
 import io.nexusd.security.SecuritySettings;
 import io.nexusd.security.TlsSettings;
@@ -285,7 +285,7 @@ public final class DialerVerticle extends VerticleBase {
     private void onPeerDown(PeerDown down) {
         NodeId id = down.id();
         supervisor.forget(id);
-        boolean mayDrain = down.reason() == Reason.LEFT || down.reason() == Reason.DISMISSED;
+        boolean mayDrain = down.reason() == RemovalReason.LEFT || down.reason() == RemovalReason.DISMISSED;
         if (mayDrain && !stopping) {
             // The peer still accepts the messages in its queue. It gets no new ones.
             DepartingPeers.Departure<Link> departure = departing.left(id, channels.link(id));
@@ -295,7 +295,7 @@ public final class DialerVerticle extends VerticleBase {
                 }
             });
         } else {
-            removePeer(id, down.reason() == Reason.REPLACED, down.successor());
+            removePeer(id, down.reason() == RemovalReason.REPLACED, down.successor());
         }
     }
 

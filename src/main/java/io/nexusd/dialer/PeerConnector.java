@@ -1,6 +1,7 @@
 package io.nexusd.dialer;
 
 import io.nexusd.bus.Links.LocalHeartbeat;
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Settings;
@@ -8,10 +9,9 @@ import io.nexusd.proto.mesh.NodeState;
 import io.nexusd.security.InstanceOwners;
 import io.nexusd.security.TlsSettings;
 import io.nexusd.telemetry.Meters;
-import io.nexusd.transport.ConnectionActivity;
-import io.nexusd.transport.SilenceLimit;
-import io.nexusd.transport.SilenceWatch;
-import io.nexusd.transport.grpc.GrpcStatusException;
+import io.nexusd.transport.connect.ConnectionActivity;
+import io.nexusd.transport.connect.SilenceLimit;
+import io.nexusd.transport.connect.SilenceWatch;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

@@ -1,8 +1,8 @@
 package io.nexusd.frontend;
 
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.core.session.EndReason;
 import io.nexusd.core.session.SessionException;
-import io.nexusd.transport.grpc.GrpcStatusException;
 import io.nexusd.transport.grpc.StatusTexts;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.Optional;

@@ -6,7 +6,6 @@ import io.nexusd.bus.Links.KnownMembers;
 import io.nexusd.bus.Links.LinkUp;
 import io.nexusd.bus.Links.NodeInterest;
 import io.nexusd.bus.Links.PeerConnected;
-import io.nexusd.bus.Membership.Reason;
 import io.nexusd.gossip.MembershipEvent.IdentityChanged;
 import io.nexusd.gossip.MembershipEvent.InterestAwaited;
 import io.nexusd.gossip.MembershipEvent.InterestChanged;
@@ -19,6 +18,7 @@ import io.nexusd.gossip.MembershipEvent.SuspicionChanged;
 import io.nexusd.model.Heartbeat;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.RemovalReason;
 import io.nexusd.telemetry.Meters.Sync;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,14 +70,14 @@ final class MemberTable {
     /** Removes all members, because this node has left its cluster. */
     List<MembershipEvent> removeAll() {
         List<MembershipEvent> events = new ArrayList<>();
-        members.all().forEach(member -> remove(member, Reason.LEFT, events));
+        members.all().forEach(member -> remove(member, RemovalReason.LEFT, events));
         return events;
     }
 
     /** Removes a member that was taken out of the configuration. It becomes a member again when it connects. */
     List<MembershipEvent> dismiss(NodeId id) {
         List<MembershipEvent> events = new ArrayList<>();
-        members.find(id).ifPresent(member -> remove(member, Reason.DISMISSED, events));
+        members.find(id).ifPresent(member -> remove(member, RemovalReason.DISMISSED, events));
         return events;
     }
 
@@ -228,7 +228,7 @@ final class MemberTable {
             if (unanswered.isPresent()) {
                 namesakes.replace(member, unanswered.get().challenger(), nowMonoMs, events);
             } else if (silentMs >= Math.max(peerTimeoutMs, DEAD_INTERVALS * member.beaconIntervalMs())) {
-                remove(member, Reason.DEAD, events);
+                remove(member, RemovalReason.DEAD, events);
             } else if (silentMs > 2L * intervalMs && !member.isSuspected()) {
                 member.suspect();
                 events.add(new SuspicionChanged(member.identity(), true, silentMs));
@@ -337,10 +337,10 @@ final class MemberTable {
 
     private void removeLeaving(RemoteMember member, long nowMonoMs, List<MembershipEvent> events) {
         tombstones.add(member.id(), member.identity().startedAtMs(), nowMonoMs);
-        remove(member, Reason.LEFT, events);
+        remove(member, RemovalReason.LEFT, events);
     }
 
-    private void remove(RemoteMember member, Reason reason, List<MembershipEvent> events) {
+    private void remove(RemoteMember member, RemovalReason reason, List<MembershipEvent> events) {
         members.remove(member.id());
         events.add(new Removed(member.identity(), reason, Optional.empty()));
     }

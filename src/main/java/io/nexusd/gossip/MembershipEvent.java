@@ -1,9 +1,9 @@
 package io.nexusd.gossip;
 
 import io.nexusd.bus.Links.KnownMember;
-import io.nexusd.bus.Membership.Reason;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.RemovalReason;
 import io.nexusd.telemetry.Meters.Sync;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +18,7 @@ sealed interface MembershipEvent {
      *
      * @param successor the next instance of the node, where one is known
      */
-    record Removed(NodeIdentity peer, Reason reason, Optional<NodeId> successor) implements MembershipEvent {}
+    record Removed(NodeIdentity peer, RemovalReason reason, Optional<NodeId> successor) implements MembershipEvent {}
 
     /** The interest of a member was fetched for the first time, or has changed. */
     record InterestChanged(NodeId id, List<String> filters) implements MembershipEvent {}

@@ -12,6 +12,7 @@ import io.nexusd.gossip.MembershipEvent.Learned;
 import io.nexusd.gossip.MembershipEvent.Removed;
 import io.nexusd.gossip.MembershipEvent.SuspicionChanged;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.RemovalReason;
 import io.nexusd.telemetry.Meters;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,7 +66,7 @@ final class MembershipEventPublisher {
     private void onRemoved(Removed removed) {
         meters.memberRemoved(removed.reason());
         // A dead peer did not announce its departure: worth an operator's attention.
-        LOG.atLevel(removed.reason() == Membership.Reason.DEAD ? Level.WARN : Level.INFO)
+        LOG.atLevel(removed.reason() == RemovalReason.DEAD ? Level.WARN : Level.INFO)
                 .log(
                         "peer removed peer={} name={} endpoint={} reason={}",
                         removed.peer().id(),

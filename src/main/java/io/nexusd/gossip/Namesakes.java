@@ -1,12 +1,12 @@
 package io.nexusd.gossip;
 
-import io.nexusd.bus.Membership.Reason;
 import io.nexusd.gossip.MembershipEvent.Conflict;
 import io.nexusd.gossip.MembershipEvent.Removed;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.RemovalReason;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,7 +87,7 @@ final class Namesakes {
         replaced.put(older.id(), new Replaced(older.identity(), older.connectedFrom(), successor, nowMonoMs));
         members.remove(older.id());
         members.all().forEach(other -> other.challengerReplaced(older.id(), successor));
-        events.add(new Removed(older.identity(), Reason.REPLACED, Optional.of(successor)));
+        events.add(new Removed(older.identity(), RemovalReason.REPLACED, Optional.of(successor)));
     }
 
     /**

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The command {@code demo}. It provides the demo with daemons and ends the process with an exit code. */
-final class DemoCommand {
+public final class DemoCommand {
     private static final String USAGE = """
             Usage: nexusd demo [--secure | --stay]
             Starts three daemons in this process, on free ports of the loopback interface, waits until they have formed a mesh,
@@ -98,7 +98,7 @@ final class DemoCommand {
     }
 
     /** Starts a daemon in this process that is configured by flags only. */
-    static Future<DemoNode> start(String... flags) {
+    public static Future<DemoNode> start(String... flags) {
         // Started on a separate thread, so that the node does not inherit a context of the clients' Vertx.
         Promise<DemoNode> started = Promise.promise();
         Thread thread = new Thread(

@@ -17,9 +17,9 @@ import tools.jackson.core.JsonGenerator;
  * The structured part of a log event: its severity, including FATAL, and the values of the placeholders that its message names as
  * {@code key={}}. The JSON format has these values in an object {@code fields}.
  */
-final class LogFields extends AbstractJsonProvider<ILoggingEvent> {
+public final class LogFields extends AbstractJsonProvider<ILoggingEvent> {
     /** Marks events that end the process. SLF4J has no level FATAL, so they are logged as errors. */
-    static final Marker FATAL = MarkerFactory.getMarker("FATAL");
+    public static final Marker FATAL = MarkerFactory.getMarker("FATAL");
 
     private static final Pattern PLACEHOLDER = Pattern.compile("(?:([A-Za-z_][A-Za-z0-9_.]*)=\"?)?\\{}");
 

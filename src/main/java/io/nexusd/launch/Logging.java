@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * Configures the log: one line per event on standard error, as text or JSON, with the name of node and cluster. Lines are written by a
  * separate thread, so that a blocked reader does not block the daemon.
  */
-final class Logging {
+public final class Logging {
     /** The field name by which the encoder omits a field. */
     private static final String OMITTED = "[ignore]";
 
@@ -50,7 +50,7 @@ final class Logging {
      *
      * @param name the name of the process in each line
      */
-    static void configure(String name, String cluster, Settings.Log settings) {
+    public static void configure(String name, String cluster, Settings.Log settings) {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         context.reset();
         context.putProperty("node", name);
@@ -107,7 +107,7 @@ final class Logging {
     }
 
     /** As {@link #apply(Settings)}. */
-    static void apply(String name, String cluster, Settings.Log settings) {
+    public static void apply(String name, String cluster, Settings.Log settings) {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         context.putProperty("node", name);
         context.putProperty("cluster", cluster);

@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /** The entry point of the jar. Runs the daemon, or the command that the first argument names. */
 public final class Main {
-    static final int FAILED = 1;
-    static final int USAGE = 2;
+    public static final int FAILED = 1;
+    public static final int USAGE = 2;
 
     private static final StandardOutput OUT = new StandardOutput();
 
@@ -58,7 +58,7 @@ public final class Main {
     }
 
     /** Sets up the output and Netty, before any of its classes is loaded. */
-    static void prepare() {
+    public static void prepare() {
         // Output is UTF-8 regardless of the locale.
         System.setOut(utf8(OUT));
         System.setErr(utf8(new FileOutputStream(FileDescriptor.err)));
@@ -79,7 +79,7 @@ public final class Main {
     /**
      * Prevents Vert.x from loading Netty's native transport, which is in the jar only for notifications to the service manager.
      */
-    static void disableNativeTransport() {
+    public static void disableNativeTransport() {
         System.setProperty("io.netty.transport.noNative", "true");
     }
 
@@ -163,7 +163,7 @@ public final class Main {
     }
 
     /** Ends the process. If the command has succeeded but its output could not be written, the exit code is that of the failure. */
-    static void exit(int code) {
+    public static void exit(int code) {
         System.out.flush();
         Optional<CliException> outputFailure = code == 0 ? OUT.failure() : Optional.empty();
         outputFailure

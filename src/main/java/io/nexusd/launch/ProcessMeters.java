@@ -29,7 +29,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The meters of the process, named by the conventions of Prometheus. */
-final class ProcessMeters {
+public final class ProcessMeters {
     private static final double NS_PER_SECOND = 1e9;
 
     private static final Path STATUS = Path.of("/proc/self/status");
@@ -37,7 +37,7 @@ final class ProcessMeters {
     private ProcessMeters() {}
 
     /** Returns a registry that renames or drops meters whose names violate the conventions of Prometheus. */
-    static PrometheusMeterRegistry registry(Clock clock) {
+    public static PrometheusMeterRegistry registry(Clock clock) {
         PrometheusMeterRegistry registry =
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT, new PrometheusRegistry(), clock);
         registry.config()
@@ -63,7 +63,8 @@ final class ProcessMeters {
         return options;
     }
 
-    @SuppressWarnings("resource") // The listener for garbage collections lives as long as the process.
+    @SuppressWarnings("resource")
+    public // The listener for garbage collections lives as long as the process.
     static void bind(MeterRegistry registry, Bus bus) {
         MeterId.UPTIME.gauge(
                 registry, () -> ManagementFactory.getRuntimeMXBean().getUptime() / 1000.0);

@@ -7,11 +7,11 @@ import org.slf4j.LoggerFactory;
 import sun.misc.Signal;
 
 /** The signals that stop and reload a process. */
-final class ProcessSignals {
+public final class ProcessSignals {
     private static final int KILLED_BY_SECOND_SIGNAL = 130;
 
     /** What runs in the process. */
-    interface Running {
+    public interface Running {
         /** The time limit of {@link #stop}. */
         int drainTimeoutMs();
 
@@ -28,7 +28,7 @@ final class ProcessSignals {
      * Handles signals from now on. The first SIGTERM or SIGINT drains and exits with 0; a second one ends the process at once. SIGHUP reloads
      * the configuration without waiting for the detection of edits; during the start, it does so afterwards.
      */
-    static void handle(Promise<? extends Running> running) {
+    public static void handle(Promise<? extends Running> running) {
         onStop(() -> {
             Running started = running.future().result();
             if (started == null) {

@@ -4,6 +4,7 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Configuration;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Retention;
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MeshProtoMapper;
 import io.nexusd.proto.mesh.MeshViewRequest;
 import io.nexusd.proto.mesh.MeshViewResponse;
@@ -14,7 +15,6 @@ import io.nexusd.proto.mesh.RetainedMessagesResponse;
 import io.nexusd.proto.mesh.SharedConfigRequest;
 import io.nexusd.proto.mesh.SharedConfigResponse;
 import io.nexusd.security.Caller;
-import io.nexusd.transport.grpc.GrpcStatusException;
 import io.vertx.core.Future;
 import io.vertx.grpc.common.GrpcStatus;
 

@@ -4,8 +4,8 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
-import io.nexusd.bus.Membership;
-import io.nexusd.bus.Recovery;
+import io.nexusd.model.Loss;
+import io.nexusd.model.RemovalReason;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -129,14 +129,14 @@ public final class Meters {
     private final Map<Redelivered, Counter> redelivered;
     private final Counter deadLettered;
     private final Counter recovered;
-    private final Map<Recovery.Loss, Counter> gaps;
+    private final Map<Loss, Counter> gaps;
     private final Map<Beacon, Counter> beaconsReceived;
     private final Map<Sync, Counter> synced;
     private final Map<Closed, Counter> connectionsClosed;
     private final Map<Refused, Counter> refused;
     private final Map<Fetched, Counter> fetched = new EnumMap<>(Fetched.class);
     private final Map<Fetched, Counter> notFetched = new EnumMap<>(Fetched.class);
-    private final Map<Membership.Reason, Counter> removedMembers;
+    private final Map<RemovalReason, Counter> removedMembers;
     private final SubscriberGauges subscribers;
     private final SecurityMeters security;
     private final DroppedTopics droppedTopics = new DroppedTopics();
@@ -153,7 +153,7 @@ public final class Meters {
         redelivered = counters(MeterId.MESSAGES_REDELIVERED, Redelivered.class);
         deadLettered = MeterId.MESSAGES_DEAD_LETTERED.counter(registry);
         recovered = MeterId.MESSAGES_RECOVERED.counter(registry);
-        gaps = counters(MeterId.GAPS, Recovery.Loss.class);
+        gaps = counters(MeterId.GAPS, Loss.class);
         latencyLocal = latency("local");
         latencyRemote = latency("remote");
         messageSize = DistributionSummary.builder(MeterId.MESSAGE_SIZE.id())
@@ -165,7 +165,7 @@ public final class Meters {
         reconnects = MeterId.MESH_RECONNECTS.counter(registry);
         bytesSent = MeterId.MESH_BYTES_SENT.counter(registry);
         bytesReceived = MeterId.MESH_BYTES_RECEIVED.counter(registry);
-        removedMembers = counters(MeterId.MESH_PEERS_GONE, Membership.Reason.class);
+        removedMembers = counters(MeterId.MESH_PEERS_GONE, RemovalReason.class);
         synced = counters(MeterId.SYNC_OPERATIONS, Sync.class);
         refused = counters(MeterId.MESH_MESSAGES_REFUSED, Refused.class);
         connectionsClosed = counters(MeterId.CONNECTIONS_CLOSED, Closed.class);
@@ -274,7 +274,7 @@ public final class Meters {
     }
 
     /** Counts a gap that is reported to a subscriber. */
-    public void gap(Recovery.Loss reason) {
+    public void gap(Loss reason) {
         gaps.get(reason).increment();
     }
 
@@ -319,7 +319,7 @@ public final class Meters {
     }
 
     /** Counts one removed member. */
-    public void memberRemoved(Membership.Reason reason) {
+    public void memberRemoved(RemovalReason reason) {
         removedMembers.get(reason).increment();
     }
 

@@ -8,9 +8,9 @@ import io.vertx.core.net.impl.ConnectionBase;
 import java.lang.reflect.Field;
 
 /** Access to the Netty channel behind an HTTP connection, which Vert.x offers only in internal classes. */
-final class NettyChannels {
+public final class NettyChannels {
     /** The name of the TLS handler in a pipeline, which Vert.x uses for clients too. */
-    static final String SSL = "ssl";
+    public static final String SSL = "ssl";
 
     /** A client's connection is wrapped by one that hides the channel. */
     private static final Field WRAPPED = wrapped();
@@ -18,7 +18,7 @@ final class NettyChannels {
     private NettyChannels() {}
 
     /** Returns the channel; null for a connection that has none, as tests make them. */
-    static Channel of(HttpConnection connection) {
+    public static Channel of(HttpConnection connection) {
         Object actual = connection;
         if (connection instanceof UnpooledHttpClientConnection) {
             try {
@@ -31,7 +31,7 @@ final class NettyChannels {
     }
 
     /** Adds a handler that reads first and writes last of those that see the bytes of HTTP. With TLS, it is behind the encryption. */
-    static void addOutermost(Channel channel, String name, ChannelHandler handler) {
+    public static void addOutermost(Channel channel, String name, ChannelHandler handler) {
         if (channel.pipeline().get(SSL) == null) {
             channel.pipeline().addFirst(name, handler);
         } else {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
 import io.nexusd.model.Endpoint;
 import io.nexusd.proto.sidecar.BackpressureWarning;
@@ -16,9 +17,8 @@ import io.nexusd.proto.sidecar.PublishBatch;
 import io.nexusd.proto.sidecar.PublishBatchResponse;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.PublishResponse;
-import io.nexusd.transport.ClientOptions;
+import io.nexusd.transport.connect.ClientOptions;
 import io.nexusd.transport.grpc.GrpcFrames;
-import io.nexusd.transport.grpc.GrpcStatusException;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -12,7 +12,6 @@ import io.nexusd.model.Envelope;
 import io.nexusd.model.Envelopes;
 import io.nexusd.proto.mesh.MessageEnvelope;
 import io.nexusd.proto.sidecar.Message;
-import io.nexusd.transport.grpc.GrpcStatusException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;

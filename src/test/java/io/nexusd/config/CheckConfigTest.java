@@ -8,6 +8,9 @@ import static io.nexusd.config.Samples.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.config.LoadResult.ShowAndExit;
+import io.nexusd.config.keys.Keys;
+import io.nexusd.config.schema.Key;
+import io.nexusd.config.schema.ValueTypes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -4,6 +4,8 @@ import static io.nexusd.config.Samples.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.config.LoadResult.ShowAndExit;
+import io.nexusd.config.keys.Keys;
+import io.nexusd.config.schema.Key;
 import io.nexusd.model.Version;
 import java.nio.file.Path;
 import java.util.HashMap;

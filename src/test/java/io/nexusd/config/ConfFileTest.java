@@ -3,6 +3,8 @@ package io.nexusd.config;
 import static io.nexusd.config.Samples.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.config.keys.Keys;
+import io.nexusd.config.schema.Key;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

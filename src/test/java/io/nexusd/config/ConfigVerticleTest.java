@@ -14,6 +14,7 @@ import io.nexusd.bus.Configuration.Entry;
 import io.nexusd.bus.Configuration.ReloadResult;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Lifecycle.ConfigChanged;
+import io.nexusd.config.keys.Keys;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

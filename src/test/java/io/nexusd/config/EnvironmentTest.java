@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.bus.Configuration.Entry;
 import io.nexusd.config.LoadResult.Loaded;
 import io.nexusd.config.LoadResult.ShowAndExit;
+import io.nexusd.config.keys.Keys;
+import io.nexusd.config.source.Problem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -174,12 +176,16 @@ class EnvironmentTest {
                 .contains("has a problem:", "nexusd: warning: NEXUSD_MESH_PROT ");
     }
 
-    /** A new variable with the prefix has to be added to {@link EnvironmentLayer}. */
+    /** A new variable with the prefix has to be added to {@code EnvironmentLayer}. */
     @Test
     void shouldKnowTheVariablesOfScriptsAndClient() throws IOException {
         Map<String, String> environment = new HashMap<>();
         Pattern name = Pattern.compile("\\bNEXUSD_[A-Z_]+\\b");
-        for (String directory : List.of("bin", "src/main/java/io/nexusd/cli", "src/main/java/io/nexusd/launch")) {
+        for (String directory : List.of(
+                "bin",
+                "src/main/java/io/nexusd/cli",
+                "src/main/java/io/nexusd/launch",
+                "src/main/java/io/nexusd/bridge/launch")) {
             try (Stream<Path> files = Files.walk(Path.of(directory))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     name.matcher(Files.readString(file))

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nexusd.client.ForeignClient;
+import io.nexusd.config.keys.Keys;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LiveFile;
 import io.nexusd.testkit.ShowLogs;

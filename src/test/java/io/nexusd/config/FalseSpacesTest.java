@@ -2,6 +2,7 @@ package io.nexusd.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.bridge.config.BridgeConfigLoader;
 import io.nexusd.security.AccessRules;
 import io.nexusd.security.TokenFile;
 import java.io.IOException;

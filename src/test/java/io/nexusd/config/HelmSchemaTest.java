@@ -2,6 +2,8 @@ package io.nexusd.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.config.keys.Keys;
+import io.nexusd.config.schema.Key;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

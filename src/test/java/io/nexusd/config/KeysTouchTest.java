@@ -9,6 +9,8 @@ import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.nexusd.bus.Component;
+import io.nexusd.config.keys.Keys;
+import io.nexusd.config.keys.SecurityKeys;
 import io.nexusd.model.Settings;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayDeque;

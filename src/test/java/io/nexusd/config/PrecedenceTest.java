@@ -10,6 +10,8 @@ import static io.nexusd.config.Samples.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Configuration.Entry;
+import io.nexusd.config.keys.Keys;
+import io.nexusd.config.schema.Key;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

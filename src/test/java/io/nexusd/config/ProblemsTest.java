@@ -6,6 +6,8 @@ import static io.nexusd.config.Samples.value;
 import static io.nexusd.config.Samples.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.config.keys.Keys;
+import io.nexusd.config.schema.Key;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;

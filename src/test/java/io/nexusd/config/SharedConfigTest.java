@@ -3,6 +3,9 @@ package io.nexusd.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Configuration.SharedValue;
+import io.nexusd.config.keys.Keys;
+import io.nexusd.config.keys.SecurityKeys;
+import io.nexusd.config.schema.Key;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -15,6 +15,7 @@ import io.nexusd.config.LoadResult;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.RemovalReason;
 import io.nexusd.model.Settings;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
@@ -96,9 +97,7 @@ class GossipVerticleTest {
         assertThat(events)
                 .containsExactly(new Membership.PeerUp(PEER), new Membership.PeerInterest(PEER.id(), List.of("x")));
         await().until(() -> events.size() == 3);
-        assertThat(events)
-                .last()
-                .isEqualTo(new Membership.PeerDown(PEER.id(), Membership.Reason.DEAD, Optional.empty()));
+        assertThat(events).last().isEqualTo(new Membership.PeerDown(PEER.id(), RemovalReason.DEAD, Optional.empty()));
     }
 
     private Future<InformedMembers> awaitInterest(int withinMs) {

@@ -8,7 +8,6 @@ import io.nexusd.bus.Links.KnownMembers;
 import io.nexusd.bus.Links.LinkUp;
 import io.nexusd.bus.Links.NodeInterest;
 import io.nexusd.bus.Links.PeerConnected;
-import io.nexusd.bus.Membership.Reason;
 import io.nexusd.gossip.MembershipEvent.IdentityChanged;
 import io.nexusd.gossip.MembershipEvent.InterestChanged;
 import io.nexusd.gossip.MembershipEvent.InterestFetchDue;
@@ -21,6 +20,7 @@ import io.nexusd.model.Endpoint;
 import io.nexusd.model.Heartbeat;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.RemovalReason;
 import io.nexusd.telemetry.Meters.Sync;
 import java.util.ArrayList;
 import java.util.List;
@@ -152,7 +152,7 @@ class MemberTableTest {
         assertThat(table.onActivity(A.id(), 400, 2_400, 2_400)).isEmpty();
         assertThat(passTime(2_500, 4_000)).isEmpty();
         assertThat(passTime(4_500, 6_500)).containsExactly(new SuspicionChanged(A, true, 2_500));
-        assertThat(passTime(7_000, 7_000)).containsExactly(new Removed(A, Reason.DEAD, Optional.empty()));
+        assertThat(passTime(7_000, 7_000)).containsExactly(new Removed(A, RemovalReason.DEAD, Optional.empty()));
     }
 
     @Test
@@ -172,7 +172,7 @@ class MemberTableTest {
         assertThat(passTime(2_500, 4_500)).containsExactly(new SuspicionChanged(A, true, 2_500));
         assertThat(hear(A, 0, 4_600)).containsExactly(new SuspicionChanged(A, false, 0));
         List<MembershipEvent> end = passTime(5_000, 12_000);
-        assertThat(end).last().isEqualTo(new Removed(A, Reason.DEAD, Optional.empty()));
+        assertThat(end).last().isEqualTo(new Removed(A, RemovalReason.DEAD, Optional.empty()));
         assertThat(members.views()).isEmpty();
     }
 
@@ -199,7 +199,7 @@ class MemberTableTest {
     void shouldRemoveALeavingNodeAndIgnoreOutdatedReports() {
         table.onLinkUp(up(A, 0), 0, 0);
         assertThat(table.onHeartbeat(heartbeat(A, 0, true, 0), 10, 10))
-                .containsExactly(new Removed(A, Reason.LEFT, Optional.empty()));
+                .containsExactly(new Removed(A, RemovalReason.LEFT, Optional.empty()));
         assertThat(hear(A, 0, 20)).isEmpty();
         assertThat(table.onLinkUp(up(A, 0), 30, 30)).isEmpty();
         assertThat(table.onMembersFetched(new KnownMembers(List.of(new KnownMember(A.id(), "", A.mesh()))), 40))
@@ -212,7 +212,7 @@ class MemberTableTest {
         table.onHeartbeat(heartbeat(A, 0, false, members.hash(), 4_000), 0, 0);
         assertThat(passTime(500, 8_000)).isEmpty();
         assertThat(passTime(8_500, 11_500)).hasSize(1).first().isInstanceOf(MembershipEvent.SuspicionChanged.class);
-        assertThat(passTime(12_000, 12_000)).containsExactly(new Removed(A, Reason.DEAD, Optional.empty()));
+        assertThat(passTime(12_000, 12_000)).containsExactly(new Removed(A, RemovalReason.DEAD, Optional.empty()));
     }
 
     @Test
@@ -222,7 +222,7 @@ class MemberTableTest {
         assertThat(table.onBeacon(beacon(A, 99, false), 10, 10)).isEmpty();
         assertThat(table.onBeacon(beacon(B, 99, false), 10, 10)).isEmpty();
         assertThat(members.views()).hasSize(1);
-        assertThat(passTime(500, 6_000)).last().isEqualTo(new Removed(A, Reason.DEAD, Optional.empty()));
+        assertThat(passTime(500, 6_000)).last().isEqualTo(new Removed(A, RemovalReason.DEAD, Optional.empty()));
     }
 
     @Test
@@ -234,7 +234,7 @@ class MemberTableTest {
                 .containsExactly(new InterestFetchDue(base.id(), Sync.HASH_CHANGED));
         table.onInterestFetched(new NodeInterest(base.id(), List.of("y"), 6), 1_000, 0);
         assertThat(table.onBeacon(beacon(base, 6, true), 2_000, 0))
-                .containsExactly(new Removed(base, Reason.LEFT, Optional.empty()));
+                .containsExactly(new Removed(base, RemovalReason.LEFT, Optional.empty()));
     }
 
     @Test
@@ -242,7 +242,7 @@ class MemberTableTest {
         table.onLinkUp(up(A, 0), 0, 0);
         NodeIdentity restarted = node("a2", "other-name", "10.0.0.1", 2);
         assertThat(table.onLinkUp(up(restarted, 0), 10, 10))
-                .startsWith(new Removed(A, Reason.REPLACED, Optional.of(restarted.id())), new Joined(restarted));
+                .startsWith(new Removed(A, RemovalReason.REPLACED, Optional.of(restarted.id())), new Joined(restarted));
     }
 
     @Test
@@ -251,7 +251,7 @@ class MemberTableTest {
         table.onLinkDown(A.id());
         NodeIdentity moved = node("a2", "alpha", "10.0.0.77", 2);
         assertThat(table.onPeerConnected(new PeerConnected(moved, "10.0.0.77", 0), 10, 10))
-                .containsExactly(new Removed(A, Reason.REPLACED, Optional.of(moved.id())), new Joined(moved));
+                .containsExactly(new Removed(A, RemovalReason.REPLACED, Optional.of(moved.id())), new Joined(moved));
     }
 
     @Test
@@ -259,7 +259,7 @@ class MemberTableTest {
         table.onLinkUp(up(A, 0), 0, 0);
         NodeIdentity namesake = node("n", "alpha", "10.0.0.3", 2);
         assertThat(table.onLinkUp(up(namesake, 0), 100, 100))
-                .doesNotContain(new Removed(A, Reason.REPLACED, Optional.of(namesake.id())));
+                .doesNotContain(new Removed(A, RemovalReason.REPLACED, Optional.of(namesake.id())));
         hear(A, 0, 900);
         hear(namesake, 0, 900);
         passTime(500, 2_500);
@@ -276,7 +276,7 @@ class MemberTableTest {
             hear(moved, 0, now);
             events.addAll(table.tick(TICK_MS, now));
         }
-        assertThat(events).contains(new Removed(A, Reason.REPLACED, Optional.of(moved.id())));
+        assertThat(events).contains(new Removed(A, RemovalReason.REPLACED, Optional.of(moved.id())));
     }
 
     @Test
@@ -285,7 +285,7 @@ class MemberTableTest {
         Endpoint elsewhere = new Endpoint("10.0.0.2", 5671);
         table.onPeerConnected(new PeerConnected(A, "10.0.0.1", 0), 0, 0);
         assertThat(table.onPeerConnected(new PeerConnected(copy, "10.0.0.2", 0), 100, 100))
-                .startsWith(new Removed(A, Reason.REPLACED, Optional.of(copy.id())));
+                .startsWith(new Removed(A, RemovalReason.REPLACED, Optional.of(copy.id())));
         // The replaced instance is still alive.
         assertThat(hear(A, 0, 1_000)).contains(new Joined(A), new MembershipEvent.Conflict(A, copy));
         List<MembershipEvent> later = new ArrayList<>();
@@ -318,7 +318,7 @@ class MemberTableTest {
         table.onLinkUp(up(A, 0), 0, 0);
         table.onPeerConnected(new PeerConnected(restarted, "10.0.0.1", 0), 100, 100);
         assertThat(table.onLinkDown(A.id()))
-                .containsExactly(new Removed(A, Reason.REPLACED, Optional.of(restarted.id())));
+                .containsExactly(new Removed(A, RemovalReason.REPLACED, Optional.of(restarted.id())));
     }
 
     @Test
@@ -417,7 +417,7 @@ class MemberTableTest {
         table.onLinkUp(up(B, 0), 0, 0);
         assertThat(table.removeAll())
                 .hasSize(2)
-                .allMatch(event -> event instanceof Removed removed && removed.reason() == Reason.LEFT);
+                .allMatch(event -> event instanceof Removed removed && removed.reason() == RemovalReason.LEFT);
         assertThat(members.views()).isEmpty();
         assertThat(table.onLinkUp(up(A, 0), 1, 1))
                 .as("this node left, not the peer")

@@ -1,6 +1,6 @@
 package io.nexusd.bridge.engine;
 
-import io.nexusd.model.bridge.BridgeSettings.RouteSettings;
+import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
 
 /** A system that stores records, such as NATS JetStream. Every method connects, and may block for some seconds. Each route has an instance of its own, used by its thread. */
 public interface Engine {

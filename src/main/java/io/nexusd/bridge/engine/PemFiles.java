@@ -1,9 +1,9 @@
 package io.nexusd.bridge.engine;
 
-import io.nexusd.model.bridge.BridgeSettings.EngineSettings;
+import io.nexusd.bridge.model.BridgeSettings.EngineSettings;
 import io.nexusd.security.CredentialFiles;
 import io.nexusd.security.Identity;
-import io.nexusd.transport.ClientTls;
+import io.nexusd.transport.tls.ClientTls;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;

@@ -1,11 +1,11 @@
 package io.nexusd.bridge.kafka;
 
 import io.nexusd.bridge.engine.EngineException;
+import io.nexusd.bridge.model.BridgeSettings.EngineSettings;
+import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
+import io.nexusd.bridge.model.BridgeSettings.SaslMechanism;
+import io.nexusd.bridge.model.BridgeSettings.Start;
 import io.nexusd.model.Endpoint;
-import io.nexusd.model.bridge.BridgeSettings.EngineSettings;
-import io.nexusd.model.bridge.BridgeSettings.RouteSettings;
-import io.nexusd.model.bridge.BridgeSettings.SaslMechanism;
-import io.nexusd.model.bridge.BridgeSettings.Start;
 import io.nexusd.security.CredentialFiles;
 import io.nexusd.security.Identity;
 import io.nexusd.security.Pem;

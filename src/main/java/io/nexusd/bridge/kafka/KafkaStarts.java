@@ -1,7 +1,7 @@
 package io.nexusd.bridge.kafka;
 
+import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
 import io.nexusd.model.Crc64;
-import io.nexusd.model.bridge.BridgeSettings.RouteSettings;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

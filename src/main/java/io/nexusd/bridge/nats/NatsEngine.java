@@ -8,8 +8,8 @@ import io.nexusd.bridge.engine.OutboundRecord;
 import io.nexusd.bridge.engine.Sink;
 import io.nexusd.bridge.engine.Source;
 import io.nexusd.bridge.engine.Table;
-import io.nexusd.model.bridge.BridgeSettings.EngineSettings;
-import io.nexusd.model.bridge.BridgeSettings.RouteSettings;
+import io.nexusd.bridge.model.BridgeSettings.EngineSettings;
+import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
 import java.io.IOException;
 import java.util.List;
 

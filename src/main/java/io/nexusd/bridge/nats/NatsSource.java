@@ -9,7 +9,7 @@ import io.nexusd.bridge.engine.EngineException;
 import io.nexusd.bridge.engine.Gap;
 import io.nexusd.bridge.engine.InboundRecord;
 import io.nexusd.bridge.engine.Source;
-import io.nexusd.model.bridge.BridgeSettings.RouteSettings;
+import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -16,7 +16,7 @@ import io.nexusd.bridge.engine.EngineException;
 import io.nexusd.bridge.engine.InboundRecord;
 import io.nexusd.bridge.engine.Table;
 import io.nexusd.bridge.mapping.Subjects;
-import io.nexusd.model.bridge.BridgeSettings.RouteSettings;
+import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

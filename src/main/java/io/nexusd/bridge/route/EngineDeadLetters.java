@@ -6,7 +6,7 @@ import io.nexusd.bridge.engine.InboundRecord;
 import io.nexusd.bridge.engine.OutboundRecord;
 import io.nexusd.bridge.engine.Sink;
 import io.nexusd.bridge.mapping.BridgeHeaders;
-import io.nexusd.model.bridge.BridgeSettings.RouteSettings;
+import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

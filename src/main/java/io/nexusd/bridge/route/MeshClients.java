@@ -1,10 +1,10 @@
 package io.nexusd.bridge.route;
 
+import io.nexusd.bridge.model.BridgeSettings.Daemon;
 import io.nexusd.client.ClientBuilder;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.client.WhenFull;
 import io.nexusd.model.Endpoint;
-import io.nexusd.model.bridge.BridgeSettings.Daemon;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Executor;

@@ -2,9 +2,9 @@ package io.nexusd.bridge.route;
 
 import io.nexusd.bridge.mapping.BridgeHeaders;
 import io.nexusd.bridge.mapping.MeshMessage;
+import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
-import io.nexusd.model.bridge.BridgeSettings.RouteSettings;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

@@ -1,7 +1,7 @@
 package io.nexusd.bridge.route;
 
+import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
 import io.nexusd.client.ConnectionState;
-import io.nexusd.model.bridge.BridgeSettings.RouteSettings;
 
 /**
  * The state of a route.

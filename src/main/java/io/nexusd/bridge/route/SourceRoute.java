@@ -2,9 +2,9 @@ package io.nexusd.bridge.route;
 
 import io.nexusd.bridge.engine.Engine;
 import io.nexusd.bridge.mapping.SourceMapper;
+import io.nexusd.bridge.model.BridgeSettings;
+import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
 import io.nexusd.client.NexusdClient;
-import io.nexusd.model.bridge.BridgeSettings;
-import io.nexusd.model.bridge.BridgeSettings.RouteSettings;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

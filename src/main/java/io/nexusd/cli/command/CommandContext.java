@@ -9,7 +9,7 @@ import io.nexusd.client.NexusdClient;
 import io.nexusd.client.Receipt;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.Settings;
-import io.nexusd.transport.ClientOptions;
+import io.nexusd.transport.connect.ClientOptions;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;

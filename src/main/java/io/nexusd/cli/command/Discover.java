@@ -18,7 +18,7 @@ import io.nexusd.proto.sidecar.GetTopicsRequest;
 import io.nexusd.proto.sidecar.GetTopicsResponse;
 import io.nexusd.security.BeaconKeys;
 import io.nexusd.security.CredentialFiles;
-import io.nexusd.transport.ClientOptions;
+import io.nexusd.transport.connect.ClientOptions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,11 +1,11 @@
 package io.nexusd.core.jobs;
 
 import io.nexusd.bus.Jobs;
-import io.nexusd.bus.Membership;
 import io.nexusd.core.jobs.GroupTable.Group;
 import io.nexusd.core.peers.NotePeers;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
+import io.nexusd.model.RemovalReason;
 import io.nexusd.model.note.JobNote;
 import io.nexusd.model.note.JobNote.Census;
 import io.nexusd.model.note.JobNote.Copied;
@@ -155,7 +155,7 @@ public final class JobNode {
     }
 
     /** A member was removed. To be called before the table of peers forgets it. */
-    public void onDown(NodeId peer, Membership.Reason reason) {
+    public void onDown(NodeId peer, RemovalReason reason) {
         members.onDown(peer);
         workers.onDown(peer);
         succession.onDown(peer, reason);

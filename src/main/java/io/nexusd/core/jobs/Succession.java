@@ -1,9 +1,9 @@
 package io.nexusd.core.jobs;
 
-import io.nexusd.bus.Membership;
 import io.nexusd.core.peers.NotePeers;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.RemovalReason;
 import io.nexusd.model.note.JobNote.Copied;
 import io.nexusd.model.note.JobNote.Copy;
 import io.nexusd.model.note.JobNote.JobCopy;
@@ -77,8 +77,8 @@ final class Succession {
         }
     }
 
-    void onDown(NodeId owner, Membership.Reason reason) {
-        if (reason == Membership.Reason.DEAD || reason == Membership.Reason.REPLACED || peers.isDraining(owner)) {
+    void onDown(NodeId owner, RemovalReason reason) {
+        if (reason == RemovalReason.DEAD || reason == RemovalReason.REPLACED || peers.isDraining(owner)) {
             adopt(owner, true);
         } else {
             copies.take(owner);

@@ -1,11 +1,11 @@
 package io.nexusd.core.replay;
 
 import io.nexusd.bus.Recovery.Found;
-import io.nexusd.bus.Recovery.Loss;
 import io.nexusd.bus.Recovery.Progress;
 import io.nexusd.bus.Recovery.Read;
 import io.nexusd.core.peers.MeshClock;
 import io.nexusd.core.peers.NotePeers;
+import io.nexusd.model.Loss;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.model.note.ReplayNote.Fetch;

@@ -1,6 +1,5 @@
 package io.nexusd.core.replay;
 
-import io.nexusd.bus.Membership;
 import io.nexusd.bus.Recovery.Interrupted;
 import io.nexusd.bus.Recovery.Surveyed;
 import io.nexusd.core.peers.MeshClock;
@@ -9,6 +8,7 @@ import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Position;
+import io.nexusd.model.RemovalReason;
 import io.nexusd.model.note.ReplayNote.Fact;
 import io.nexusd.model.note.ReplayNote.Status;
 import io.nexusd.model.note.ReplayNote.Whereabouts;
@@ -221,8 +221,8 @@ final class Origins {
     }
 
     /** A member was removed. To be called before the table of peers forgets it. */
-    void onDown(NodeId id, Membership.Reason reason) {
-        boolean hasFailed = reason == Membership.Reason.DEAD || reason == Membership.Reason.REPLACED;
+    void onDown(NodeId id, RemovalReason reason) {
+        boolean hasFailed = reason == RemovalReason.DEAD || reason == RemovalReason.REPLACED;
         Origin member = obtain(id.value());
         for (Origin origin : List.copyOf(origins.values())) {
             if (!origin.holders.remove(id) || !origin.holders.isEmpty()) {
@@ -235,7 +235,7 @@ final class Origins {
             } else if (!hasFailed) {
                 // It has left in good order, so subscriptions that stay here miss nothing.
                 origin.isGivenUp = true;
-            } else if (reason == Membership.Reason.REPLACED || member.isRefused || member.isOlder) {
+            } else if (reason == RemovalReason.REPLACED || member.isRefused || member.isOlder) {
                 giveUp(origin);
             }
         }

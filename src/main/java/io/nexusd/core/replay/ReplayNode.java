@@ -1,6 +1,5 @@
 package io.nexusd.core.replay;
 
-import io.nexusd.bus.Membership;
 import io.nexusd.bus.Recovery.Found;
 import io.nexusd.bus.Recovery.Interrupted;
 import io.nexusd.bus.Recovery.LookUp;
@@ -13,6 +12,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Position;
+import io.nexusd.model.RemovalReason;
 import io.nexusd.model.note.ReplayNote;
 import io.nexusd.model.note.ReplayNote.Bequest;
 import io.nexusd.model.note.ReplayNote.Bookmark;
@@ -183,7 +183,7 @@ public final class ReplayNode {
     }
 
     /** A member was removed. To be called before the table of peers forgets it. */
-    public void onDown(NodeId id, Membership.Reason reason) {
+    public void onDown(NodeId id, RemovalReason reason) {
         routed.remove(id);
         origins.onDown(id, reason);
         handover.onDown(id);

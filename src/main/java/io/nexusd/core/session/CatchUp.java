@@ -2,7 +2,6 @@ package io.nexusd.core.session;
 
 import io.nexusd.bus.Recovery.Found;
 import io.nexusd.bus.Recovery.Interrupted;
-import io.nexusd.bus.Recovery.Loss;
 import io.nexusd.bus.Recovery.Progress;
 import io.nexusd.bus.Recovery.Read;
 import io.nexusd.core.replay.Cursor;
@@ -10,6 +9,7 @@ import io.nexusd.core.replay.Lanes;
 import io.nexusd.core.replay.TopicCover;
 import io.nexusd.core.session.QueuedMessage.Kind;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.Loss;
 import io.nexusd.model.Position;
 import io.nexusd.telemetry.Meters;
 import java.util.ArrayDeque;

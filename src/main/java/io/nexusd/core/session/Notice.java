@@ -1,7 +1,7 @@
 package io.nexusd.core.session;
 
 import io.nexusd.bus.Membership.InformedMembers;
-import io.nexusd.bus.Recovery;
+import io.nexusd.model.Loss;
 import io.nexusd.model.Position;
 import java.util.List;
 import java.util.Optional;
@@ -65,7 +65,7 @@ public sealed interface Notice extends SubscriberEvent {
     record Checkpoint(Position position) implements Notice {}
 
     /** An unknown number of messages cannot be recovered. */
-    record Gap(Recovery.Loss reason) implements Notice {
+    record Gap(Loss reason) implements Notice {
         /** The form in which subscribers that do not know this event learn of the loss. */
         public BackpressureWarning asWarning() {
             return new BackpressureWarning(1, 0, 0, 0, BackpressureWarning.Cause.GAP, 0);

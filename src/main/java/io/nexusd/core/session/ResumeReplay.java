@@ -1,8 +1,8 @@
 package io.nexusd.core.session;
 
-import io.nexusd.bus.Recovery.Loss;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.Loss;
 import io.nexusd.model.Topic;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,9 +6,9 @@ import io.nexusd.bus.Interests.Replay;
 import io.nexusd.bus.Interests.Replayed;
 import io.nexusd.bus.Interests.TopicReplay;
 import io.nexusd.bus.Jobs;
-import io.nexusd.bus.Recovery;
 import io.nexusd.core.session.ResumeOptions.GapRecovery;
 import io.nexusd.core.session.SessionException.Reason;
+import io.nexusd.model.Loss;
 import io.nexusd.model.Position;
 import io.nexusd.model.note.ReplayNote;
 import io.nexusd.security.Caller;
@@ -150,7 +150,7 @@ final class Resumptions {
             bus.request(Jobs.CONTINUES, new Jobs.Resumed(session.handle(), wasHere))
                     .onSuccess(continues -> {
                         if (!continues) {
-                            session.catchUp().addGap(Recovery.Loss.UNKNOWN_POSITION);
+                            session.catchUp().addGap(Loss.UNKNOWN_POSITION);
                         }
                     });
         }

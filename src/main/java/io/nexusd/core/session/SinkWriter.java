@@ -1,6 +1,6 @@
 package io.nexusd.core.session;
 
-import io.nexusd.bus.Recovery;
+import io.nexusd.model.Loss;
 import io.nexusd.model.Position;
 import io.nexusd.telemetry.Meters;
 import java.util.ArrayList;
@@ -81,7 +81,7 @@ final class SinkWriter {
 
     private void reportGaps(SubscriberSink sink, long nowNs) {
         if (sink.writable()) {
-            for (Recovery.Loss loss : catchUp.takeGaps()) {
+            for (Loss loss : catchUp.takeGaps()) {
                 Notice.Gap gap = new Notice.Gap(loss);
                 notice(sink, keepsPosition ? gap : gap.asWarning(), nowNs);
             }

@@ -1,5 +1,6 @@
 package io.nexusd.frontend.grpc;
 
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Requirement;
 import io.nexusd.telemetry.SafeText;
@@ -7,7 +8,6 @@ import io.nexusd.transport.grpc.GrpcFrames;
 import io.nexusd.transport.grpc.GrpcMethod;
 import io.nexusd.transport.grpc.GrpcService;
 import io.nexusd.transport.grpc.GrpcService.Loop;
-import io.nexusd.transport.grpc.GrpcStatusException;
 import io.nexusd.transport.grpc.ServerCall;
 import io.nexusd.transport.grpc.ServiceNames;
 import io.vertx.core.Future;

@@ -1,12 +1,12 @@
 package io.nexusd.frontend.grpc;
 
 import io.nexusd.codec.ElementCount;
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
 import io.nexusd.codec.ProtoFieldReader;
 import io.nexusd.proto.sidecar.PublishBatch;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.security.Caller;
-import io.nexusd.transport.grpc.GrpcStatusException;
 import io.nexusd.transport.grpc.ServerCall;
 import io.nexusd.transport.grpc.StatusTexts;
 import io.vertx.grpc.common.GrpcStatus;

@@ -2,12 +2,12 @@ package io.nexusd.frontend.grpc;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Routing;
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.core.publish.Publication;
 import io.nexusd.core.publish.Publisher;
 import io.nexusd.model.Settings;
 import io.nexusd.proto.sidecar.WaitFor;
 import io.nexusd.security.Caller;
-import io.nexusd.transport.grpc.GrpcStatusException;
 import io.vertx.core.Future;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.Optional;

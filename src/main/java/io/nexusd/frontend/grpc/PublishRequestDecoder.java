@@ -2,6 +2,7 @@ package io.nexusd.frontend.grpc;
 
 import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.codec.EventSize;
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.HeaderDecoder;
 import io.nexusd.codec.MessageHead;
 import io.nexusd.codec.MessageSlice;
@@ -13,7 +14,6 @@ import io.nexusd.model.Envelope;
 import io.nexusd.model.Topic;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.WaitFor;
-import io.nexusd.transport.grpc.GrpcStatusException;
 import java.util.Map;
 import java.util.Optional;
 

@@ -1,8 +1,8 @@
 package io.nexusd.frontend.grpc;
 
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.proto.sidecar.WaitFor;
-import io.nexusd.transport.grpc.GrpcStatusException;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.Optional;
 

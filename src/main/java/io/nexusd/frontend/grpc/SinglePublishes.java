@@ -1,13 +1,13 @@
 package io.nexusd.frontend.grpc;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.core.publish.Publication;
 import io.nexusd.model.Bytes;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.security.Caller;
-import io.nexusd.transport.grpc.GrpcStatusException;
 import io.nexusd.transport.grpc.StatusTexts;
 import io.vertx.core.Future;
 import io.vertx.grpc.common.GrpcStatus;

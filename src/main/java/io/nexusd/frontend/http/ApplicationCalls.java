@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /**
  * The calls of the application port besides subscriptions, as its owner serves them for every protocol. A future fails with a {@link
- * io.nexusd.transport.grpc.GrpcStatusException} if a call is refused. Runs on the event loop of a connection.
+ * io.nexusd.codec.GrpcStatusException} if a call is refused. Runs on the event loop of a connection.
  */
 public interface ApplicationCalls {
     /** Publishes a message. */

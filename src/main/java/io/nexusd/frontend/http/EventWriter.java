@@ -1,6 +1,6 @@
 package io.nexusd.frontend.http;
 
-import io.nexusd.transport.grpc.GrpcStatusException;
+import io.nexusd.codec.GrpcStatusException;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;

@@ -1,15 +1,15 @@
 package io.nexusd.frontend.http;
 
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.model.Bytes;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Refusal;
 import io.nexusd.telemetry.SafeText;
-import io.nexusd.transport.GuardedConnections;
 import io.nexusd.transport.grpc.Admission;
-import io.nexusd.transport.grpc.GrpcStatusException;
 import io.nexusd.transport.grpc.RequestHead;
 import io.nexusd.transport.grpc.StatusTexts;
 import io.nexusd.transport.http.Problem;
+import io.nexusd.transport.http2.GuardedConnections;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

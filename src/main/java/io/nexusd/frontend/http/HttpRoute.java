@@ -12,7 +12,7 @@ import io.vertx.core.http.HttpMethod;
 record HttpRoute(HttpMethod method, String path, Requirement requirement, Handler handler) {
     private static final String TOPIC = "{topic}";
 
-    /** Serves a request. It may throw a {@link io.nexusd.transport.grpc.GrpcStatusException} before it answers. */
+    /** Serves a request. It may throw a {@link io.nexusd.codec.GrpcStatusException} before it answers. */
     @FunctionalInterface
     interface Handler {
         /** Serves a request; the topic is empty for a path without one. */

@@ -1,5 +1,6 @@
 package io.nexusd.frontend.http;
 
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.proto.sidecar.GetPeersRequest;
@@ -10,7 +11,6 @@ import io.nexusd.security.Requirement;
 import io.nexusd.telemetry.SafeText;
 import io.nexusd.transport.EventLoops;
 import io.nexusd.transport.grpc.Admission;
-import io.nexusd.transport.grpc.GrpcStatusException;
 import io.nexusd.transport.http.Problem;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;

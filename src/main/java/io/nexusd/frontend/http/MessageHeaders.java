@@ -1,12 +1,12 @@
 package io.nexusd.frontend.http;
 
 import io.nexusd.codec.EnvelopeEncoder;
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.WaitFor;
 import io.nexusd.telemetry.SafeText;
-import io.nexusd.transport.grpc.GrpcStatusException;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.HashMap;
 import java.util.Locale;

@@ -21,7 +21,7 @@ record PublishQuery(List<Map.Entry<String, String>> headers, List<String> ignore
     /**
      * Decodes a query, which is null for none.
      *
-     * @throws io.nexusd.transport.grpc.GrpcStatusException INVALID_ARGUMENT for a misspelled parameter
+     * @throws io.nexusd.codec.GrpcStatusException INVALID_ARGUMENT for a misspelled parameter
      */
     static PublishQuery of(String query) {
         List<Map.Entry<String, String>> headers = new ArrayList<>();

@@ -1,10 +1,10 @@
 package io.nexusd.frontend.http;
 
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.telemetry.SafeText;
-import io.nexusd.transport.GuardedConnections;
-import io.nexusd.transport.UnfinishedRequests;
-import io.nexusd.transport.grpc.GrpcStatusException;
 import io.nexusd.transport.http.Problem;
+import io.nexusd.transport.http2.GuardedConnections;
+import io.nexusd.transport.http2.UnfinishedRequests;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;

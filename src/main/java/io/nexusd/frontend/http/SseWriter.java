@@ -1,9 +1,9 @@
 package io.nexusd.frontend.http;
 
-import io.nexusd.transport.GuardedConnections;
-import io.nexusd.transport.grpc.GrpcStatusException;
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.transport.grpc.OpenCall;
 import io.nexusd.transport.http.Problem;
+import io.nexusd.transport.http2.GuardedConnections;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;

@@ -1,7 +1,7 @@
 package io.nexusd.frontend.http;
 
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.telemetry.SafeText;
-import io.nexusd.transport.grpc.GrpcStatusException;
 import io.vertx.grpc.common.GrpcStatus;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.nexusd.frontend.http;
 
-import io.nexusd.transport.UnfinishedRequests;
-import io.nexusd.transport.grpc.GrpcStatusException;
+import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.transport.http2.UnfinishedRequests;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.WebSocketFrame;
 import io.vertx.grpc.common.GrpcStatus;

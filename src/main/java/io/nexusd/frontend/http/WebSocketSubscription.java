@@ -1,8 +1,8 @@
 package io.nexusd.frontend.http;
 
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.core.session.Notice;
 import io.nexusd.model.Bytes;
-import io.nexusd.transport.grpc.GrpcStatusException;
 import io.nexusd.transport.http.Problem;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

@@ -1,10 +1,10 @@
 package io.nexusd.frontend.http;
 
 import io.nexusd.security.Requirement;
-import io.nexusd.transport.GuardedConnections;
-import io.nexusd.transport.UnfinishedRequests;
 import io.nexusd.transport.grpc.Admission;
 import io.nexusd.transport.http.Problem;
+import io.nexusd.transport.http2.GuardedConnections;
+import io.nexusd.transport.http2.UnfinishedRequests;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;

@@ -6,7 +6,7 @@ import io.nexusd.security.Audit;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Refusal;
 import io.nexusd.security.Requirement;
-import io.nexusd.transport.Callers;
+import io.nexusd.transport.listen.Callers;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.SocketAddress;

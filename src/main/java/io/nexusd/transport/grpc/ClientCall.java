@@ -1,14 +1,15 @@
 package io.nexusd.transport.grpc;
 
 import com.google.protobuf.MessageLite;
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.MonotonicClock;
-import io.nexusd.transport.ConnectionActivity;
-import io.nexusd.transport.ConnectionWrites;
-import io.nexusd.transport.Connector;
-import io.nexusd.transport.SilenceLimit;
-import io.nexusd.transport.SilenceWatch;
+import io.nexusd.transport.connect.ConnectionActivity;
+import io.nexusd.transport.connect.Connector;
+import io.nexusd.transport.connect.SilenceLimit;
+import io.nexusd.transport.connect.SilenceWatch;
+import io.nexusd.transport.http2.ConnectionWrites;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

@@ -1,6 +1,7 @@
 package io.nexusd.transport.grpc;
 
 import io.netty.buffer.ByteBuf;
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
 import io.nexusd.transport.NettyBuffers;
 import io.vertx.core.buffer.Buffer;

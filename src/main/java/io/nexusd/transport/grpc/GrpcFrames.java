@@ -3,6 +3,7 @@ package io.nexusd.transport.grpc;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import io.netty.buffer.Unpooled;
+import io.nexusd.codec.EventSize;
 import io.nexusd.transport.NettyBuffers;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -15,7 +16,7 @@ import java.nio.charset.StandardCharsets;
  */
 public final class GrpcFrames {
     /** The size of the prefix of each message. */
-    public static final int PREFIX_BYTES = 5;
+    public static final int PREFIX_BYTES = EventSize.FRAME_PREFIX_BYTES;
 
     /**
      * The largest HTTP/2 frame that is accepted, 16 KiB by default: a batch of 64 KiB in one frame is split and copied less often. The other

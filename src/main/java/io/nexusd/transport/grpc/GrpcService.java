@@ -2,6 +2,8 @@ package io.nexusd.transport.grpc;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.nexusd.codec.BoundedResponse;
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.model.Settings;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Requirement;

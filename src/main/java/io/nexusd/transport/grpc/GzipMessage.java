@@ -1,5 +1,6 @@
 package io.nexusd.transport.grpc;
 
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
 import io.vertx.grpc.common.GrpcStatus;
 import java.io.ByteArrayInputStream;

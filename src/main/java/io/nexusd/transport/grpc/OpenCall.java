@@ -1,5 +1,7 @@
 package io.nexusd.transport.grpc;
 
+import io.nexusd.codec.GrpcStatusException;
+
 /** A call that lasts, so that the rights of its caller can change while it is open. Runs on the event loop of its connection. */
 public interface OpenCall {
     /** Whether either side has ended the call. */

@@ -1,5 +1,6 @@
 package io.nexusd.transport.grpc;
 
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
 import io.nexusd.security.Caller;

@@ -1,7 +1,8 @@
 package io.nexusd.transport.grpc;
 
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
-import io.nexusd.transport.UnfinishedRequests;
+import io.nexusd.transport.http2.UnfinishedRequests;
 import java.util.List;
 
 /**

@@ -1,9 +1,10 @@
 package io.nexusd.transport.grpc;
 
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.security.Refusal;
 import io.nexusd.telemetry.SafeText;
-import io.nexusd.transport.GuardedConnections;
-import io.nexusd.transport.UnfinishedRequests;
+import io.nexusd.transport.http2.GuardedConnections;
+import io.nexusd.transport.http2.UnfinishedRequests;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

@@ -1,5 +1,6 @@
 package io.nexusd.transport.grpc;
 
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;

@@ -1,8 +1,9 @@
 package io.nexusd.transport.grpc;
 
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
-import io.nexusd.transport.GuardedConnections;
-import io.nexusd.transport.UnfinishedRequests;
+import io.nexusd.transport.http2.GuardedConnections;
+import io.nexusd.transport.http2.UnfinishedRequests;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -1,7 +1,7 @@
 package io.nexusd.transport.http;
 
 import io.nexusd.model.IpAddress;
-import io.nexusd.transport.Callers;
+import io.nexusd.transport.listen.Callers;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.HostAndPort;
 

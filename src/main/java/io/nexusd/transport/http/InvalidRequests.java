@@ -3,7 +3,7 @@ package io.nexusd.transport.http;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.nexusd.telemetry.SafeText;
-import io.nexusd.transport.GuardedConnections;
+import io.nexusd.transport.http2.GuardedConnections;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.grpc.common.GrpcStatus;

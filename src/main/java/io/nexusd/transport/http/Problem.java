@@ -1,7 +1,7 @@
 package io.nexusd.transport.http;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.nexusd.transport.grpc.GrpcStatusException;
+import io.nexusd.codec.GrpcStatusException;
 import io.vertx.core.json.JsonObject;
 import io.vertx.grpc.common.GrpcStatus;
 

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexusd.bridge.engine.EngineException;
 import io.nexusd.bridge.engine.InboundRecord;
-import io.nexusd.model.bridge.BridgeSettings.Direction;
-import io.nexusd.model.bridge.BridgeSettings.RouteSettings;
-import io.nexusd.model.bridge.BridgeSettings.Start;
-import io.nexusd.model.bridge.Naming;
-import io.nexusd.model.bridge.RecordKey;
-import io.nexusd.model.bridge.TopicRule;
+import io.nexusd.bridge.model.BridgeSettings.Direction;
+import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
+import io.nexusd.bridge.model.BridgeSettings.Start;
+import io.nexusd.bridge.model.Naming;
+import io.nexusd.bridge.model.RecordKey;
+import io.nexusd.bridge.model.TopicRule;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bridge.engine.InboundRecord;
 import io.nexusd.bridge.engine.OutboundRecord;
+import io.nexusd.bridge.model.BridgeSettings.Identity;
 import io.nexusd.client.Message;
-import io.nexusd.model.bridge.BridgeSettings.Identity;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,11 +1,11 @@
 package io.nexusd.bridge.mapping;
 
-import io.nexusd.model.bridge.BridgeSettings.Direction;
-import io.nexusd.model.bridge.BridgeSettings.RouteSettings;
-import io.nexusd.model.bridge.BridgeSettings.Start;
-import io.nexusd.model.bridge.Naming;
-import io.nexusd.model.bridge.RecordKey;
-import io.nexusd.model.bridge.TopicRule;
+import io.nexusd.bridge.model.BridgeSettings.Direction;
+import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
+import io.nexusd.bridge.model.BridgeSettings.Start;
+import io.nexusd.bridge.model.Naming;
+import io.nexusd.bridge.model.RecordKey;
+import io.nexusd.bridge.model.TopicRule;
 import java.util.List;
 
 /** Routes for tests. */

@@ -2,8 +2,8 @@ package io.nexusd.bridge.mapping;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.model.bridge.NamePattern;
-import io.nexusd.model.bridge.Naming;
+import io.nexusd.bridge.model.NamePattern;
+import io.nexusd.bridge.model.Naming;
 import java.util.BitSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;

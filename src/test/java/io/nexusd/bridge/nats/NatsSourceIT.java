@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
 import io.nats.client.api.ConsumerInfo;
+import io.nexusd.bridge.config.BridgeConfigLoader;
 import io.nexusd.bridge.engine.EngineException;
 import io.nexusd.bridge.engine.InboundRecord;
 import io.nexusd.bridge.engine.Source;
-import io.nexusd.config.BridgeConfigLoader;
-import io.nexusd.model.bridge.BridgeSettings;
+import io.nexusd.bridge.model.BridgeSettings;
 import io.nexusd.testkit.NatsServer;
 import java.io.IOException;
 import java.nio.file.Files;

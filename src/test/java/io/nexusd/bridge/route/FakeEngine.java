@@ -7,7 +7,7 @@ import io.nexusd.bridge.engine.RefusedException;
 import io.nexusd.bridge.engine.Sink;
 import io.nexusd.bridge.engine.Source;
 import io.nexusd.bridge.engine.Table;
-import io.nexusd.model.bridge.BridgeSettings.RouteSettings;
+import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;

@@ -4,7 +4,6 @@ import static io.nexusd.core.peers.SimulatedMesh.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Jobs;
-import io.nexusd.bus.Membership;
 import io.nexusd.core.peers.SimulatedMesh;
 import io.nexusd.core.peers.SimulatedNode;
 import io.nexusd.core.replay.ReplayLimits;
@@ -14,6 +13,7 @@ import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Packed;
+import io.nexusd.model.RemovalReason;
 import io.nexusd.model.Settings;
 import io.nexusd.model.note.JobNote;
 import io.nexusd.model.note.JobNote.JobCopy;
@@ -154,7 +154,7 @@ final class SimulatedJobNode extends SimulatedNode implements JobEffects {
     }
 
     @Override
-    protected void onDown(NodeId peer, Membership.Reason reason) {
+    protected void onDown(NodeId peer, RemovalReason reason) {
         jobs.onDown(peer, reason);
         replay.onDown(peer, reason);
     }

@@ -1,9 +1,9 @@
 package io.nexusd.core.peers;
 
-import io.nexusd.bus.Membership;
 import io.nexusd.codec.NoteCodec;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.RemovalReason;
 import io.nexusd.model.note.Note;
 import io.nexusd.model.note.ReplayNote;
 import java.util.ArrayDeque;
@@ -153,7 +153,7 @@ public final class SimulatedMesh {
                 node.onReset(peer.id);
             }
         } else if (peer.hasLeft || out.silentNs >= 5 * SECOND) {
-            node.onDown(peer.id, peer.hasLeft ? Membership.Reason.LEFT : Membership.Reason.DEAD);
+            node.onDown(peer.id, peer.hasLeft ? RemovalReason.LEFT : RemovalReason.DEAD);
             node.peers.onDown(peer.id);
             out.isMember = false;
             out.notes.clear();

@@ -1,10 +1,10 @@
 package io.nexusd.core.peers;
 
-import io.nexusd.bus.Membership;
 import io.nexusd.model.Capability;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.RemovalReason;
 import io.nexusd.model.note.Note;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -48,7 +48,7 @@ public abstract class SimulatedNode {
 
     protected abstract void onUp(NodeIdentity peer);
 
-    protected abstract void onDown(NodeId peer, Membership.Reason reason);
+    protected abstract void onDown(NodeId peer, RemovalReason reason);
 
     protected abstract void onSuspected(NodeId peer, boolean isSuspected);
 

@@ -1,7 +1,6 @@
 package io.nexusd.core.session;
 
 import io.nexusd.bus.Interests;
-import io.nexusd.bus.Membership;
 import io.nexusd.bus.Recovery;
 import io.nexusd.core.history.History;
 import io.nexusd.core.history.ReplayQuery;
@@ -14,6 +13,7 @@ import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Position;
+import io.nexusd.model.RemovalReason;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Topic;
 import io.nexusd.model.note.Note;
@@ -186,7 +186,7 @@ final class SimulatedDaemon extends SimulatedNode {
     }
 
     @Override
-    protected void onDown(NodeId peer, Membership.Reason reason) {
+    protected void onDown(NodeId peer, RemovalReason reason) {
         routes.remove(peer);
         replay.onDown(peer, reason);
     }

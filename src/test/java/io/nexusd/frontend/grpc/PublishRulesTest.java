@@ -3,6 +3,7 @@ package io.nexusd.frontend.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.core.publish.PublishLimits;
 import io.nexusd.model.Settings;
 import io.nexusd.proto.sidecar.Message;
@@ -10,7 +11,6 @@ import io.nexusd.proto.sidecar.MessageBatch;
 import io.nexusd.proto.sidecar.MessageEvent;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.testkit.TestSettings;
-import io.nexusd.transport.grpc.GrpcStatusException;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package io.nexusd.frontend.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.fuzz.FuzzTarget;
-import io.nexusd.transport.grpc.GrpcStatusException;
 import io.vertx.grpc.common.GrpcStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

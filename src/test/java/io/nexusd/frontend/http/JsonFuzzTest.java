@@ -3,11 +3,11 @@ package io.nexusd.frontend.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.fuzz.FuzzTarget;
 import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
-import io.nexusd.transport.grpc.GrpcStatusException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.grpc.common.GrpcStatus;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.proto.sidecar.AckMode;
 import io.nexusd.proto.sidecar.GetTopicsResponse;
 import io.nexusd.proto.sidecar.NodeReceipt;
@@ -12,7 +13,6 @@ import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.proto.sidecar.ReceiptOutcome;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.proto.sidecar.WaitFor;
-import io.nexusd.transport.grpc.GrpcStatusException;
 import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,7 +3,7 @@ package io.nexusd.frontend.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexusd.transport.grpc.GrpcStatusException;
+import io.nexusd.codec.GrpcStatusException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;

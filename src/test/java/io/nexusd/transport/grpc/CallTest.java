@@ -2,6 +2,7 @@ package io.nexusd.transport.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
 import io.nexusd.model.Endpoint;
 import io.nexusd.proto.mesh.Ack;

@@ -3,6 +3,7 @@ package io.nexusd.transport.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.fuzz.FuzzTarget;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

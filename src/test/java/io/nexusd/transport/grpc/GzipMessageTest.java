@@ -3,6 +3,7 @@ package io.nexusd.transport.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
 import io.vertx.grpc.common.GrpcStatus;
 import java.io.ByteArrayOutputStream;

@@ -1,0 +1,299 @@
+package io.nexusd.config.keys;
+
+import static io.nexusd.config.schema.Units.MANY;
+import static io.nexusd.config.schema.Units.MIB;
+import static io.nexusd.config.schema.Units.ONE_TIB;
+import static io.nexusd.config.schema.ValueTypes.address;
+import static io.nexusd.config.schema.ValueTypes.integer;
+import static io.nexusd.config.schema.ValueTypes.longInteger;
+import static io.nexusd.config.schema.ValueTypes.oneOf;
+import static io.nexusd.config.schema.ValueTypes.visible;
+
+import io.nexusd.config.schema.Key;
+import io.nexusd.config.schema.KeyTable;
+import io.nexusd.config.schema.ValueTypes;
+import io.nexusd.model.Settings;
+import io.nexusd.model.Settings.Format;
+import io.nexusd.model.Settings.Level;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The table of all configuration keys in the order of the documentation, and those of the node, its listeners, metrics, tracing and log.
+ */
+public final class Keys {
+    static final Key<String> CLUSTER_ID = Key.of(
+                    "cluster.id",
+                    visible(128),
+                    "core.routing, discovery, frontend.grpc, gossip, launch, meshapi",
+                    "Only nodes with the same cluster id connect to each other.")
+            .defaultsTo("default")
+            .flag("--cluster")
+            .environment("NEXUSD_CLUSTER", "CLUSTER_ID");
+
+    public static final Key<String> NODE_NAME = Key.of(
+                    "node.name",
+                    visible(253),
+                    "core.routing, frontend.admin, gossip, launch, tracing",
+                    "Name of this node in logs, metrics and the member lists of other nodes; it should be unique.")
+            .defaultIs("host name")
+            .flag("--name")
+            .environment("POD_NAME");
+    static final Key<String> NODE_ADVERTISE = Key.of(
+                    "node.advertise",
+                    ValueTypes.optionalAddress(),
+                    "discovery, gossip",
+                    "Address that other nodes dial to reach this node; by default the one that the routing table prefers.")
+            .defaultIs("first non-loopback address")
+            .flag("--advertise")
+            .environment("POD_IP");
+
+    static final Key<String> MESH_BIND = Key.of(
+                    "mesh.bind", address(), "discovery, gossip, meshapi", "Address of the listener for other nodes.")
+            .defaultsTo("0.0.0.0")
+            .flag("--bind")
+            .environment("NEXUSD_BIND_ADDR");
+    public static final Key<Integer> MESH_PORT = Key.of(
+                    "mesh.port",
+                    integer(0, 65535),
+                    "gossip, meshapi",
+                    "TCP port of the listener for other nodes; 0 chooses a free port.")
+            .defaultsTo(5671)
+            .flag("--mesh-port")
+            .environment("MESH_PORT")
+            .in("port");
+    static final Key<Integer> MESH_OUTBOUND_QUEUE_LIMIT = Key.of(
+                    "mesh.outbound-queue-limit",
+                    integer(1, MANY),
+                    "core.routing, dialer",
+                    "Maximum number of messages queued for one peer; further ones are dropped and counted as link_overflow.")
+            .defaultsTo(10_000)
+            .in("messages");
+    static final Key<Long> MESH_OUTBOUND_QUEUE_BYTES = Key.of(
+                    "mesh.outbound-queue-bytes",
+                    longInteger(1024, ONE_TIB),
+                    "core.routing, dialer",
+                    "Maximum size of the queue of one peer; further messages are dropped and counted as link_overflow.")
+            .defaultsTo(32 * MIB)
+            .in("bytes");
+
+    static final Key<String> APP_BIND = Key.of(
+                    "app.bind", address(), "frontend.grpc", "Address of the listener for applications.")
+            .defaultsTo("127.0.0.1")
+            .flag("--app-bind", "--bind")
+            .environment("NEXUSD_BIND_ADDR");
+    static final Key<Integer> APP_PORT = Key.of(
+                    "app.port",
+                    integer(0, 65535),
+                    "frontend.grpc",
+                    "TCP port of the listener for applications; 0 chooses a free port.")
+            .defaultsTo(Settings.App.DEFAULT_PORT)
+            .flag("--app-port")
+            .environment("APP_PORT")
+            .in("port");
+    static final Key<Integer> APP_MAX_PAYLOAD_BYTES = Key.of(
+                    "app.max-payload-bytes",
+                    integer(1, 256 * MIB),
+                    "core.routing, frontend.admin, frontend.grpc, meshapi",
+                    "Maximum payload of a message; it should be the same on all nodes.")
+            .defaultsTo(Settings.App.DEFAULT_MAX_PAYLOAD_BYTES)
+            .flag("--max-payload")
+            .in("bytes");
+    static final Key<Integer> APP_MAX_SUBSCRIPTIONS = Key.of(
+                    "app.max-subscriptions",
+                    integer(1, MANY),
+                    "frontend.grpc",
+                    "Maximum number of subscriptions, including paused ones.")
+            .defaultsTo(10_000)
+            .in("subscriptions");
+    static final Key<Integer> APP_MAX_TOPICS = Key.of(
+                    "app.max-topics-per-subscription",
+                    integer(1, 1_000_000),
+                    "frontend.grpc",
+                    "Maximum number of topic filters of one subscription.")
+            .defaultsTo(1000)
+            .in("filters");
+
+    static final Key<String> ADMIN_BIND = Key.of(
+                    "admin.bind",
+                    address(),
+                    "frontend.admin",
+                    "Address of the HTTP server for probes, metrics and views.")
+            .defaultsTo("127.0.0.1");
+    public static final Key<Integer> ADMIN_PORT = Key.of(
+                    "admin.port",
+                    integer(0, 65535),
+                    "frontend.admin",
+                    "TCP port of the HTTP server for probes, metrics and views; 0 turns it off.")
+            .defaultsTo(9090)
+            .flag("--admin-port")
+            .in("port");
+    static final Key<Boolean> ADMIN_REMOTE = Key.of(
+                    "admin.remote",
+                    ValueTypes.trueOrFalse(),
+                    "config",
+                    "Whether callers on other hosts may use the AdminService, /meshz, /explainz and /trafficz.")
+            .defaultsTo(false);
+
+    public static final Key<Integer> METRICS_TOPICS = Key.of(
+                    "metrics.topics",
+                    integer(0, 10_000),
+                    "core.routing",
+                    "Number of topics with metrics of their own, in the order of their first message; 0 is none.")
+            .defaultsTo(0)
+            .in("topics");
+
+    static final Key<Boolean> TRACING_ENABLED = Key.of(
+                    "tracing.enabled",
+                    ValueTypes.trueOrFalse(),
+                    "tracing",
+                    "Whether trace spans are exported for messages that carry a sampled traceparent.")
+            .defaultsTo(false);
+    public static final Key<String> TRACING_ENDPOINT = Key.of(
+                    "tracing.endpoint",
+                    ValueTypes.httpUrl(),
+                    "tracing",
+                    "URL of the collector to which spans are sent by OTLP/HTTP.")
+            .defaultsTo("http://127.0.0.1:4318/v1/traces");
+
+    public static final Key<Level> LOG_LEVEL = Key.of(
+                    "log.level", oneOf(Level.class, Enum::name), "launch", "Minimum severity of log messages.")
+            .defaultsTo("INFO")
+            .flag("--log-level")
+            .environment("LOG_LEVEL");
+    static final Key<Format> LOG_FORMAT = Key.of(
+                    "log.format",
+                    oneOf(Format.class, ValueTypes::lowerCase),
+                    "launch",
+                    "Format of log lines: text or JSON.")
+            .defaultsTo("text")
+            .flag("--log-format");
+
+    public static final List<Key<?>> ALL = List.of(
+            CLUSTER_ID,
+            NODE_NAME,
+            NODE_ADVERTISE,
+            MESH_BIND,
+            MESH_PORT,
+            MESH_OUTBOUND_QUEUE_LIMIT,
+            MESH_OUTBOUND_QUEUE_BYTES,
+            SecurityKeys.MESH_HANDSHAKE_TIMEOUT_MS,
+            SecurityKeys.MESH_TLS_MODE,
+            SecurityKeys.MESH_TLS_PEERS,
+            APP_BIND,
+            APP_PORT,
+            APP_MAX_PAYLOAD_BYTES,
+            APP_MAX_SUBSCRIPTIONS,
+            APP_MAX_TOPICS,
+            HttpKeys.ENABLED,
+            HttpKeys.CORS_ORIGINS,
+            HttpKeys.APP_HOST_NAMES,
+            SecurityKeys.APP_MAX_CONNECTIONS,
+            SecurityKeys.APP_MAX_CONNECTIONS_PER_ADDRESS,
+            SecurityKeys.APP_HANDSHAKE_TIMEOUT_MS,
+            SecurityKeys.APP_SOCKET,
+            SecurityKeys.APP_SOCKET_MODE,
+            SecurityKeys.APP_TLS_MODE,
+            SecurityKeys.APP_TLS_CLIENT_CA,
+            SecurityKeys.APP_TLS_CERT,
+            SecurityKeys.APP_TLS_KEY,
+            ADMIN_BIND,
+            ADMIN_PORT,
+            ADMIN_REMOTE,
+            HttpKeys.HOST_NAMES,
+            SecurityKeys.ADMIN_AUTH,
+            SecurityKeys.ADMIN_TLS_MODE,
+            ConnectionKeys.KEEPALIVE_INTERVAL_MS,
+            ConnectionKeys.KEEPALIVE_TIMEOUT_MS,
+            ConnectionKeys.REQUEST_TIMEOUT_MS,
+            ConnectionKeys.IDLE_TIMEOUT_MS,
+            ConnectionKeys.MAX_PER_PORT,
+            ConnectionKeys.MAX_CONTROL_FRAMES_PER_SECOND,
+            ConnectionKeys.MAX_METADATA_BYTES,
+            ConnectionKeys.MAX_REQUEST_BYTES,
+            SecurityKeys.TLS_CERT,
+            SecurityKeys.TLS_KEY,
+            SecurityKeys.TLS_CA,
+            SecurityKeys.TLS_DENIED,
+            SecurityKeys.TLS_MIN_VERSION,
+            SecurityKeys.TLS_ENGINE,
+            SecurityKeys.AUTH_REQUIRED,
+            SecurityKeys.AUTH_TOKENS,
+            SecurityKeys.AUTH_TOKENS_IN_CLEAR,
+            SecurityKeys.JWT_KEYS,
+            SecurityKeys.JWT_ISSUER,
+            SecurityKeys.JWT_AUDIENCE,
+            SecurityKeys.JWT_PRINCIPAL,
+            SecurityKeys.JWT_ROLES,
+            SecurityKeys.JWT_LEEWAY_MS,
+            SecurityKeys.ACL_FILE,
+            DiscoveryKeys.MULTICAST_ENABLED,
+            DiscoveryKeys.MULTICAST_GROUP,
+            DiscoveryKeys.MULTICAST_PORT,
+            DiscoveryKeys.MULTICAST_TTL,
+            DiscoveryKeys.MULTICAST_INTERFACE,
+            DiscoveryKeys.BEACON_INTERVAL_MS,
+            DiscoveryKeys.PEER_TIMEOUT_MS,
+            SecurityKeys.DISCOVERY_KEYS,
+            SecurityKeys.DISCOVERY_VERIFY,
+            DiscoveryKeys.PEERS_STATIC,
+            DiscoveryKeys.PEERS_DNS,
+            DiscoveryKeys.PEERS_DNS_REFRESH_MS,
+            DiscoveryKeys.PEERS_RETRY_COUNT,
+            DiscoveryKeys.PEERS_RETRY_INTERVAL_MS,
+            DiscoveryKeys.PEERS_RETRY_MAX_INTERVAL_MS,
+            DiscoveryKeys.PEERS_DIAL_TIMEOUT_MS,
+            DeliveryKeys.SUBSCRIBER_QUEUE_LIMIT,
+            DeliveryKeys.SUBSCRIBER_QUEUE_BYTES,
+            DeliveryKeys.BACKPRESSURE_POLICY,
+            DeliveryKeys.BLOCK_TIMEOUT_MS,
+            DeliveryKeys.SLOW_SUBSCRIBER_SHARE,
+            DeliveryKeys.DEFAULT_MESSAGE_TTL_MS,
+            DeliveryKeys.TTL_REAPER_INTERVAL_MS,
+            DeliveryKeys.DRAIN_TIMEOUT_MS,
+            DeliveryKeys.HISTORY_MESSAGES_PER_TOPIC,
+            DeliveryKeys.HISTORY_MAX_BYTES,
+            DeliveryKeys.PAUSED_SUBSCRIPTION_TTL_MS,
+            DeliveryKeys.LINGER_MS,
+            DeliveryKeys.LOG_BYTES,
+            DeliveryKeys.RETAINED_MAX_MESSAGES,
+            DeliveryKeys.RETAINED_MAX_BYTES,
+            JobKeys.BACKLOG_BYTES,
+            JobKeys.STANDBY,
+            JobKeys.GROUP_LINGER_MS,
+            JobKeys.GROUPS,
+            JobKeys.WHEN_FULL,
+            METRICS_TOPICS,
+            TRACING_ENABLED,
+            TRACING_ENDPOINT,
+            LOG_LEVEL,
+            LOG_FORMAT);
+
+    /** The keys whose values differ between the nodes of a mesh by nature: names, addresses, ports, and the files of one node. */
+    public static final Set<Key<?>> OF_ONE_NODE = Set.of(
+            NODE_NAME,
+            NODE_ADVERTISE,
+            MESH_BIND,
+            MESH_PORT,
+            APP_BIND,
+            APP_PORT,
+            SecurityKeys.APP_SOCKET,
+            SecurityKeys.APP_TLS_CERT,
+            SecurityKeys.APP_TLS_KEY,
+            ADMIN_BIND,
+            ADMIN_PORT,
+            SecurityKeys.TLS_CERT,
+            SecurityKeys.TLS_KEY,
+            DiscoveryKeys.MULTICAST_INTERFACE,
+            DiscoveryKeys.PEERS_STATIC);
+
+    public static final KeyTable TABLE = KeyTable.of("nexusd.yaml", ALL);
+
+    public static final Map<String, Key<?>> BY_PATH = TABLE.byPath();
+
+    /** Every proper prefix of a path. These are the mappings of the YAML file. */
+    public static final Set<String> SECTIONS = TABLE.sections();
+
+    private Keys() {}
+}

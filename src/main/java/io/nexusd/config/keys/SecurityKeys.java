@@ -1,0 +1,186 @@
+package io.nexusd.config.keys;
+
+import static io.nexusd.config.schema.Units.HOUR;
+import static io.nexusd.config.schema.Units.MANY;
+import static io.nexusd.config.schema.ValueTypes.file;
+import static io.nexusd.config.schema.ValueTypes.integer;
+import static io.nexusd.config.schema.ValueTypes.oneOf;
+
+import io.nexusd.config.schema.Key;
+import io.nexusd.config.schema.ValueTypes;
+import io.nexusd.model.Settings.AdminAuth;
+import io.nexusd.model.Settings.BeaconVerification;
+import io.nexusd.model.Settings.TlsEngine;
+import io.nexusd.model.Settings.TlsMode;
+import io.nexusd.model.Settings.TlsVersion;
+import io.nexusd.model.Settings.TokensInClear;
+import java.util.List;
+import java.util.Set;
+
+/** The configuration keys of TLS, authentication and access rules. {@link Keys} has their order. */
+public final class SecurityKeys {
+    private static final int HANDSHAKE_MS = 10_000;
+    private static final String NONE = "none";
+
+    static final Key<Integer> MESH_HANDSHAKE_TIMEOUT_MS = handshakeTimeout("mesh");
+    public static final Key<TlsMode> MESH_TLS_MODE = mode(
+            "mesh",
+            "TLS between nodes: optional accepts connections with and without it and dials with TLS first; required refuses others.");
+    public static final Key<List<String>> MESH_TLS_PEERS = Key.of(
+                    "mesh.tls.peers",
+                    ValueTypes.certificateNames(),
+                    "config",
+                    "Names that the certificates of nodes must have; * stands for one path segment or one DNS label.")
+            .defaultIs("any certificate of tls.ca");
+
+    static final Key<Integer> APP_MAX_CONNECTIONS = Key.of(
+                    "app.max-connections",
+                    integer(1, MANY),
+                    "launch",
+                    "Maximum number of connections of applications on other hosts, and as many again of this host.")
+            .defaultsTo(10_000)
+            .in("connections");
+    static final Key<Integer> APP_MAX_CONNECTIONS_PER_ADDRESS = Key.of(
+                    "app.max-connections-per-address",
+                    integer(1, MANY),
+                    "launch",
+                    "Maximum number of connections of applications on one other host.")
+            .defaultsTo(1000)
+            .in("connections");
+    static final Key<Integer> APP_HANDSHAKE_TIMEOUT_MS = handshakeTimeout("app");
+    public static final Key<String> APP_SOCKET = Key.of(
+                    "app.socket",
+                    file("a path"),
+                    "frontend.grpc",
+                    "Unix socket for applications on this host, besides the port. They are identified by their user.")
+            .defaultIs(NONE);
+    static final Key<String> APP_SOCKET_MODE = Key.of(
+                    "app.socket-mode", ValueTypes.permissions(), "frontend.grpc", "Permissions of that socket.")
+            .defaultsTo("0660");
+    public static final Key<TlsMode> APP_TLS_MODE = mode(
+            "app",
+            "TLS for applications: optional accepts connections with and without it on the same port; required refuses others.");
+    public static final Key<String> APP_TLS_CLIENT_CA = path(
+            "app.tls.client-ca",
+            "Certificate authorities of applications, in PEM. If set, clients are asked for a certificate, which identifies them.");
+    public static final Key<String> APP_TLS_CERT = path(
+            "app.tls.cert", "Certificate of the listener for applications, if it is not that of the node, in PEM.");
+    public static final Key<String> APP_TLS_KEY = path("app.tls.key", "Private key of that certificate, in PEM.");
+
+    static final Key<AdminAuth> ADMIN_AUTH = Key.of(
+                    "admin.auth",
+                    oneOf(AdminAuth.class, ValueTypes::lowerCase),
+                    "config",
+                    "Paths of the admin port for which access rules require the right admin: views, or all including metrics. Probes are always open.")
+            .defaultsTo("views");
+    public static final Key<TlsMode> ADMIN_TLS_MODE = mode(
+            "admin",
+            "TLS for the admin port: optional or required, as for applications. Probes stay available without it.");
+
+    public static final Key<String> TLS_CERT =
+            path("tls.cert", "Certificate of this node, in PEM, for all listeners and for links to other nodes.");
+    public static final Key<String> TLS_KEY = path("tls.key", "Private key of that certificate, in PEM.");
+    public static final Key<String> TLS_CA = path(
+            "tls.ca",
+            "Certificate authorities of nodes, in PEM. During a change, it contains the old and the new one.");
+    public static final Key<String> TLS_DENIED =
+            path("tls.denied", "SHA-256 fingerprints of certificates that are refused, one in each line.");
+    static final Key<TlsVersion> TLS_MIN_VERSION = Key.of(
+                    "tls.min-version",
+                    oneOf(TlsVersion.class, TlsVersion::text),
+                    "config",
+                    "Lowest accepted version of TLS.")
+            .defaultsTo("1.2");
+    static final Key<TlsEngine> TLS_ENGINE = Key.of(
+                    "tls.engine",
+                    oneOf(TlsEngine.class, ValueTypes::lowerCase),
+                    "config",
+                    "Implementation of TLS: auto uses OpenSSL if its library loads, otherwise that of the JDK.")
+            .defaultsTo("auto");
+
+    public static final Key<Boolean> AUTH_REQUIRED = Key.of(
+                    "auth.required",
+                    ValueTypes.trueOrFalse(),
+                    "config",
+                    "Whether calls without a credential are refused. Otherwise their caller is anonymous.")
+            .defaultsTo(false);
+    public static final Key<String> AUTH_TOKENS =
+            path("auth.tokens", "Static tokens: principals with the SHA-256 hashes of their tokens, in YAML.");
+    static final Key<TokensInClear> AUTH_TOKENS_IN_CLEAR = Key.of(
+                    "auth.tokens-in-clear",
+                    oneOf(TokensInClear.class, ValueTypes::lowerCase),
+                    "config",
+                    "Connections without TLS on which tokens are accepted: those of this host, none or all.")
+            .defaultsTo("loopback");
+    public static final Key<String> JWT_KEYS = path(
+            "auth.jwt.keys", "Public keys of JSON Web Tokens, as a JWKS file. Requires an issuer and an audience.");
+    static final Key<String> JWT_ISSUER = claim("auth.jwt.issuer", "Issuer that tokens must have (iss).");
+    static final Key<String> JWT_AUDIENCE = claim("auth.jwt.audience", "Audience that tokens must have (aud).");
+    static final Key<String> JWT_PRINCIPAL = Key.of(
+                    "auth.jwt.principal", ValueTypes.visible(128), "config", "Claim with the name of the caller.")
+            .defaultsTo("sub");
+    static final Key<String> JWT_ROLES = claim("auth.jwt.roles", "Claim with the roles of the caller.");
+    static final Key<Integer> JWT_LEEWAY_MS = Key.of(
+                    "auth.jwt.leeway-ms",
+                    integer(0, HOUR),
+                    "config",
+                    "Allowed difference of clocks for the times in tokens.")
+            .defaultsTo(30_000)
+            .in("ms");
+
+    public static final Key<String> ACL_FILE = path(
+            "acl.file",
+            "Access rules, in YAML. If set, everything that no rule allows is denied; otherwise everything is allowed.");
+
+    public static final Key<String> DISCOVERY_KEYS = path(
+            "discovery.keys",
+            "One or two keys for the signatures of beacons, each 32 bytes or more in base64. The first signs, both verify.");
+    public static final Key<BeaconVerification> DISCOVERY_VERIFY = Key.of(
+                    "discovery.verify",
+                    oneOf(BeaconVerification.class, ValueTypes::lowerCase),
+                    "config",
+                    "Treatment of beacons without a valid signature: required ignores them, warn accepts and counts unsigned ones; auto means required if there are keys.")
+            .defaultsTo("auto");
+
+    /** The keys whose files decide who may do what. */
+    public static final Set<String> ACCESS = Set.of(AUTH_TOKENS.path(), JWT_KEYS.path(), ACL_FILE.path());
+
+    /** The keys whose values name files that are read with the configuration. */
+    public static final List<Key<String>> FILES = List.of(
+            APP_TLS_CLIENT_CA,
+            APP_TLS_CERT,
+            APP_TLS_KEY,
+            TLS_CERT,
+            TLS_KEY,
+            TLS_CA,
+            TLS_DENIED,
+            AUTH_TOKENS,
+            JWT_KEYS,
+            ACL_FILE,
+            DISCOVERY_KEYS);
+
+    private SecurityKeys() {}
+
+    private static Key<Integer> handshakeTimeout(String section) {
+        return Key.of(
+                        section + ".handshake-timeout-ms",
+                        integer(100, HOUR),
+                        "launch",
+                        "Time limit for the TLS handshake and HTTP preface of a new connection; connections.request-timeout-ms applies too.")
+                .defaultsTo(HANDSHAKE_MS)
+                .in("ms");
+    }
+
+    private static Key<TlsMode> mode(String section, String effect) {
+        return Key.of(section + ".tls.mode", oneOf(TlsMode.class, ValueTypes::lowerCase), "config", effect)
+                .defaultsTo("off");
+    }
+
+    private static Key<String> path(String name, String effect) {
+        return Key.of(name, file("the path of a file"), "config", effect).defaultIs(NONE);
+    }
+
+    private static Key<String> claim(String name, String effect) {
+        return Key.of(name, ValueTypes.optionalText(1024), "config", effect).defaultIs(NONE);
+    }
+}

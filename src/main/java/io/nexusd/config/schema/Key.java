@@ -1,0 +1,102 @@
+package io.nexusd.config.schema;
+
+import io.nexusd.security.Secrets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/**
+ * A configuration key, from which flags, environment variables, validation and documentation are derived.
+ *
+ * @param path the name in the file, such as {@code mesh.port}
+ * @param defaultText the default value, empty if {@code defaultNote} describes it
+ * @param defaultNote description of a default that is determined at run time, otherwise empty
+ * @param flags command line flags that set the key, in descending precedence
+ * @param plainNames environment variables besides {@link #environmentName()}, in descending precedence
+ * @param effect description in one line
+ * @param unit unit of a number, or empty
+ * @param components the components that read the key and apply its changes, separated by ", "; a test compares them with the code
+ * @param secret whether the value is never shown
+ * @param <T> the type of the value
+ */
+public record Key<T>(
+        String path,
+        ValueType<T> type,
+        String defaultText,
+        String defaultNote,
+        List<String> flags,
+        List<String> plainNames,
+        String effect,
+        String unit,
+        String components,
+        boolean secret) {
+
+    public static <T> Key<T> of(String path, ValueType<T> type, String components, String effect) {
+        return new Key<>(path, type, "", "", List.of(), List.of(), effect, "", components, false);
+    }
+
+    public Key<T> defaultsTo(Object value) {
+        String text = String.valueOf(value);
+        return new Key<>(path, type, text, defaultNote, flags, plainNames, effect, unit, components, secret);
+    }
+
+    public Key<T> defaultIs(String note) {
+        return new Key<>(path, type, defaultText, note, flags, plainNames, effect, unit, components, secret);
+    }
+
+    public Key<T> flag(String... names) {
+        return new Key<>(
+                path, type, defaultText, defaultNote, List.of(names), plainNames, effect, unit, components, secret);
+    }
+
+    public Key<T> environment(String... names) {
+        return new Key<>(path, type, defaultText, defaultNote, flags, List.of(names), effect, unit, components, secret);
+    }
+
+    /** Sets the unit. Values in {@code bytes} also accept sizes such as {@code 64K}. */
+    public Key<T> in(String newUnit) {
+        ValueType<T> unitType = newUnit.equals("bytes") ? ValueTypes.size(type) : type;
+        return new Key<>(
+                path, unitType, defaultText, defaultNote, flags, plainNames, effect, newUnit, components, secret);
+    }
+
+    public Key<T> hidden() {
+        return new Key<>(path, type, defaultText, defaultNote, flags, plainNames, effect, unit, components, true);
+    }
+
+    /** Returns the packages of the components that read the key. */
+    public Set<String> readers() {
+        return Set.of(components.split(", "));
+    }
+
+    /** Returns the value for output, hidden if it is secret. */
+    public String shown(String text) {
+        return secret && !text.isEmpty() ? "(hidden)" : Secrets.hidden(text);
+    }
+
+    /** Returns the environment variable that is derived from the path. */
+    public String environmentName() {
+        return "NEXUSD_" + path.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
+    }
+
+    /** Returns the first element of the path. */
+    public String section() {
+        return path.substring(0, path.indexOf('.'));
+    }
+
+    /** Returns the default value or its description. */
+    public String shownDefault() {
+        return defaultNote.isEmpty() ? defaultText : defaultNote;
+    }
+
+    /** Keys are compared by their paths, which are unique. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Key<?> key && path.equals(key.path);
+    }
+
+    @Override
+    public int hashCode() {
+        return path.hashCode();
+    }
+}

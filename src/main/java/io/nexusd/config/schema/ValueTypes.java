@@ -1,0 +1,309 @@
+package io.nexusd.config.schema;
+
+import io.nexusd.model.IpAddress;
+import java.math.BigInteger;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The value types of keys. */
+public final class ValueTypes {
+    private static final int MAX_INTEGER_LENGTH = 18;
+    private static final Pattern PLAIN_INTEGER = Pattern.compile("-?(0|[1-9][0-9]*)");
+    /** The number of digits is limited to bound the cost of the arithmetic. */
+    private static final Pattern SIZE =
+            Pattern.compile("(-?(?:0|[1-9][0-9]{0,99})) ?(?:([KMGT])(?:I?B|I)?|B)?", Pattern.CASE_INSENSITIVE);
+
+    private static final String UNITS = "KMGT";
+    private static final Pattern INTERFACE = Pattern.compile("[^\\s\\p{Cntrl}/,]{1,64}");
+
+    private static final Pattern NAME = Pattern.compile("(?=.{1,64}$)[A-Za-z0-9_]+(-[A-Za-z0-9_]+)*");
+
+    private static final Pattern PERMISSIONS = Pattern.compile("0?[0-7]{3}");
+    private static final Pattern CERTIFICATE_NAME = Pattern.compile("[^\\s\\p{Cntrl},]{1,1024}");
+
+    private ValueTypes() {}
+
+    public static ValueType<Integer> integer(int min, int max) {
+        return number(min, max, Long::intValue);
+    }
+
+    public static ValueType<Long> longInteger(long min, long max) {
+        return number(min, max, value -> value);
+    }
+
+    private static <T> ValueType<T> number(long min, long max, Function<Long, T> narrow) {
+        return type("an integer from " + min + " to " + max, text -> {
+            if (!PLAIN_INTEGER.matcher(text).matches()) {
+                return ParseResult.failed(
+                        "is not a plain integer (digits only: no unit, underscore, sign '+' or leading zero)");
+            }
+            // Longer numbers exceed the range of a long.
+            boolean tooLong = text.length() > MAX_INTEGER_LENGTH;
+            long value = tooLong ? 0 : Long.parseLong(text);
+            return tooLong || value < min || value > max
+                    ? ParseResult.failed("is out of range")
+                    : ParseResult.of(narrow.apply(value));
+        });
+    }
+
+    /**
+     * An integer with an optional unit. K, M, G and T are powers of 1024, as in the options of a JVM or a container; they are
+     * case-insensitive and may be followed by B or iB.
+     */
+    static <T> ValueType<T> size(ValueType<T> bytes) {
+        return new ValueType<>() {
+            @Override
+            public ParseResult<T> parse(String text) {
+                Matcher size = SIZE.matcher(text);
+                if (!size.matches()) {
+                    return ParseResult.failed(
+                            "is not a size (digits only: no sign '+', underscore, fraction or leading zero; with at"
+                                    + " most one of the units B, K, M, G and T)");
+                }
+                int power = size.group(2) == null
+                        ? 0
+                        : 1 + UNITS.indexOf(size.group(2).toUpperCase(Locale.ROOT));
+                return bytes.parse(
+                        new BigInteger(size.group(1)).shiftLeft(10 * power).toString());
+            }
+
+            @Override
+            public String rule() {
+                return bytes.rule() + " or a size such as 64K, 50M or 1G (powers of 1024)";
+            }
+
+            @Override
+            public String text(T value) {
+                return bytes.text(value);
+            }
+        };
+    }
+
+    /** Text without whitespace, control characters and unassigned code points. */
+    public static ValueType<String> visible(int maxLength) {
+        return matching(
+                "1 to " + maxLength + " visible characters without whitespace",
+                "is not allowed",
+                text -> text.codePointCount(0, text.length()) <= maxLength
+                        && !text.isEmpty()
+                        && text.codePoints().allMatch(ValueTypes::isVisible));
+    }
+
+    /** The name of something that the configuration defines. */
+    public static ValueType<String> name() {
+        return matching(
+                "1 to 64 letters, digits, '_' and single '-'",
+                "is not allowed",
+                text -> NAME.matcher(text).matches());
+    }
+
+    /** A {@link #name}, or empty. */
+    public static ValueType<String> optionalName() {
+        return matching(
+                "1 to 64 letters, digits, '_' and single '-'; empty for the default",
+                "is not allowed",
+                text -> text.isEmpty() || NAME.matcher(text).matches());
+    }
+
+    /**
+     * A value that a function parses.
+     *
+     * @param parse throws IllegalArgumentException with a text that completes the sentence "the value ..."
+     */
+    public static <T> ValueType<T> parsed(String rule, Function<String, T> parse) {
+        return type(rule, text -> {
+            try {
+                return ParseResult.of(parse.apply(text));
+            } catch (IllegalArgumentException e) {
+                return ParseResult.failed(e.getMessage());
+            }
+        });
+    }
+
+    private static boolean isVisible(int codePoint) {
+        return switch (Character.getType(codePoint)) {
+            case Character.CONTROL,
+                    Character.FORMAT,
+                    Character.SURROGATE,
+                    Character.UNASSIGNED,
+                    Character.SPACE_SEPARATOR,
+                    Character.LINE_SEPARATOR,
+                    Character.PARAGRAPH_SEPARATOR -> false;
+            default -> true;
+        };
+    }
+
+    /** An IP address, which is converted to its canonical form, or a host name. An IPv6 address may have brackets. */
+    public static ValueType<String> address() {
+        return type(
+                "an IP address or a host name, without port",
+                text -> Hosts.isHost(IpAddress.unbracketed(text))
+                        ? ParseResult.of(IpAddress.canonical(IpAddress.unbracketed(text)))
+                        : ParseResult.failed("is neither an IP address nor a host name"));
+    }
+
+    /** An {@link #address()}, or empty to choose one at run time. */
+    public static ValueType<String> optionalAddress() {
+        ValueType<String> address = address();
+        return type(
+                "an IP address or a host name, without port; empty chooses one",
+                text -> text.isEmpty() ? ParseResult.of("") : address.parse(text));
+    }
+
+    public static ValueType<String> multicastGroup() {
+        return type(
+                "a multicast address (224.0.0.0 to 239.255.255.255, or IPv6 ff02:: to ff0e::) without zone", text -> {
+                    IpAddress group =
+                            IpAddress.parse(IpAddress.unbracketed(text)).orElse(null);
+                    if (group == null || !group.isMulticast()) {
+                        return ParseResult.failed("is not a multicast address");
+                    }
+                    if (text.indexOf('%') >= 0) {
+                        return ParseResult.failed("has a zone; set the interface with discovery.multicast.interface");
+                    }
+                    return group.isIpv6() && Hosts.isHostLocal(group)
+                            ? ParseResult.failed("is a group that cannot reach other hosts")
+                            : ParseResult.of(group.toString());
+                });
+    }
+
+    /** A path, or empty for none. */
+    public static ValueType<String> file(String what) {
+        return matching(
+                what + "; empty for none",
+                "has control characters, or is the content of a file",
+                text -> !text.contains("-----BEGIN") && text.chars().noneMatch(Character::isISOControl));
+    }
+
+    /** Permissions in octal digits, as chmod accepts them. */
+    public static ValueType<String> permissions() {
+        return type(
+                "three octal digits with or without a leading 0, such as 0660",
+                text -> PERMISSIONS.matcher(text).matches()
+                        ? ParseResult.of(text.length() == 3 ? "0" + text : text)
+                        : ParseResult.failed("is not such a number"));
+    }
+
+    /** Text without control characters, or empty for none. */
+    public static ValueType<String> optionalText(int maxLength) {
+        return matching(
+                "at most " + maxLength + " characters; empty for none",
+                "is too long or has control characters",
+                text -> text.length() <= maxLength && text.chars().noneMatch(Character::isISOControl));
+    }
+
+    /** A list of patterns of certificate names, separated by commas. */
+    public static ValueType<List<String>> certificateNames() {
+        return new ValueType<>() {
+            @Override
+            public ParseResult<List<String>> parse(String text) {
+                List<String> names = Arrays.stream(text.split(","))
+                        .map(String::strip)
+                        .filter(name -> !name.isEmpty())
+                        .distinct()
+                        .toList();
+                return names.stream()
+                                .allMatch(name -> CERTIFICATE_NAME.matcher(name).matches())
+                        ? ParseResult.of(names)
+                        : ParseResult.failed("has an entry that is not such a name");
+            }
+
+            @Override
+            public String rule() {
+                return "a list of DNS names such as *.mesh.example and URIs such as spiffe://example/node/*";
+            }
+
+            @Override
+            public String text(List<String> names) {
+                return String.join(",", names);
+            }
+
+            @Override
+            public boolean isList() {
+                return true;
+            }
+        };
+    }
+
+    public static ValueType<Boolean> trueOrFalse() {
+        return type(
+                "true or false",
+                text -> text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false")
+                        ? ParseResult.of(Boolean.valueOf(text))
+                        : ParseResult.failed("is unknown"));
+    }
+
+    public static ValueType<String> httpUrl() {
+        return matching("a URL such as http://host:4318/path", "is not such a URL", text -> {
+            try {
+                URI url = new URI(text);
+                return url.getHost() != null && ("http".equals(url.getScheme()) || "https".equals(url.getScheme()));
+            } catch (URISyntaxException e) {
+                return false;
+            }
+        });
+    }
+
+    public static ValueType<String> networkInterface() {
+        return matching(
+                "auto, or the name of a network interface (1 to 64 characters without whitespace, '/' or ',')",
+                "cannot be the name of a network interface",
+                text -> INTERFACE.matcher(text).matches());
+    }
+
+    /** An enum constant, case-insensitive. */
+    public static <E extends Enum<E>> ValueType<E> oneOf(Class<E> type, Function<E, String> word) {
+        List<E> constants = List.of(type.getEnumConstants());
+        String rule = constants.stream().map(word).collect(Collectors.joining(", ", "one of ", ""));
+        return new ValueType<>() {
+            @Override
+            public ParseResult<E> parse(String text) {
+                return constants.stream()
+                        .filter(constant -> word.apply(constant).equalsIgnoreCase(text))
+                        .findFirst()
+                        .map(ParseResult::of)
+                        .orElseGet(() -> ParseResult.failed("is unknown"));
+            }
+
+            @Override
+            public String rule() {
+                return rule;
+            }
+
+            @Override
+            public String text(E value) {
+                return word.apply(value);
+            }
+        };
+    }
+
+    public static <E extends Enum<E>> String lowerCase(E constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static ValueType<String> matching(String rule, String problem, Predicate<String> test) {
+        return type(rule, text -> test.test(text) ? ParseResult.of(text) : ParseResult.failed(problem));
+    }
+
+    private static <T> ValueType<T> type(String rule, Function<String, ParseResult<T>> parse) {
+        return new ValueType<>() {
+            @Override
+            public ParseResult<T> parse(String text) {
+                return parse.apply(text);
+            }
+
+            @Override
+            public String rule() {
+                return rule;
+            }
+        };
+    }
+}

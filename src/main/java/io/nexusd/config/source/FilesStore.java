@@ -1,0 +1,72 @@
+package io.nexusd.config.source;
+
+import io.vertx.config.spi.ConfigStore;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.shareddata.Shareable;
+import java.util.concurrent.Callable;
+
+/**
+ * The configuration files as a store that a configuration retriever polls. The retriever only needs to see that something has changed,
+ * so it gets the number of the last different reading; {@link #latest} has the reading itself. Lives on the event loop of its owner.
+ */
+public final class FilesStore implements ConfigStore, Shareable {
+    /** A file that is being written can be incomplete or empty. Two equal readings at this interval are taken as stable. */
+    private static final long SETTLE_MS = 100;
+
+    /** After this many readings a file that keeps changing is used as it is. */
+    private static final int MAX_READINGS = 20;
+
+    private final Vertx vertx;
+    private final Callable<Snapshot> reader;
+    private Snapshot latest = Snapshot.none();
+    private int number;
+    private boolean closed;
+
+    public FilesStore(Vertx vertx, Callable<Snapshot> reader) {
+        this.vertx = vertx;
+        this.reader = reader;
+    }
+
+    /** Returns the last stable reading. */
+    public Snapshot latest() {
+        return latest;
+    }
+
+    @Override
+    public Future<Buffer> get() {
+        return readOnce().compose(first -> settle(first, MAX_READINGS)).map(snapshot -> {
+            if (!snapshot.equals(latest)) {
+                latest = snapshot;
+                number++;
+            }
+            return new JsonObject().put("number", number).toBuffer();
+        });
+    }
+
+    private Future<Snapshot> settle(Snapshot last, int readingsLeft) {
+        if (last.equals(latest) || readingsLeft == 0) {
+            return Future.succeededFuture(last);
+        }
+        return vertx.timer(SETTLE_MS).transform(tick -> {
+            // Undeploying the verticle cancels the timer.
+            if (closed || tick.failed()) {
+                return Future.succeededFuture(last);
+            }
+            return readOnce()
+                    .compose(next -> next.equals(last) ? Future.succeededFuture(next) : settle(next, readingsLeft - 1));
+        });
+    }
+
+    private Future<Snapshot> readOnce() {
+        return vertx.executeBlocking(reader);
+    }
+
+    @Override
+    public Future<Void> close() {
+        closed = true;
+        return Future.succeededFuture();
+    }
+}

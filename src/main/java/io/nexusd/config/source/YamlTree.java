@@ -1,0 +1,86 @@
+package io.nexusd.config.source;
+
+import io.vertx.core.json.Json;
+import java.io.StringReader;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+
+/** The node tree of a YAML text. No objects are constructed from it, so that values keep their text and tags have no effect. */
+public final class YamlTree {
+    private static final int MAX_DEPTH = 10;
+
+    private YamlTree() {}
+
+    /**
+     * Parses a text.
+     *
+     * @return the root, null for an empty text
+     * @throws YAMLException or IllegalArgumentException if it is invalid
+     */
+    static Node compose(String text) {
+        LoaderOptions options = new LoaderOptions();
+        options.setNestingDepthLimit(MAX_DEPTH);
+        // Aliases of collections have no use here, and a few lines of them can expand to gigabytes.
+        options.setMaxAliasesForCollections(0);
+        options.setAllowRecursiveKeys(false);
+        options.setCodePointLimit(FileSource.MAX_BYTES);
+        return new Yaml(options).compose(new StringReader(text));
+    }
+
+    /** Returns the names that a section contains, which are chosen by the user. An invalid text has none. */
+    public static Set<String> names(String text, String section) {
+        Set<String> names = new LinkedHashSet<>();
+        try {
+            collect("", compose(text), section + ".", names);
+        } catch (YAMLException | IllegalArgumentException e) {
+            // Reported when the values are read.
+            return Set.of();
+        }
+        return names;
+    }
+
+    private static void collect(String path, Node node, String section, Set<String> names) {
+        if (path.startsWith(section)) {
+            names.add(path.substring(section.length()).replaceFirst("\\..*", ""));
+        } else if (node instanceof MappingNode mapping) {
+            mapping.getValue().forEach(tuple -> {
+                if (tuple.getKeyNode() instanceof ScalarNode name) {
+                    collect(
+                            path.isEmpty() ? name.getValue() : path + "." + name.getValue(),
+                            tuple.getValueNode(),
+                            section,
+                            names);
+                }
+            });
+        }
+    }
+
+    /** Returns a node as JSON in which every scalar is a text. */
+    static String json(Node node) {
+        return Json.encode(value(node));
+    }
+
+    private static Object value(Node node) {
+        if (node instanceof SequenceNode sequence) {
+            return sequence.getValue().stream().map(YamlTree::value).toList();
+        }
+        if (node instanceof MappingNode mapping) {
+            Map<String, Object> entries = new LinkedHashMap<>();
+            mapping.getValue()
+                    .forEach(tuple -> entries.put(
+                            tuple.getKeyNode() instanceof ScalarNode name ? name.getValue() : "?",
+                            value(tuple.getValueNode())));
+            return entries;
+        }
+        return ((ScalarNode) node).getValue();
+    }
+}

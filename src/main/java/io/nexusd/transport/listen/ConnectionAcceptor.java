@@ -1,0 +1,147 @@
+package io.nexusd.transport.listen;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.nexusd.bus.Lifecycle.ListenerRole;
+import io.nexusd.model.Settings.TlsMode;
+import io.nexusd.telemetry.Meters.Closed;
+import io.nexusd.transport.http2.CancelledCalls;
+import io.nexusd.transport.http2.ConnectionGuard;
+import io.nexusd.transport.http2.UnauthenticatedLimits;
+import io.nexusd.transport.tls.PeerCertificates;
+import io.nexusd.transport.tls.TlsContexts;
+import java.net.SocketAddress;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The handler of accepted connections of one listening socket. It limits their number and adds the handlers that come before HTTP: the
+ * {@link ConnectionGuard}, and TLS where it is on. Runs on the event loop that accepts; connections are closed on others.
+ */
+final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
+    /** Unused connections are closed while more than nine tenths of the allowed number are open. */
+    private static final int FREE_PART = 10;
+
+    private static final int CHECKED_AT_ONCE = 8;
+
+    private final GuardedTransport shared;
+    private final ListenerRole role;
+    private final String section;
+    private final AtomicInteger open = new AtomicInteger();
+    private final AtomicInteger encrypted = new AtomicInteger();
+    private final AtomicLong accepted = new AtomicLong();
+    private final AddressCounts addresses = new AddressCounts();
+    /** The open connections, the oldest first. */
+    private final ConcurrentNavigableMap<Long, ConnectionGuard> guards = new ConcurrentSkipListMap<>();
+    /** The last connection that was checked for use. */
+    private long lastChecked;
+
+    ConnectionAcceptor(GuardedTransport shared, ListenerRole role) {
+        this.shared = shared;
+        this.role = role;
+        this.section = role.name().toLowerCase(Locale.ROOT);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        if (guards.isEmpty()) {
+            shared.closed(this);
+        }
+        ctx.fireChannelInactive();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        Channel channel = (Channel) message;
+        int most = shared.limits().maxPerPort();
+        int now = open.incrementAndGet();
+        if (isNearlyFull()) {
+            makeRoom();
+        }
+        Optional<String> exceeded =
+                addresses.add(channel.remoteAddress(), shared.limits().of(role), section);
+        if (now > most) {
+            exceeded = Optional.of("more than " + most + " connections (connections.max-per-port)");
+        }
+        if (exceeded.isPresent()) {
+            open.decrementAndGet();
+            addresses.remove(channel.remoteAddress());
+            shared.closed(channel, Closed.TOO_MANY, exceeded.get());
+            channel.unsafe().closeForcibly();
+            return;
+        }
+        long number = accepted.incrementAndGet();
+        SocketAddress from = channel.remoteAddress();
+        channel.closeFuture().addListener(closed -> {
+            open.decrementAndGet();
+            addresses.remove(from);
+            guards.remove(number);
+            if (guards.isEmpty() && !ctx.channel().isOpen()) {
+                shared.closed(this);
+            }
+        });
+        shared.probeWhenIdle(channel);
+        addHandlers(channel, number);
+        ctx.fireChannelRead(message);
+    }
+
+    private void addHandlers(Channel channel, long number) {
+        ConnectionGuard guard = new ConnectionGuard(shared, role, self -> guards.put(number, self));
+        channel.pipeline().addFirst(CancelledCalls.INSTANCE);
+        channel.pipeline().addFirst(ConnectionGuard.NAME, guard);
+        if (role == ListenerRole.APP) {
+            UnauthenticatedLimits.apply(channel, guard);
+        }
+        TlsContexts.Listener tls = shared.tls().of(role);
+        if (tls.mode() != TlsMode.OFF && !PeerCertificates.isUnixSocket(channel)) {
+            channel.pipeline().addFirst(new TlsGate(shared, this, tls));
+        }
+    }
+
+    /** Closes open connections that changed settings of TLS do not allow. May be called on any thread. */
+    void onTlsChanged(TlsContexts changed) {
+        TlsContexts.Listener tls = changed.of(role);
+        guards.values().forEach(guard -> guard.judge(tls));
+    }
+
+    ListenerRole role() {
+        return role;
+    }
+
+    /** The number of open connections with or without TLS. May be called on any thread. */
+    int connections(boolean withTls) {
+        int encryptedNow = encrypted.get();
+        return withTls ? encryptedNow : Math.max(0, open.get() - encryptedNow);
+    }
+
+    /** A client has completed its TLS handshake. */
+    void onEncrypted(Channel channel) {
+        encrypted.incrementAndGet();
+        channel.closeFuture().addListener(closed -> encrypted.decrementAndGet());
+    }
+
+    private boolean isNearlyFull() {
+        int most = shared.limits().maxPerPort();
+        return open.get() > most - most / FREE_PART;
+    }
+
+    /** Closes unused ones among a few connections, the oldest first. Their clients connect again for the next call. */
+    private void makeRoom() {
+        for (int i = 0; i < CHECKED_AT_ONCE; i++) {
+            Map.Entry<Long, ConnectionGuard> next = guards.higherEntry(lastChecked);
+            if (next == null) {
+                lastChecked = 0;
+                return;
+            }
+            lastChecked = next.getKey();
+            next.getValue()
+                    .closeIfUnused(this::isNearlyFull, "no call, and nearly connections.max-per-port connections");
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.nexusd.transport.listen;
+
+import io.nexusd.bus.Lifecycle.ListenerRole;
+import io.nexusd.transport.EventLoops;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpServer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One listening socket and the event loops that serve its connections: the first loop alone, or all loops in turn. Owns a server on each
+ * of these loops. In: whether to balance. Out: each accepted connection, on its loop. Runs on the first loop.
+ */
+final class ListenSocket {
+    private static final Logger LOG = LoggerFactory.getLogger(ListenSocket.class);
+
+    /** Calls over a closed socket may last as long as applications need them; this is some twenty days. */
+    private static final long CALLS_END_WITHIN_MS = Integer.MAX_VALUE;
+
+    /** The servers of a listener, and the receiver of their connections. */
+    record Service(Vertx vertx, ListenerRole listener, List<ServerLoop> loops, ConnectionHandler connections) {}
+
+    /** Receives accepted connections, on the event loop that serves them. */
+    interface ConnectionHandler {
+        void onConnection(HttpConnection connection, ServerLoop loop, ListenSocket socket);
+    }
+
+    private final Service service;
+    /** Runs actions on the first loop. */
+    private final Executor home;
+
+    private final String host;
+    private final int port;
+    /** The servers on the other loops, while connections are balanced. */
+    private final List<HttpServer> others = new ArrayList<>();
+
+    private HttpServer first;
+    private boolean balanced;
+    private boolean retired;
+
+    private ListenSocket(Service service, String host, int port) {
+        this.service = service;
+        this.home = EventLoops.on(service.loops().get(0).context());
+        this.host = host;
+        this.port = port;
+    }
+
+    /**
+     * Opens a socket.
+     *
+     * @param port 0 for any free port, served by the first loop alone; a negative number for any free port that all loops can share,
+     *     different for each socket that is open at the same time
+     */
+    static Future<ListenSocket> open(Service service, String host, int port) {
+        ListenSocket socket = new ListenSocket(service, host, port);
+        return socket.serve(service.loops().get(0)).map(server -> {
+            socket.first = server;
+            return socket;
+        });
+    }
+
+    /** The port that it listens on. */
+    int port() {
+        return first.actualPort();
+    }
+
+    /** Distributes new connections over all loops, or assigns them to the first loop only. */
+    void balance(boolean wanted) {
+        if (retired || balanced == wanted) {
+            return;
+        }
+        balanced = wanted;
+        if (!wanted) {
+            others.forEach(ListenSocket::retire);
+            others.clear();
+            return;
+        }
+        for (ServerLoop loop : service.loops().subList(1, service.loops().size())) {
+            serve(loop)
+                    .onSuccess(server -> {
+                        if (balanced && !retired) {
+                            others.add(server);
+                        } else {
+                            retire(server);
+                        }
+                    })
+                    .onFailure(e -> LOG.warn("event loop accepts no connections error={}", e.getMessage()));
+        }
+    }
+
+    /** Closes the socket at once; its connections stay open. */
+    void retire() {
+        retired = true;
+        retire(first);
+        others.forEach(ListenSocket::retire);
+    }
+
+    /** Closes the socket and its connections. */
+    Future<Void> close() {
+        retired = true;
+        List<Future<Void>> closed = new ArrayList<>(List.of(first.close()));
+        others.forEach(server -> closed.add(server.close()));
+        return Future.join(closed).mapEmpty();
+    }
+
+    private static void retire(HttpServer server) {
+        server.shutdown(CALLS_END_WITHIN_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** HttpServers on different loops share the socket because they listen on equal addresses. */
+    private Future<HttpServer> serve(ServerLoop loop) {
+        Promise<HttpServer> listening = Promise.promise();
+        loop.context().runOnContext(v -> {
+            HttpServer server = HttpServers.create(service.vertx(), service.listener(), loop.requests());
+            server.connectionHandler(connection -> service.connections().onConnection(connection, loop, this));
+            server.listen(port, host).onComplete(result -> home.execute(() -> listening.handle(result)));
+        });
+        return listening.future();
+    }
+}

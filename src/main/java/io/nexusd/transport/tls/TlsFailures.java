@@ -1,0 +1,86 @@
+package io.nexusd.transport.tls;
+
+import io.netty.handler.ssl.NotSslRecordException;
+import io.nexusd.security.Identity;
+import io.vertx.core.http.HttpClosedException;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+
+/** The causes of failed TLS connections of a client. */
+public final class TlsFailures {
+    public static final String UNVERIFIABLE_KEY =
+            "the daemon cannot verify the kind of key of this certificate; set tls.engine to auto or jdk there, or use RSA, P-256 or P-384";
+
+    private static final Pattern NO_COMMON_ALGORITHM =
+            Pattern.compile("HANDSHAKE_FAILURE|ALERT_INTERNAL_ERROR|PEER_DID_NOT_RETURN_A_CERTIFICATE");
+
+    private TlsFailures() {}
+
+    /** Whether the server did not understand the TLS handshake: it answered in another protocol, closed the connection or was silent. */
+    public static boolean isPlainAnswer(Throwable failure) {
+        return causes(failure).anyMatch(cause -> {
+            String text = String.valueOf(cause.getMessage());
+            return cause instanceof NotSslRecordException
+                    || cause instanceof ClosedChannelException
+                    || text.contains("closed while SSL/TLS handshake")
+                    || text.contains("handshake timed out")
+                    || cause instanceof IOException && text.contains("reset");
+        });
+    }
+
+    /** Whether OpenSSL has failed in a way that a key of the other side which it cannot verify would cause. */
+    public static boolean hasNoCommonAlgorithm(Throwable failure) {
+        return causes(failure)
+                .anyMatch(cause -> NO_COMMON_ALGORITHM
+                        .matcher(String.valueOf(cause.getMessage()))
+                        .find());
+    }
+
+    /** Returns a failure whose own message has the reason. A daemon that refuses a certificate can send no more than a code. */
+    public static Throwable explained(Throwable failure, Optional<Identity> own) {
+        // With TLS 1.3 the handshake of the client is complete before the server judges its certificate.
+        boolean isClosed =
+                failure instanceof HttpClosedException || "Connection was closed".equals(failure.getMessage());
+        if (!isClosed && causes(failure).noneMatch(SSLException.class::isInstance)) {
+            return failure;
+        }
+        String reason = text(failure);
+        if (reason.startsWith("No supported CertificateVerify")) {
+            return new SSLException(UNVERIFIABLE_KEY, failure);
+        }
+        if (reason.startsWith("No subject alternative") || reason.startsWith("No name matching")) {
+            return new SSLException(
+                    "TLS failed: the certificate of the daemon is not for this address: "
+                            + reason.replaceFirst("\\.$", "")
+                            + "; add the name to the certificate, or set one that it has as the server name (--server-name)",
+                    failure);
+        }
+        String hint = own.filter(
+                        any -> isClosed || reason.toLowerCase(Locale.ROOT).contains("alert"))
+                .map(identity -> identity.certificate().getNotAfter().toInstant())
+                .map(end -> end.isBefore(Instant.now())
+                        ? "; the certificate of this client expired at " + end
+                        : "; the log of the daemon says why it refuses this client")
+                .orElse("");
+        return new SSLException("TLS failed: " + reason + hint, failure);
+    }
+
+    /** Returns the text of the innermost cause, which says what was wrong with a certificate. */
+    public static String text(Throwable failure) {
+        Throwable cause = causes(failure).reduce(failure, (outer, inner) -> inner);
+        return cause instanceof ClosedChannelException
+                ? "the other side closed the connection"
+                : String.valueOf(cause.getMessage());
+    }
+
+    private static Stream<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, cause -> cause != null, Throwable::getCause)
+                .limit(100);
+    }
+}
