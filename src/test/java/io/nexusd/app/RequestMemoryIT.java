@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -430,6 +431,41 @@ class RequestMemoryIT {
         }
         assertServing();
         await().atMost(LIMIT).until(() -> daemon.heapAfterCollection() < HEAP_LIMIT);
+        assertClosedByTheLimit();
+    }
+
+    /** A daemon that was not scheduled for a while finds all connections ready in one turn of its event loop. */
+    @Test
+    void shouldFreeTheHeadersOfEachConnectionBeforeItReadsTheNext() throws Exception {
+        int port = Integer.parseInt(daemon.adminAddress().replaceFirst(".*:", ""));
+        for (int i = 0; i < 1_000; i++) {
+            RawHttp2 client = new RawHttp2(port);
+            abusers.add(client);
+            client.write("GET /livez HTTP/1.1\r\n".getBytes(StandardCharsets.US_ASCII));
+        }
+        await().atMost(LIMIT).until(() -> daemon.metric("nexusd_connections_request_bytes", "") >= 1_000 * 4096);
+        byte[] headers = ("x: " + "x".repeat(15_000) + "\r\n").repeat(10).getBytes(StandardCharsets.US_ASCII);
+        daemon.freeze();
+        CompletableFuture<Void> sent = CompletableFuture.runAsync(() -> {
+            for (RawHttp2 client : abusers) {
+                try {
+                    client.write(headers);
+                } catch (IOException e) {
+                    // Closed.
+                }
+            }
+        });
+        // With small buffers in the kernel, the writer needs the daemon.
+        sent.copy().completeOnTimeout(null, 5, TimeUnit.SECONDS).join();
+        daemon.thaw();
+        assertClosedByTheLimit();
+        assertServing();
+    }
+
+    /** A connection for which no buffer could be allocated is closed too, whoever its client is, but is not counted. */
+    private void assertClosedByTheLimit() {
+        await().atMost(LIMIT).until(() -> daemon.metric("nexusd_connections_closed_total", "flood") >= 800);
+        assertThat(daemon.logLines()).noneMatch(line -> line.contains("OutOfDirectMemoryError"));
     }
 
     /** Thousands of "accept-encoding: gzip, deflate", each one byte long. */

@@ -4,9 +4,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.util.ReferenceCountUtil;
@@ -32,6 +34,9 @@ import java.util.function.Consumer;
  */
 public final class ConnectionGuard extends ChannelDuplexHandler {
     public static final String NAME = "guard";
+
+    /** The memory that a byte of incomplete headers takes: their buffer grows in steps, and leaves the smaller ones in the pool. */
+    static final int HEADER_WEIGHT = 4;
 
     /** The time in which calls end with a status before their connection is closed. */
     private static final int STATUS_MS = 1_000;
@@ -83,6 +88,9 @@ public final class ConnectionGuard extends ChannelDuplexHandler {
     /** Whether the settings of TLS do not allow the connection any more, so that it closes soon. */
     private boolean isUntrusted;
 
+    /** Whether the other handlers know that the connection is closed. */
+    private boolean isInactive;
+
     public ConnectionGuard(GuardedTransport shared, ListenerRole role, Consumer<ConnectionGuard> onRegistered) {
         this.shared = shared;
         this.role = role;
@@ -114,6 +122,10 @@ public final class ConnectionGuard extends ChannelDuplexHandler {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
+        if (isInactive) {
+            return;
+        }
+        isInactive = true;
         if (next != null) {
             next.cancel(false);
         }
@@ -163,15 +175,35 @@ public final class ConnectionGuard extends ChannelDuplexHandler {
         flushedWhenHeard = flushedBytes();
         long bytes = inputBytes();
         // If the calls hold most of the memory, they are refused one by one instead.
-        if (!closer.isClosing() && !unfinished.hold(input, bytes) && bytes > unfinished.held() / 2) {
+        boolean isTooMuch = !closer.isClosing() && !unfinished.hold(input, bytes) && bytes > unfinished.held() / 2;
+        if (isTooMuch) {
             outOfMemory();
         }
         context.fireChannelReadComplete();
+        if (isTooMuch) {
+            freeDecoders();
+        }
+    }
+
+    /** Frees what the decoders of a closed connection hold. Netty would do so only after it has read all other ready connections. */
+    private void freeDecoders() {
+        HttpRequestDecoder decoder = ctx.pipeline().get(HttpRequestDecoder.class);
+        if (decoder != null) {
+            // At the end of the input it would pass on its headers as a request. Vert.x does not release the bytes that
+            // it leaves.
+            ctx.pipeline().replace(decoder, null, new ChannelInboundHandlerAdapter() {
+                @Override
+                public void channelRead(ChannelHandlerContext context, Object undecoded) {
+                    ReferenceCountUtil.release(undecoded);
+                }
+            });
+        }
+        channelInactive(ctx);
     }
 
     private long inputBytes() {
         if (frames.protocol() != Protocol.HTTP_2) {
-            return http1.headBytes();
+            return http1.headBytes() * (http1.isStreaming() ? 1 : HEADER_WEIGHT);
         }
         if (http2 == null) {
             http2 = ctx.pipeline().get(Http2ConnectionHandler.class);

@@ -48,6 +48,10 @@ final class Http1Requests {
         isOpen = false;
     }
 
+    boolean isStreaming() {
+        return isStreaming;
+    }
+
     void setStreaming(boolean streaming) {
         isStreaming = streaming;
     }

@@ -186,9 +186,10 @@ final class Http2FrameScanner {
         return headerFilled > 0 || inHeaders;
     }
 
-    /** The size of the incomplete frame or header block, which has to be buffered. */
+    /** The memory of the incomplete frame or header block, which has to be buffered. */
     int unfinishedBytes() {
-        return blockBytes + (headerFilled == HEADER_BYTES ? payloadBytes - payloadLeft : 0);
+        return ConnectionGuard.HEADER_WEIGHT * blockBytes
+                + (headerFilled == HEADER_BYTES ? payloadBytes - payloadLeft : 0);
     }
 
     /** The number of complete frames and header blocks. */
