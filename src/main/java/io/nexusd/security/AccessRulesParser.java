@@ -110,9 +110,10 @@ final class AccessRulesParser {
         actions.addAll(actions("allow", keys));
         actions.addAll(actions("deny", keys));
         reportMissingAndNeedlessKeys(node, keys.keySet(), actions);
+        List<ScalarNode> who = warned(entries("who", keys), this::warningOfRoleName);
         return new AccessRule(
                 fileName + ":" + YamlReader.line(node),
-                callers(entries("who", keys), this::problemWithCaller),
+                callers(who, this::problemWithCaller),
                 keys.containsKey("allow"),
                 actions,
                 valid(warned(entries("topics", keys), RuleWarnings::ofTopic), AccessRule::problemWithTopics),
@@ -182,6 +183,12 @@ final class AccessRulesParser {
             problem.ifPresentOrElse(text -> yaml.problem(entry, text), () -> texts.add(entry.getValue()));
         }
         return texts;
+    }
+
+    private Optional<String> warningOfRoleName(String caller) {
+        return roles.containsKey(caller) && !roles.get(caller).contains(new CallerPattern(caller))
+                ? Optional.of("names a principal, not the role of this name; write role:NAME for the role")
+                : Optional.empty();
     }
 
     private Optional<String> problemWithCaller(String text) {

@@ -85,7 +85,11 @@ final class JwtClaims {
             return Set.of();
         }
         if (value instanceof String text) {
-            value = Stream.of(text.split(" ")).filter(role -> !role.isEmpty()).toList();
+            // A list of scopes, or the only group of a user, whose name may have spaces.
+            boolean isName = text.matches("\\S+( \\S+){1,9}") && PrincipalNames.isRole(text);
+            value = Stream.concat(Stream.of(text.split(" ")), Stream.of(isName ? text : ""))
+                    .filter(role -> !role.isEmpty())
+                    .toList();
         }
         if (value instanceof List<?> roles
                 && roles.stream().allMatch(role -> role instanceof String name && PrincipalNames.isRole(name))) {

@@ -2,6 +2,7 @@ package io.nexusd.security;
 
 import java.text.Normalizer;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -12,6 +13,8 @@ final class RuleWarnings {
     private static final Pattern SEVERAL = Pattern.compile("[,;] | - |/[^/]*[,;][^/]*/");
     private static final Pattern MISSPELLED_ROLE = Pattern.compile("(?i)(roles?|groups?) ?[:=].*");
 
+    private static final Pattern MIXED_ALPHABETS = Pattern.compile("[A-Za-z]\\p{IsCyrillic}|\\p{IsCyrillic}[A-Za-z]");
+
     private RuleWarnings() {}
 
     static Optional<String> ofTopic(String filter) {
@@ -21,6 +24,9 @@ final class RuleWarnings {
         }
         if (FOREIGN_PLACEHOLDER.matcher(filter).find()) {
             return Optional.of("has no placeholder; write {principal} for the name of the caller");
+        }
+        if (filter.contains("%23") || filter.toUpperCase(Locale.ROOT).contains("%2B")) {
+            return Optional.of("is encoded as in a URL; write '#' and '+' themselves");
         }
         if (filter.indexOf('\\') >= 0) {
             return Optional.of("has a backslash; separate levels by '/'");
@@ -47,7 +53,11 @@ final class RuleWarnings {
             return Optional.of(
                     "does not match several parts of a name; write one '*' for each part, or \"*\" for all callers");
         }
-        if (text.startsWith("CN=")) {
+        if (text.startsWith("system:serviceaccounts")) {
+            return Optional.of(
+                    "is a group of Kubernetes, which tokens do not state; write system:serviceaccount:NAMESPACE:*");
+        }
+        if (text.startsWith("CN=") || text.startsWith("/CN=")) {
             return Optional.of("does not match a certificate; write its common name alone");
         }
         return !isQuoted && text.contains(" ")
@@ -64,6 +74,9 @@ final class RuleWarnings {
         }
         if (!Normalizer.isNormalized(text, Normalizer.Form.NFC)) {
             return Optional.of("has a letter and its accent as two characters; type the letter again");
+        }
+        if (MIXED_ALPHABETS.matcher(text).find()) {
+            return Optional.of("has Latin and Cyrillic letters in one word; type the word again");
         }
         return Lookalikes.in(text);
     }

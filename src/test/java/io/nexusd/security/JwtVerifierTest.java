@@ -105,6 +105,7 @@ class JwtVerifierTest {
                 "\"roles\":null|",
                 "\"roles\":\"\"|",
                 "\"roles\":\"ops  dev \"|ops,dev",
+                "\"roles\":\"Domain Guests\"|Domain Guests,Domain,Guests",
                 "\"roles\":[\"ops\",\"Domain Admins\"]|ops,Domain Admins",
                 "\"realm_access\":{\"roles\":[\"ops\"]}|"
             })

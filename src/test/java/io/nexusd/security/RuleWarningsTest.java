@@ -29,6 +29,11 @@ class RuleWarningsTest {
                 "Role:ops|x|role:NAME",
                 "role:ops*|x|no wildcard",
                 "Anonymous|x|write anonymous",
+                "interns|x|not the role",
+                "'system:serviceaccounts:iot'|x|NAMESPACE:*",
+                "/CN=ops|x|common name alone",
+                "a|\u0441onfig/#|Cyrillic",
+                "a|config/%23|as in a URL",
                 "'*'|open/x|does not include anonymous"
             })
     void shouldWarnOfDenialsThatMatchLessThanIntended(String who, String topic, String warning) {
@@ -50,7 +55,7 @@ class RuleWarningsTest {
     private static List<String> warnings(String who, String topic) {
         AccessRules.Parsed parsed = AccessRules.parse(
                 "rules:\n- {who: [anonymous], allow: [publish], topics: [open/#]}\n- {who: [" + who
-                        + "], deny: [publish], topics: [" + topic + "]}",
+                        + "], deny: [publish], topics: [" + topic + "]}\nroles: {interns: [b]}",
                 "acl.yaml");
         assertThat(parsed.problems()).isEmpty();
         return parsed.warnings();
