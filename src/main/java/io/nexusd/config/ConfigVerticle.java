@@ -45,6 +45,9 @@ public final class ConfigVerticle extends VerticleBase {
     public static final int SCAN_INTERVAL_MS = 1000;
 
     private static final Logger LOG = LoggerFactory.getLogger(ConfigVerticle.class);
+    /** A file of credentials that is missing for this time is deleted, and not just being replaced. */
+    private static final long MISSING_MS = 5000;
+
     private static final long NEVER = -1;
     private static final long HOUR_MS = 3_600_000;
     private static final long MINUTE_MS = 60_000;
@@ -220,10 +223,13 @@ public final class ConfigVerticle extends VerticleBase {
                             result,
                             result.config().isPresent()
                                     ? Optional.empty()
-                                    : Optional.of(Revocations.read(inForce, snapshot)));
+                                    : Optional.of(Revocations.read(inForce, snapshot, false)));
                 })
                 .map(evaluated -> {
-                    evaluated.revocations().ifPresent(this::revoke);
+                    evaluated.revocations().ifPresent(revocations -> {
+                        revoke(revocations);
+                        revokeIfLasting(snapshot);
+                    });
                     return evaluated.result();
                 });
     }
@@ -236,6 +242,16 @@ public final class ConfigVerticle extends VerticleBase {
         return file.isPresent() && snapshot.isEmpty() && !inForce.hasEmptyFile()
                 ? Evaluation.Result.failed(emptied(file.get()))
                 : Evaluation.evaluate(inForce.sources(), snapshot, inForce.security());
+    }
+
+    private void revokeIfLasting(Snapshot rejected) {
+        vertx.timer(MISSING_MS).onSuccess(tick -> {
+            EffectiveConfig inForce = current;
+            if (!stopped && files.latest().equals(rejected)) {
+                vertx.executeBlocking(() -> Revocations.read(inForce, rejected, true))
+                        .onSuccess(this::revoke);
+            }
+        });
     }
 
     private void revoke(Revocations revocations) {

@@ -11,12 +11,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The reader of a JSON Web Key Set. Keys that cannot be used are left out with a warning. */
 final class JwksReader {
     private static final int MAX_BYTES = 1 << 20;
     private static final int MAX_KEYS = 1000;
+    private static final Pattern NUMBER = Pattern.compile("[\\w-]{40,}");
 
     private final JwtRules rules;
     private final List<JwtKey> keys = new ArrayList<>();
@@ -26,6 +29,9 @@ final class JwksReader {
 
     private boolean isKeySet;
     private boolean isEmptied;
+
+    /** What may be numbers of keys in a key set with a syntax error. */
+    private final Set<String> numbers = new HashSet<>();
 
     private JwksReader(JwtRules rules) {
         this.rules = rules;
@@ -41,7 +47,8 @@ final class JwksReader {
         reader.read(jwks);
         Optional<JwtVerifier> verifier =
                 reader.problems.isEmpty() ? Optional.of(new JwtVerifier(rules, reader.keys)) : Optional.empty();
-        Set<String> listed = reader.keys.stream().map(JwtKey::credential).collect(Collectors.toUnmodifiableSet());
+        Set<String> listed = Stream.concat(reader.keys.stream().map(JwtKey::credential), reader.numbers.stream())
+                .collect(Collectors.toUnmodifiableSet());
         return new JwtVerifier.Parsed(
                 verifier,
                 reader.problems,
@@ -63,6 +70,9 @@ final class JwksReader {
             isKeySet = set.isEmpty() || (set.containsKey("keys") && list == null);
         } catch (IOException e) {
             problems.add(place(e) + "the key set is not a JSON object" + syntaxError(jwks, e));
+            // Who deletes a key in an editor easily leaves a comma behind.
+            isKeySet = jwks.contains("\"keys\"") && jwks.strip().endsWith("}") && !isIncomplete(e);
+            NUMBER.matcher(jwks).results().forEach(found -> numbers.add(found.group()));
             return;
         }
         if (!(list instanceof List<?> entries) || entries.size() > MAX_KEYS) {
@@ -103,6 +113,10 @@ final class JwksReader {
         }
     }
 
+    private static boolean isIncomplete(IOException e) {
+        return String.valueOf(e.getMessage()).startsWith("Unexpected end-of-input");
+    }
+
     private static String place(IOException e) {
         return e instanceof JsonProcessingException json && json.getLocation() != null
                 ? "line " + json.getLocation().getLineNr() + ": "
@@ -118,7 +132,7 @@ final class JwksReader {
         if (!jwks.stripLeading().startsWith("{")) {
             return "; save the document at the jwks_uri of the issuer, {\"keys\": [...]}";
         }
-        if (message.startsWith("Unexpected end-of-input")) {
+        if (isIncomplete(e)) {
             return ": it ends before all quotes and brackets are closed";
         }
         if (!(e instanceof JsonProcessingException json) || json.getLocation() == null) {

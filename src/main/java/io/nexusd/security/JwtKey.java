@@ -26,8 +26,9 @@ import java.util.stream.Collectors;
  * @param id its {@code kid}, empty for none
  * @param algorithms the algorithms that tokens may name with this key
  * @param credential identifies the key and the rules under which its tokens were accepted; the same for all its tokens
+ * @param number its {@code n} or {@code x}, as the key set writes it
  */
-record JwtKey(String id, PublicKey key, Set<JWSAlgorithm> algorithms, String credential) {
+record JwtKey(String id, PublicKey key, Set<JWSAlgorithm> algorithms, String credential, String number) {
     /** Without {@code none} and the algorithms with shared secrets. */
     static final Set<String> ALGORITHMS =
             Set.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA", "Ed25519");
@@ -75,7 +76,9 @@ record JwtKey(String id, PublicKey key, Set<JWSAlgorithm> algorithms, String cre
                         rules.principalClaim(),
                         rules.rolesClaim()))
                 .substring(0, FINGERPRINT_DIGITS);
-        return new JwtKey(id, key, algorithms, "jwt:" + (PrincipalNames.isVisible(id) ? id + "/" : "") + fingerprint);
+        return new JwtKey(
+                id, key, algorithms, "jwt:" + (PrincipalNames.isVisible(id) ? id + "/" : "") + fingerprint, (String)
+                        jwk.get(key.getAlgorithm().equals("RSA") ? "n" : "x"));
     }
 
     /** Whether a signature is valid. A malformed one is not. */

@@ -28,7 +28,8 @@ public final class JwtVerifier {
      * The result of reading a key set: a verifier, or at least one problem.
      *
      * @param warnings the keys that are ignored, and why
-     * @param listed the credentials of the usable keys, also if there are problems; absent if the text is no key set
+     * @param listed the credentials of the usable keys, also if there are problems; after a syntax error, the numbers of keys that the
+     *     text has. Absent if the text is incomplete or no key set
      * @param isEmptied whether the text is blank or its list of keys is empty
      */
     public record Parsed(
@@ -79,7 +80,7 @@ public final class JwtVerifier {
     public JwtVerifier limitedTo(Parsed changed) {
         List<JwtKey> kept = changed.listed()
                 .map(listed -> keys.stream()
-                        .filter(key -> listed.contains(key.credential()))
+                        .filter(key -> listed.contains(key.credential()) || listed.contains(key.number()))
                         .toList())
                 .orElse(keys);
         return kept.size() == keys.size() ? this : new JwtVerifier(rules, kept);

@@ -33,15 +33,18 @@ public final class TokenFile {
 
     private final Map<String, Entry> entriesByCredential;
 
+    /** The content of the file. */
+    private final String text;
+
     /**
      * The result of reading a file: its tokens, or at least one problem.
      *
      * @param problems one line each, without tokens in clear
-     * @param hashes if there are problems, the hashes that the text lists nevertheless
+     * @param text the content of the file
      */
-    public record Parsed(Optional<TokenFile> tokens, List<String> problems, Set<String> hashes) {
+    public record Parsed(Optional<TokenFile> tokens, List<String> problems, String text) {
         public Parsed {
-            hashes = Set.copyOf(hashes);
+
             problems = List.copyOf(problems);
         }
     }
@@ -60,7 +63,8 @@ public final class TokenFile {
 
     record Entry(String hash, StaticToken token) {}
 
-    TokenFile(Map<String, Entry> entriesByCredential) {
+    TokenFile(Map<String, Entry> entriesByCredential, String text) {
+        this.text = text;
         this.entriesByCredential = Map.copyOf(entriesByCredential);
     }
 
@@ -75,9 +79,12 @@ public final class TokenFile {
 
     /**
      * Returns the tokens that a changed file still grants in the same way, each with the earlier expiry; this instance if nothing differs.
-     * Of an invalid file only the hashes count, and one without any hash takes nothing away.
+     * Of an invalid file only the hashes count, and one that has none, or is only the beginning of this file, takes nothing away.
      */
     public TokenFile limitedTo(Parsed changed) {
+        Set<String> hashes = changed.tokens().isPresent() || text.startsWith(changed.text())
+                ? Set.of()
+                : TokenFileReader.hashes(changed.text());
         Map<String, Entry> kept = new HashMap<>();
         entriesByCredential.forEach((credential, entry) -> {
             StaticToken before = entry.token();
@@ -90,11 +97,11 @@ public final class TokenFile {
                         .ifPresent(now -> kept.put(
                                 credential,
                                 now.expiresAtMs() < before.expiresAtMs() ? new Entry(entry.hash(), now) : entry));
-            } else if (changed.hashes().isEmpty() || changed.hashes().contains(entry.hash())) {
+            } else if (hashes.isEmpty() || hashes.contains(entry.hash())) {
                 kept.put(credential, entry);
             }
         });
-        return kept.equals(entriesByCredential) ? this : new TokenFile(kept);
+        return kept.equals(entriesByCredential) ? this : new TokenFile(kept, text);
     }
 
     /** The roles that tokens grant. */

@@ -79,12 +79,12 @@ final class TokenFileReader {
             reader.problems.add(fileName + ": has " + reader.moreProblems + " more problems");
         }
         return reader.problems.isEmpty()
-                ? new TokenFile.Parsed(Optional.of(new TokenFile(reader.entriesByCredential)), List.of(), Set.of())
-                : new TokenFile.Parsed(Optional.empty(), reader.problems, hashes(text));
+                ? new TokenFile.Parsed(Optional.of(new TokenFile(reader.entriesByCredential, text)), List.of(), text)
+                : new TokenFile.Parsed(Optional.empty(), reader.problems, text);
     }
 
     /** Returns the hashes outside the comments of a text that may not be valid YAML. */
-    private static Set<String> hashes(String text) {
+    static Set<String> hashes(String text) {
         return HASH.matcher(text.replaceAll("(?m)(^|\\s)#.*", "").toLowerCase(Locale.ROOT))
                 .results()
                 .map(found -> found.group())

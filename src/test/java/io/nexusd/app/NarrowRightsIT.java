@@ -368,8 +368,6 @@ class NarrowRightsIT {
                 "\u0000\u0001{[",
                 "half",
                 valid.substring(0, valid.length() - 20),
-                "empty",
-                "",
                 "clear",
                 "ops: [" + TOKENS.get("ops") + "]\n",
                 "huge",
@@ -387,6 +385,9 @@ class NarrowRightsIT {
         await("missing").atMost(LIMIT).until(() -> problems() > before);
         assertThat(guest.publish("public/a", "1").getSuccess()).isTrue();
         Files.move(dir.resolve("gone"), dir.resolve("mounted"));
+        // Unlike these, an empty file is valid: it is what remains after the last token.
+        mount("empty", "");
+        await("empty").atMost(LIMIT).until(() -> refusal(guest::topics).startsWith("UNAUTHENTICATED"));
         mount("v2", valid + "late: [" + TokenFile.hash("nxd_late") + "]\n");
         await().atMost(LIMIT)
                 .until(() -> !refusal(() -> connection.withToken("nxd_late").topics())

@@ -166,4 +166,21 @@ class JwksReaderTest {
     private static boolean trusts(String jwks, JwtRules rules, String credential) {
         return JwtVerifier.parse(jwks, rules).verifier().orElseThrow().trusts(credential);
     }
+
+    @Test
+    void shouldRevokeAKeyWhoseCommaWasLeftBehindAndNoneAfterAnIncompleteWrite() {
+        String both = jwks(USABLE, jwk(RSA, "\"kid\":\"rsa\""));
+        JwtVerifier before = JwtVerifier.parse(both, RULES).verifier().orElseThrow();
+
+        JwtVerifier after = before.limitedTo(JwtVerifier.parse(jwks(USABLE, ""), RULES));
+
+        assertThat(after.verify(TestIssuer.token("EdDSA", CLAIMS), NOW_MS)).isInstanceOf(Verified.class);
+        assertThat(after.verify(TestIssuer.token("RS256", CLAIMS), NOW_MS)).isInstanceOf(Refused.class);
+        for (int length = 1; length < both.length(); length++) {
+            assertThat(before.limitedTo(JwtVerifier.parse(both.substring(0, length), RULES)))
+                    .isSameAs(before);
+        }
+        assertThat(before.limitedTo(JwtVerifier.parse("{\"error\": <html>}", RULES)))
+                .isSameAs(before);
+    }
 }

@@ -40,8 +40,12 @@ public record Revocations(
         Optional<List<X509Certificate>> clientAuthorities,
         Set<String> denied) {
 
-    /** Parses the files, which takes a while for large ones. */
-    public static Revocations read(EffectiveConfig inForce, Snapshot snapshot) {
+    /**
+     * Parses the files, which takes a while for large ones.
+     *
+     * @param isLasting whether the files have been like this for so long that a missing one is deleted, not being replaced
+     */
+    public static Revocations read(EffectiveConfig inForce, Snapshot snapshot, boolean isLasting) {
         Function<Key<String>, Optional<NamedFile>> files = key ->
                 Optional.ofNullable(snapshot.named().get(inForce.value(key).text()));
         Set<String> denied = new HashSet<>();
@@ -56,10 +60,10 @@ public record Revocations(
         return new Revocations(
                 inForce.namedPaths(),
                 files.apply(SecurityKeys.AUTH_TOKENS)
-                        .flatMap(Revocations::credentials)
+                        .flatMap(file -> credentials(file, isLasting))
                         .map(text -> TokenFile.parse(text, "")),
                 files.apply(SecurityKeys.JWT_KEYS)
-                        .flatMap(Revocations::credentials)
+                        .flatMap(file -> credentials(file, isLasting))
                         .map(text -> JwtVerifier.parse(
                                 text,
                                 SecurityLoader.jwtRules(
@@ -74,7 +78,7 @@ public record Revocations(
                                 .rules()),
                 files.apply(SecurityKeys.TLS_CA).flatMap(file -> certificates(file.text())),
                 files.apply(SecurityKeys.APP_TLS_CLIENT_CA)
-                        .flatMap(Revocations::credentials)
+                        .flatMap(file -> credentials(file, isLasting))
                         .flatMap(text -> text.isBlank() ? Optional.of(List.of()) : certificates(text)),
                 denied);
     }
@@ -107,8 +111,8 @@ public record Revocations(
     }
 
     /** A deleted file of credentials counts as an empty one. */
-    private static Optional<String> credentials(NamedFile file) {
-        return file.problem().isEmpty() || file.problem().equals(NamedFile.MISSING)
+    private static Optional<String> credentials(NamedFile file, boolean isLasting) {
+        return file.problem().isEmpty() || (isLasting && file.problem().equals(NamedFile.MISSING))
                 ? Optional.of(file.text())
                 : Optional.empty();
     }

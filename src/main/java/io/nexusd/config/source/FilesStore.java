@@ -16,6 +16,9 @@ public final class FilesStore implements ConfigStore, Shareable {
     /** A file that is being written can be incomplete or empty. Two equal readings at this interval are taken as stable. */
     private static final long SETTLE_MS = 100;
 
+    /** The same for a named file that has become empty, as it is during {@code curl URL > keys.json}. Its use would end all calls. */
+    private static final long EMPTIED_MS = 900;
+
     /** After this many readings a file that keeps changing is used as it is. */
     private static final int MAX_READINGS = 20;
 
@@ -50,7 +53,7 @@ public final class FilesStore implements ConfigStore, Shareable {
         if (last.equals(latest) || readingsLeft == 0) {
             return Future.succeededFuture(last);
         }
-        return vertx.timer(SETTLE_MS).transform(tick -> {
+        return vertx.timer(last.hasEmptied(latest) ? EMPTIED_MS : SETTLE_MS).transform(tick -> {
             // Undeploying the verticle cancels the timer.
             if (closed || tick.failed()) {
                 return Future.succeededFuture(last);

@@ -75,6 +75,15 @@ public record Snapshot(
                 && yaml.stream().allMatch(file -> file.text().isBlank());
     }
 
+    /** True if a named file has no text, and had some in an earlier snapshot. */
+    public boolean hasEmptied(Snapshot earlier) {
+        return earlier.named.entrySet().stream()
+                .anyMatch(file -> !file.getValue().text().isBlank()
+                        && named.getOrDefault(file.getKey(), file.getValue())
+                                .text()
+                                .isBlank());
+    }
+
     public Optional<String> used() {
         return location.isEmpty() ? Optional.empty() : Optional.of(location);
     }
