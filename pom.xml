@@ -21,7 +21,9 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The time of every entry of what is built, so that it is the same twice. scripts/nexusd-release sets the time of the commit. -->
     <project.build.outputTimestamp>2026-12-01T00:00:00Z</project.build.outputTimestamp>
-    <vertx.version>5.0.7</vertx.version>
+    <vertx.version>5.2.3</vertx.version>
+    <!-- Only the protobuf messages of these two modules are used. -->
+    <vertx-grpc-messages.version>5.0.7</vertx-grpc-messages.version>
     <netty.version>4.2.18.Final</netty.version>
     <protobuf.version>4.36.2</protobuf.version>
     <micrometer.version>1.17.2</micrometer.version>
@@ -139,12 +141,12 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-grpc-reflection</artifactId>
-      <version>${vertx.version}</version>
+      <version>${vertx-grpc-messages.version}</version>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-grpc-health</artifactId>
-      <version>${vertx.version}</version>
+      <version>${vertx-grpc-messages.version}</version>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>
@@ -401,15 +403,6 @@
         <version>3.10.3</version>
         <configuration>
           <protocVersion>${protobuf.version}</protocVersion>
-          <jvmMavenPlugins>
-            <jvmMavenPlugin>
-              <groupId>io.vertx</groupId>
-              <artifactId>vertx-grpc-protoc-plugin2</artifactId>
-              <version>${vertx.version}</version>
-              <mainClass>io.vertx.grpc.plugin.VertxGrpcGenerator</mainClass>
-              <options>grpc-client,grpc-service</options>
-            </jvmMavenPlugin>
-          </jvmMavenPlugins>
         </configuration>
         <executions>
           <execution>

@@ -24,7 +24,7 @@
     <project.build.outputTimestamp>2026-12-01T00:00:00Z</project.build.outputTimestamp>
     <daemon>${project.basedir}/../../..</daemon>
     <!-- As in the daemon; ClientArtifactIT compares them. -->
-    <vertx.version>5.0.7</vertx.version>
+    <vertx.version>5.2.3</vertx.version>
     <netty.version>4.2.18.Final</netty.version>
     <protobuf.version>4.36.2</protobuf.version>
     <slf4j.version>2.0.17</slf4j.version>

@@ -2,13 +2,14 @@ package io.nexusd.launch;
 
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
-import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerConfig;
 import io.vertx.core.metrics.MetricsOptions;
 import io.vertx.core.net.SocketAddress;
+import io.vertx.core.net.TcpServerConfig;
 import io.vertx.core.spi.VertxMetricsFactory;
 import io.vertx.core.spi.metrics.HttpServerMetrics;
 import io.vertx.core.spi.metrics.PoolMetrics;
-import io.vertx.core.spi.metrics.TCPMetrics;
+import io.vertx.core.spi.metrics.TransportMetrics;
 import io.vertx.core.spi.metrics.VertxMetrics;
 
 /**
@@ -30,8 +31,16 @@ record ConnectionMeters(VertxMetrics delegate) implements VertxMetrics {
     }
 
     @Override
-    public HttpServerMetrics<?, ?, ?> createHttpServerMetrics(HttpServerOptions options, SocketAddress localAddress) {
-        return new Connections<>(delegate.createHttpServerMetrics(options, localAddress));
+    public TransportMetrics<?> createTcpServerMetrics(TcpServerConfig config, String protocol, SocketAddress local) {
+        TransportMetrics<?> listener = delegate.createTcpServerMetrics(config, protocol, local);
+        return listener == null ? null : new Connections<>(listener);
+    }
+
+    /** Measures nothing. Without it, the bytes of a response would be counted only when its connection closes. */
+    @Override
+    public HttpServerMetrics<?, ?> createHttpServerMetrics(
+            HttpServerConfig config, SocketAddress tcpAddress, SocketAddress udpAddress) {
+        return new HttpServerMetrics<Void, Void>() {};
     }
 
     @Override
@@ -53,7 +62,7 @@ record ConnectionMeters(VertxMetrics delegate) implements VertxMetrics {
      * The meters of a listener. Vert.x creates them after it has bound the socket, and has no state for a connection that is accepted in
      * between; such a connection is not measured.
      */
-    private record Connections<S>(TCPMetrics<S> delegate) implements HttpServerMetrics<Void, Void, S> {
+    private record Connections<S>(TransportMetrics<S> delegate) implements TransportMetrics<S> {
         @Override
         public S connected(SocketAddress remoteAddress, String remoteName) {
             return delegate.connected(remoteAddress, remoteName);

@@ -1,6 +1,7 @@
 package io.nexusd.launch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -41,8 +42,9 @@ class ConnectionMetersTest {
                             .gauge()
                             .value())
                     .isPositive();
-            assertThat(registry.get("vertx.http.server.bytes.written").counter().count())
-                    .isPositive();
+            // Bytes are counted after they are written.
+            await().until(() ->
+                    registry.get("vertx.http.server.bytes.written").counter().count() > 0);
             assertThat(registry.getMeters())
                     .extracting(Meter::getId)
                     .extracting(Meter.Id::getName)

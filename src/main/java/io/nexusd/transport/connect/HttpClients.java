@@ -66,6 +66,9 @@ public final class HttpClients {
         return new HttpClientOptions()
                 .setProtocolVersion(HttpVersion.HTTP_2)
                 .setHttp2ClearTextUpgrade(false)
+                // The windows of HTTP/2, not the larger ones of Vert.x: they bound what a paused call still receives.
+                .setInitialSettings(new Http2Settings())
+                .setHttp2ConnectionWindowSize(-1)
                 .setConnectTimeout(connectTimeoutMs);
     }
 }

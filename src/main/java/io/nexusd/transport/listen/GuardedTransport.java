@@ -20,8 +20,7 @@ import io.nexusd.transport.http2.RequestMemory;
 import io.nexusd.transport.tls.TlsContexts;
 import io.nexusd.transport.tls.TlsHandshakes;
 import io.vertx.core.datagram.DatagramSocketOptions;
-import io.vertx.core.net.ClientOptionsBase;
-import io.vertx.core.net.NetServerOptions;
+import io.vertx.core.net.TcpConfig;
 import io.vertx.core.spi.transport.Transport;
 import java.net.SocketAddress;
 import java.util.EnumMap;
@@ -200,9 +199,9 @@ public final class GuardedTransport implements io.vertx.core.transport.Transport
         }
 
         @Override
-        public void configure(NetServerOptions options, boolean domainSocket, ServerBootstrap bootstrap) {
+        public void configure(TcpConfig options, boolean domainSocket, ServerBootstrap bootstrap) {
             inner.configure(options, domainSocket, bootstrap);
-            ConnectionAcceptor acceptor = new ConnectionAcceptor(GuardedTransport.this, HttpServers.roleOf(options));
+            ConnectionAcceptor acceptor = new ConnectionAcceptor(GuardedTransport.this, HttpServers.roleOf(bootstrap));
             acceptors.add(acceptor);
             bootstrap.handler(acceptor);
         }
@@ -248,8 +247,8 @@ public final class GuardedTransport implements io.vertx.core.transport.Transport
         }
 
         @Override
-        public DatagramChannel datagramChannel() {
-            return inner.datagramChannel();
+        public ChannelFactory<? extends DatagramChannel> datagramChannelFactory() {
+            return inner.datagramChannelFactory();
         }
 
         @Override
@@ -274,9 +273,8 @@ public final class GuardedTransport implements io.vertx.core.transport.Transport
         }
 
         @Override
-        public void configure(
-                ClientOptionsBase options, int connectTimeout, boolean domainSocket, Bootstrap bootstrap) {
-            inner.configure(options, connectTimeout, domainSocket, bootstrap);
+        public void configure(TcpConfig options, boolean domainSocket, Bootstrap bootstrap) {
+            inner.configure(options, domainSocket, bootstrap);
         }
     }
 }

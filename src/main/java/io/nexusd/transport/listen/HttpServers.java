@@ -1,5 +1,7 @@
 package io.nexusd.transport.listen;
 
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.ChannelOption;
 import io.nexusd.bus.Lifecycle.ListenerRole;
 import io.nexusd.model.Settings;
 import io.nexusd.transport.grpc.GrpcFrames;
@@ -10,7 +12,6 @@ import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.net.NetServerOptions;
 
 /** The only place that makes HTTP servers, and the options of each listener. */
 final class HttpServers {
@@ -51,16 +52,18 @@ final class HttpServers {
                 switch (listener) {
                     case MESH -> grpc(MESH_STREAMS, MESH_CONNECTION_WINDOW_BYTES);
                     case APP -> grpc(APP_STREAMS, APP_CONNECTION_WINDOW_BYTES);
-                    case ADMIN -> common(new Http2Settings().setMaxConcurrentStreams(ADMIN_STREAMS));
+                    case ADMIN ->
+                        common(new Http2Settings().setMaxConcurrentStreams(ADMIN_STREAMS))
+                                .setHttp2ConnectionWindowSize(Http2Settings.DEFAULT_INITIAL_WINDOW_SIZE);
                 };
         // The transport adds TLS itself, so Vert.x does not use this value. It identifies the listener there.
         options.setAcceptBacklog(BACKLOG + listener.ordinal());
         return options;
     }
 
-    /** Returns the listener whose server has these options; other servers count as the admin port. */
-    static ListenerRole roleOf(NetServerOptions options) {
-        int index = options.getAcceptBacklog() - BACKLOG;
+    /** Returns the listener whose socket is being made; other servers count as the admin port. */
+    static ListenerRole roleOf(ServerBootstrap socket) {
+        int index = (Integer) socket.config().options().getOrDefault(ChannelOption.SO_BACKLOG, 0) - BACKLOG;
         return index >= 0 && index < ListenerRole.values().length ? ListenerRole.values()[index] : ListenerRole.ADMIN;
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpConnectOptions;
@@ -31,7 +32,7 @@ class ConnectionActivityTest {
         // The garbage collector closes a client without references.
         client = vertx.createHttpClient(
                 new HttpClientOptions().setProtocolVersion(HttpVersion.HTTP_2).setHttp2ClearTextUpgrade(false));
-        vertx.createHttpServer(new HttpServerOptions())
+        vertx.createHttpServer(new HttpServerOptions().setInitialSettings(new Http2Settings()))
                 .requestHandler(request -> {
                     server[0] = ConnectionActivity.of(request.connection());
                     assertThat(ConnectionActivity.of(request.connection())).isSameAs(server[0]);
