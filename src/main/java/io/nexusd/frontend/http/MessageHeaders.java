@@ -21,8 +21,7 @@ final class MessageHeaders {
     private static final String HEADER = "nexusd-header-";
     private static final String CONTENT_TYPE = "content-type";
     private static final Set<String> TRACE_CONTEXT = Set.of("traceparent", "tracestate", "baggage");
-    /** The attributes of a CloudEvent in binary mode. */
-    private static final String CLOUD_EVENT = "ce-";
+
     /** The characters of a header name in HTTP. */
     private static final Pattern NAME = Pattern.compile("[!#$%&'*+.^_`|~0-9A-Za-z-]+");
 
@@ -39,8 +38,13 @@ final class MessageHeaders {
         Map<String, String> stated = new HashMap<>();
         for (Map.Entry<String, String> header : headers) {
             String name = header.getKey().toLowerCase(Locale.ROOT);
+            if (isCondition(name, header.getValue())) {
+                throw invalid("the header " + name
+                        + " is not supported, since a publish has no conditions and no parts; remove it");
+            }
             if (name.startsWith(PREFIX) || name.equals(CONTENT_TYPE) || isPassedOn(name)) {
-                String value = HttpExchange.utf8(name, header.getValue());
+                String sent = HttpExchange.utf8(name, header.getValue());
+                String value = name.startsWith(CloudEventHeaders.PREFIX) ? CloudEventHeaders.decode(sent) : sent;
                 String full = isPassedOn(name) ? HEADER + name : name;
                 stated.merge(full, value, (first, second) -> combined(full, first, second));
             }
@@ -49,8 +53,15 @@ final class MessageHeaders {
         return message.build();
     }
 
+    /** Whether a header limits what a request may replace. No message has an entity tag, so a list of them to avoid is always met. */
+    private static boolean isCondition(String name, String value) {
+        return name.equals("if-match")
+                || name.equals("content-range")
+                || (name.equals("if-none-match") && value.equals("*"));
+    }
+
     private static boolean isPassedOn(String name) {
-        return TRACE_CONTEXT.contains(name) || name.startsWith(CLOUD_EVENT);
+        return TRACE_CONTEXT.contains(name) || name.startsWith(CloudEventHeaders.PREFIX);
     }
 
     /** In HTTP, a repeated header is the same as one with a list. */
@@ -59,7 +70,7 @@ final class MessageHeaders {
             // Instrumentation often adds its own to that of the application, and a list would end the trace.
             return second;
         }
-        if (name.startsWith(HEADER) && !name.startsWith(HEADER + CLOUD_EVENT)) {
+        if (name.startsWith(HEADER) && !name.startsWith(HEADER + CloudEventHeaders.PREFIX)) {
             return first + ", " + second;
         }
         if (!first.equals(second)) {
@@ -113,8 +124,8 @@ final class MessageHeaders {
         message.headers().forEach((name, value) -> {
             if (NAME.matcher(name).matches()) {
                 headers.accept(HEADER + name, HttpExchange.latin1(value));
-                if (name.startsWith(CLOUD_EVENT)) {
-                    headers.accept(name, HttpExchange.latin1(value));
+                if (name.startsWith(CloudEventHeaders.PREFIX)) {
+                    headers.accept(name, CloudEventHeaders.encode(value));
                 }
             }
         });

@@ -49,6 +49,9 @@ final class ProtoJson {
             if (value == null) {
                 continue;
             }
+            if (isBase64 && json.getValue(fieldName) != null && !"".equals(json.getValue(fieldName))) {
+                throw invalid("the fields '" + fieldName + "' and '" + name + "' are both given; give one");
+            }
             if (field.isMapField()) {
                 readMap(message, field, value);
             } else if (field.isRepeated()) {

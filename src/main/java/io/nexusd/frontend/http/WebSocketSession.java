@@ -211,9 +211,15 @@ final class WebSocketSession implements OpenCall {
     }
 
     private void publish(JsonObject request, Object ref, int bytes) {
-        boolean isSeparate = Boolean.TRUE.equals(request.remove("payload_follows"));
+        Object follows = request.remove("payload_follows");
+        if (follows != null && !(follows instanceof Boolean)) {
+            throw invalid("the field 'payload_follows' must be true or false");
+        }
         PublishRequest.Builder message = ProtoJson.read(request, PublishRequest.newBuilder());
-        if (isSeparate) {
+        if (Boolean.TRUE.equals(follows)) {
+            if (!message.getPayload().isEmpty()) {
+                throw invalid("the request has both a payload and 'payload_follows'; give one");
+            }
             awaitsPayload = message;
             refOfPayload = ref;
         } else {

@@ -102,11 +102,13 @@ class StatedRequestsIT {
     void shouldKeepCloudEventsRepeatedHeadersAndOptionsInTheUrl() throws Exception {
         HttpResponse<String> response = publish(
                 "event?retain&correlation_id=c%201&signature=%FF",
-                BODY, "Ce-Id", "7", "Nexusd-Header-Tag", "a", "Nexusd-Header-Tag", "b");
+                BODY, "Ce-Id", "7", "Ce-Subject", "a%20b", "Nexusd-Header-Tag", "a", "Nexusd-Header-Tag", "b");
 
         assertThat(response.headers().firstValue("nexusd-ignored-parameters")).hasValue("signature");
         assertThat(retained("event").headers().map())
                 .containsEntry("ce-id", List.of("7"))
+                .containsEntry("ce-subject", List.of("a%20b"))
+                .containsEntry("nexusd-header-ce-subject", List.of("a b"))
                 .containsEntry("nexusd-header-tag", List.of("a, b"))
                 .containsEntry("nexusd-correlation-id", List.of("c 1"));
     }
@@ -114,6 +116,9 @@ class StatedRequestsIT {
     @Test
     void shouldRefuseWhatCannotTakeEffect() throws Exception {
         assertThat(publish("a", BODY, "Content-Encoding", "br").statusCode()).isEqualTo(415);
+        assertThat(publish("a?retain", BODY, "If-None-Match", "*").body()).contains("if-none-match is not supported");
+        assertThat(publish("a", BODY, "Content-Range", "bytes 0-0/2").statusCode())
+                .isEqualTo(400);
         assertThat(publish("a?ttl=5", BODY).body()).contains("'ttl' is unknown", "ttl_ms");
         assertThat(publish("a?retain=true", BODY, "Nexusd-Retain", "false").body())
                 .contains("give it once");
@@ -134,6 +139,22 @@ class StatedRequestsIT {
             assertThat(socket.awaitFrame(RawWebSocket.CLOSE).getShort()).isEqualTo((short) 1007);
         }
         assertThat(retained("text").statusCode()).isEqualTo(404);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'payload':'a','payload_base64':'Yg=='",
+                "'payload':'a','payload_follows':true",
+                "'payload_follows':'true'"
+            })
+    void shouldRefuseAPublishOverAWebSocketThatWouldLoseAPayload(String fields) throws Exception {
+        try (RawWebSocket socket = new RawWebSocket(daemon.appPort(), "localhost")) {
+            socket.sendTexts(("{'type':'publish','topic':'two'," + fields + "}").replace('\'', '"'));
+
+            assertThat(StandardCharsets.UTF_8.decode(socket.awaitFrame(1)).toString())
+                    .contains("INVALID_ARGUMENT", "payload_");
+        }
     }
 
     /** Unlike a gRPC library, this client does not enforce the deadline itself. */
