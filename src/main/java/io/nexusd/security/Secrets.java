@@ -15,11 +15,16 @@ public final class Secrets {
     private static final Pattern RANDOM = Pattern.compile(
             "(?s)nxd_[^./]*|\\p{XDigit}{32,}|[\\w+/\\s-]{20,}=+\\s*|(?!/)(?=.*\\d)(?=.*[a-z])(?=.*[A-Z])[\\w+/=\\s-]{40,}");
 
+    /** An option of a client library, as a member of a JSON object. */
+    private static final Pattern OPTION = Pattern.compile(
+            "(?i)((?:password|secret|token|jaas\\.config|keystore\\.key|user\\.info)\"\\s*:\\s*)\"[^\"\\\\]*+(?:\\\\.[^\"\\\\]*+)*+\"?");
+
     private Secrets() {}
 
     /** Returns a text without the keys and tokens of known forms in it. */
     public static String hidden(String text) {
-        return KNOWN.matcher(text).replaceAll(HIDDEN);
+        return KNOWN.matcher(OPTION.matcher(text).replaceAll("$1\"" + HIDDEN + "\""))
+                .replaceAll(HIDDEN);
     }
 
     /** Returns a value that should be a path or a name, unless it looks like a secret. */

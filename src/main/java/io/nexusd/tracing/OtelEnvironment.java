@@ -44,9 +44,14 @@ final class OtelEnvironment {
             return configured;
         }
         boolean isBase = name("ENDPOINT").equals(EXPORTER + "ENDPOINT");
-        return option("ENDPOINT", "https?://\\S+", "a URL with http or https")
+        return option("ENDPOINT", "https?://[\\w.~%!$&'()*+,;=:@/?\\[\\]-]+", "a URL with http or https")
                 .map(url -> isBase ? url.replaceFirst("/?$", "/v1/traces") : url)
                 .orElse(configured);
+    }
+
+    /** Returns a URL without its user and password. */
+    static String withoutUser(String url) {
+        return url.replaceFirst("//[^/]*@", "//");
     }
 
     /** Returns an option of the exporter if it has the expected form. */

@@ -19,7 +19,10 @@ import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
 import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -71,9 +74,17 @@ final class OtlpSpans implements Spans.Maker, AutoCloseable {
     }
 
     private static OtlpHttpSpanExporter exporter(String endpoint, OtelEnvironment environment) throws IOException {
-        OtlpHttpSpanExporterBuilder exporter =
-                OtlpHttpSpanExporter.builder().setEndpoint(endpoint).setTimeout(EXPORT_TIMEOUT_S, TimeUnit.SECONDS);
-        environment.headers().forEach(exporter::addHeader);
+        OtlpHttpSpanExporterBuilder exporter = OtlpHttpSpanExporter.builder()
+                .setEndpoint(OtelEnvironment.withoutUser(endpoint))
+                .setTimeout(EXPORT_TIMEOUT_S, TimeUnit.SECONDS);
+        Map<String, String> headers = environment.headers();
+        headers.forEach(exporter::addHeader);
+        String user = URI.create(endpoint).getUserInfo();
+        if (user != null && headers.keySet().stream().noneMatch("authorization"::equalsIgnoreCase)) {
+            exporter.addHeader(
+                    "Authorization",
+                    "Basic " + Base64.getEncoder().encodeToString(user.getBytes(StandardCharsets.UTF_8)));
+        }
         environment.option("COMPRESSION", "gzip|none", "gzip or none").ifPresent(exporter::setCompression);
         environment
                 .option("TIMEOUT", "[1-9][0-9]{0,8}", "a positive number of milliseconds")

@@ -69,10 +69,11 @@ public final class TracingVerticle extends VerticleBase {
                     environment.warnings().forEach(warning -> LOG.warn("tracing environment {}", warning));
                     open = opened;
                     bus.spans().use(opened);
-                    LOG.info("tracing on endpoint={}", endpoint);
+                    LOG.info("tracing on endpoint={}", OtelEnvironment.withoutUser(endpoint));
                     return close(old);
                 })
-                .onFailure(e -> LOG.error("switching tracing on failed endpoint={}", endpoint, e))
+                .onFailure(e ->
+                        LOG.error("switching tracing on failed endpoint={}", OtelEnvironment.withoutUser(endpoint), e))
                 .otherwiseEmpty();
     }
 

@@ -3,6 +3,7 @@ package io.nexusd.tracing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.nexusd.config.keys.Keys;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -51,6 +52,29 @@ class OtelEnvironmentTest {
         } finally {
             collector.stop(0);
         }
+    }
+
+    @Test
+    void shouldSendTheUserOfTheEndpointAndNeverShowThePassword() throws Exception {
+        CompletableFuture<String> authorization = new CompletableFuture<>();
+        HttpServer collector = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        collector.createContext("/", exchange -> {
+            authorization.complete(exchange.getRequestHeaders().getFirst("Authorization"));
+            exchange.sendResponseHeaders(200, -1);
+            exchange.close();
+        });
+        collector.start();
+        String endpoint = "http://u:hunter2@127.0.0.1:" + collector.getAddress().getPort() + "/v1/traces";
+        try (OtlpSpans spans = new OtlpSpans(endpoint, "id", "node", "1", new OtelEnvironment(Map.of()))) {
+            spans.beginPublish("a", "m", Map.of("traceparent", "00-" + "1".repeat(32) + "-" + "2".repeat(16) + "-01"))
+                    .end();
+
+            assertThat(authorization.get(2, TimeUnit.MINUTES)).isEqualTo("Basic dTpodW50ZXIy");
+        } finally {
+            collector.stop(0);
+        }
+        assertThat(OtelEnvironment.withoutUser(endpoint)).startsWith("http://127.0.0.1:");
+        assertThat(Keys.TRACING_ENDPOINT.shown(endpoint)).startsWith("http://u:(hidden)@127.0.0.1:");
     }
 
     @Test

@@ -71,7 +71,7 @@ public record Key<T>(
 
     /** Returns the value for output, hidden if it is secret. */
     public String shown(String text) {
-        return secret && !text.isEmpty() ? "(hidden)" : Secrets.hidden(text);
+        return secret && !text.isEmpty() ? "(hidden)" : SafeValue.withoutPassword(Secrets.hidden(text));
     }
 
     /** Returns the environment variable that is derived from the path. */

@@ -146,4 +146,27 @@ class BridgeConfigTest {
         assertThat(result.config()).isEmpty();
         assertThat(result.report()).contains(expected, "The bridge was not started");
     }
+
+    @Test
+    void shouldHideTheSecretsAmongTheOptionsOfAnEngine() throws IOException {
+        BridgeConfig config = load("""
+                engines.kafka:
+                  type: kafka
+                  servers: localhost:9092
+                  options:
+                    sasl.jaas.config: Module required username="u" password="hunter2";
+                    sasl.oauthbearer.client.credentials.client.secret: hunter2
+                    ssl.key.password: hunter2
+                    compression.type: zstd
+                engines.nats: {servers: "localhost:4222", options: {io.nats.client.token: hunter2}}
+                """, Map.of()).config().orElseThrow();
+        BridgeConfig before = load(ROUTE, Map.of()).config().orElseThrow();
+
+        assertThat(List.of(
+                        config.listing(),
+                        config.entries().toString(),
+                        config.changesFrom(before).toString()))
+                .allSatisfy(shown -> assertThat(shown).contains("zstd").doesNotContain("hunter2"));
+        assertThat(config.settings().engines().get("kafka").options()).containsEntry("ssl.key.password", "hunter2");
+    }
 }
