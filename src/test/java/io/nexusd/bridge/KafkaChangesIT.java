@@ -209,6 +209,14 @@ class KafkaChangesIT {
     }
 
     @Test
+    void shouldContinueAfterTheReleasedBridge() {
+        kafka.addTopic("upgrade.log", 1, Map.of());
+        kafka.addTopic("upgrade-state", 1, Map.of("cleanup.policy", "compact"));
+        BridgeUpgrade.assertNothingIsLostOrRepeated(
+                directory, bridge, "engines.classic: {type: kafka, servers: '" + kafka.address() + "'}", "classic");
+    }
+
+    @Test
     void shouldFollowATableThatChanges() throws Exception {
         kafka.addTopic("state", 1, Map.of("cleanup.policy", "compact,delete"));
         bridge.configure("state: {direction: retained, engine: modern, topics: [{from: 'state/#', to: state}]}");

@@ -8,6 +8,7 @@ import io.nats.client.JetStreamManagement;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.PurgeOptions;
+import io.nats.client.api.ConsumerLimits;
 import io.nats.client.api.DiscardPolicy;
 import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.RetentionPolicy;
@@ -323,5 +324,60 @@ class NatsChangesIT {
 
         bridge.eventually(
                 () -> assertThat(List.of(stored("full"), stored("small"))).containsOnly(numbers(0, 3)));
+    }
+
+    @Test
+    void shouldContinueAfterTheReleasedBridge() throws Exception {
+        streams.addStream(stream("upgrade").build());
+        connection
+                .keyValueManagement()
+                .create(KeyValueConfiguration.builder().name("upgrade-state").build());
+        BridgeUpgrade.assertNothingIsLostOrRepeated(
+                directory, bridge, "engines.nats.servers: " + nats.address(), "nats");
+    }
+
+    @Test
+    void shouldPassARecordThatIsTooLargeForADeadLetter() throws Exception {
+        streams.addStream(stream("oversize").build());
+        streams.addStream(stream("tiny").maximumMessageSize(1000).build());
+        connection.jetStream().publish("oversize.#", new byte[2000]);
+        write("oversize.a", 0, 3);
+
+        bridge.run(
+                "passed: {direction: source, dead-letter: tiny.dead, topics: [{from: 'oversize.>', to: 'passed/{1}'}]}");
+
+        bridge.awaitConfirmed("passed", 3);
+        bridge.eventually(
+                () -> assertThat(bridge.metric("dead_lettered_total", "passed")).isOne());
+        assertThat(nats.records("tiny")).singleElement().satisfies(letter -> {
+            assertThat(letter.getHeaders().getFirst("nexusd-record")).isEqualTo("oversize.# oversize 1");
+            assertThat(letter.getHeaders().getFirst("nexusd-dead-letter-omitted-bytes"))
+                    .isEqualTo("2000");
+        });
+    }
+
+    @Test
+    void shouldNotBeReadyWithARuleForAnotherStream() throws Exception {
+        streams.addStream(stream("first").build());
+        streams.addStream(stream("second").build());
+
+        bridge.configure(
+                "split: {direction: source, topics: [{from: 'first.>', to: split}, {from: 'second.>', to: split}]}");
+
+        bridge.awaitReadiness("are in stream second");
+    }
+
+    /** Servers before 2.10 ignore the limit. */
+    @Test
+    void shouldReadAStreamThatAllowsASmallerWindow() throws Exception {
+        streams.addStream(stream("narrow")
+                .consumerLimits(ConsumerLimits.builder().maxAckPending(10).build())
+                .build());
+        write("narrow.a", 0, 50);
+        List<String> received = bridge.texts("narrow");
+
+        bridge.run(source("narrow", "start: earliest"));
+
+        bridge.eventually(() -> assertThat(received).isEqualTo(numbers(0, 50)));
     }
 }

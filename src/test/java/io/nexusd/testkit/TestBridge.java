@@ -13,6 +13,7 @@ public final class TestBridge {
     private final Path file;
     private final int adminPort = FreePort.tcp();
     private final String head;
+    private Path jar = jar();
     private List<String> javaOptions = List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
     /**
@@ -70,6 +71,12 @@ public final class TestBridge {
         return this;
     }
 
+    /** Uses the jar of another version. */
+    public TestBridge jar(Path other) {
+        jar = other;
+        return this;
+    }
+
     /** Starts a process. */
     public TestDaemon start() {
         return process().start();
@@ -84,7 +91,7 @@ public final class TestBridge {
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
         command.addAll(javaOptions);
-        command.addAll(List.of("-jar", jar().toString(), "--config", file.toString()));
+        command.addAll(List.of("-jar", jar.toString(), "--config", file.toString()));
         command.addAll(List.of(arguments));
         return TestDaemon.builder("bridge").reachedAt("127.0.0.1", 0, adminPort).command(command);
     }

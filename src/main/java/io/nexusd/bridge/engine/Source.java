@@ -2,6 +2,7 @@ package io.nexusd.bridge.engine;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** A connection that reads records of an engine. One thread uses it. */
 public interface Source extends AutoCloseable {
@@ -24,6 +25,16 @@ public interface Source extends AutoCloseable {
     /** Returns the gaps that were found since the last call. */
     default List<Gap> takeGaps() {
         return List.of();
+    }
+
+    /** Whether the engine keeps a record after it was confirmed, unlike a queue. */
+    default boolean keepsConfirmed() {
+        return true;
+    }
+
+    /** Describes why records that the route names will never be read, with the remedy; empty if all are. */
+    default Optional<String> hazard() {
+        return Optional.empty();
     }
 
     /** Commits what is confirmed, and closes the connection. */

@@ -34,6 +34,9 @@ public final class BridgeHeaders {
     /** The name of the message or record that could not be delivered. */
     public static final String DEAD_LETTER_TOPIC = "nexusd-dead-letter-topic";
 
+    /** The size of the payload that a dead letter lacks, because the engine has refused it. */
+    public static final String DEAD_LETTER_OMITTED = "nexusd-dead-letter-omitted-bytes";
+
     /** Precedes the name of a publisher's header that the record of a retained message needs for itself. */
     private static final String KEPT = "nexusd-kept-";
 

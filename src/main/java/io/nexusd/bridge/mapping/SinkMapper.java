@@ -50,7 +50,8 @@ public final class SinkMapper {
     /** Decides about a message. */
     public Decision<OutboundRecord> map(MeshMessage message) {
         Via via = Via.of(message.headers().get(BridgeHeaders.VIA));
-        boolean isOwnDeadLetter = routeName.equals(message.headers().get(BridgeHeaders.DEAD_LETTER_ROUTE));
+        boolean isOwnDeadLetter = message.topic().equals(route.deadLetter())
+                && routeName.equals(message.headers().get(BridgeHeaders.DEAD_LETTER_ROUTE));
         // Retained messages have versions, by which a repetition ends.
         boolean isLoop = via.hops() >= route.maxHops() && route.direction() != Direction.RETAINED;
         if (isLoop || isOwnDeadLetter) {

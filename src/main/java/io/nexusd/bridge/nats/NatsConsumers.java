@@ -13,12 +13,14 @@ import io.nexusd.bridge.engine.EngineException;
 import io.nexusd.bridge.mapping.Subjects;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
 import io.nexusd.bridge.model.BridgeSettings.Start;
+import io.nexusd.bridge.model.TopicRule;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -52,6 +54,8 @@ final class NatsConsumers {
 
     private static final Logger LOG = LoggerFactory.getLogger(NatsConsumers.class);
     private static final String MANY_FILTERS_SINCE = "2.10.0";
+    private static final Pattern PENDING_LIMIT =
+            Pattern.compile("max ack pending exceeds system limit of ([0-9]{1,9})");
     private static final int CHECK_MS = 100;
     /** So many checks take longer than an earlier request of this bridge can wait at the server. */
     private static final int MAX_CHECKS = (int) (NatsPulls.EXPIRY.toMillis() / CHECK_MS) + 10;
@@ -90,6 +94,21 @@ final class NatsConsumers {
         NatsConsumers consumers = new NatsConsumers(connection, route, memory);
         List<String> names = consumers.names(consumers.stream);
         return names.isEmpty() ? consumers.begin() : consumers.resume(names);
+    }
+
+    /** Describes a rule whose records are all in other streams than the one that the route reads. */
+    static Optional<String> unreadRule(JetStreamManagement management, RouteSettings route, String read)
+            throws IOException, JetStreamApiException {
+        for (TopicRule rule : route.topics()) {
+            List<String> streams = rule.to().isPresent()
+                    ? management.getStreamNames(rule.from().toString())
+                    : List.of();
+            if (!streams.isEmpty() && !streams.contains(read)) {
+                return Optional.of("the records of '" + rule.from() + "' are in stream " + streams.get(0)
+                        + ", but a source reads only one, here " + read + "; move the rule to a route of its own");
+            }
+        }
+        return Optional.empty();
     }
 
     /** The stream in which the group has a position, or else the first one. */
@@ -257,6 +276,17 @@ final class NatsConsumers {
                 .ackWait(ACK_WAIT)
                 .maxAckPending(route.windowMessages())
                 .filterSubjects(filters);
-        return management.addOrUpdateConsumer(stream, configuration.build());
+        try {
+            return management.addOrUpdateConsumer(stream, configuration.build());
+        } catch (JetStreamApiException e) {
+            Matcher limit = PENDING_LIMIT.matcher(String.valueOf(e.getErrorDescription()));
+            if (!limit.find()) {
+                throw e;
+            }
+            // The stream or the account allows a smaller window only.
+            return management.addOrUpdateConsumer(
+                    stream,
+                    configuration.maxAckPending(Long.parseLong(limit.group(1))).build());
+        }
     }
 }

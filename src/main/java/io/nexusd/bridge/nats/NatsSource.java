@@ -19,6 +19,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
 /** Reads the records of a JetStream consumer. Each record is acknowledged on its own. */
@@ -31,6 +32,7 @@ final class NatsSource implements Source {
     private final Connection connection;
     private final StreamPosition position;
     private final NatsPulls pulls;
+    private final Optional<String> hazard;
     /** Records of the last request that the caller had no room for. */
     private final Deque<Message> waiting = new ArrayDeque<>();
     /** The records that are not confirmed, by offset. */
@@ -42,6 +44,8 @@ final class NatsSource implements Source {
             throws IOException, JetStreamApiException, EngineException {
         this.connection = connection;
         this.position = position;
+        hazard = NatsConsumers.unreadRule(
+                connection.jetStreamManagement(), route, position.consumer().getStreamName());
         position.check(false);
         pulls = new NatsPulls(connection, position.consumer(), route.windowBytes());
     }
@@ -106,6 +110,16 @@ final class NatsSource implements Source {
                 headers,
                 time.toEpochMilli(),
                 time.getEpochSecond() + "." + time.getNano());
+    }
+
+    @Override
+    public boolean keepsConfirmed() {
+        return position.keepsConfirmed();
+    }
+
+    @Override
+    public Optional<String> hazard() {
+        return hazard;
     }
 
     @Override

@@ -116,6 +116,10 @@ final class StreamPosition {
         return stream.getRetentionPolicy() == RetentionPolicy.Limits;
     }
 
+    boolean keepsConfirmed() {
+        return keepsConfirmed(stream);
+    }
+
     ConsumerInfo consumer() {
         return consumer;
     }

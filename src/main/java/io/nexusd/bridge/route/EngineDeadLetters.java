@@ -13,10 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Writes the records that the mesh refuses to another topic of their engine, where a record of any size has its place. Runs on the thread of
+ * Writes the records that the mesh refuses to another topic of their engine. Runs on the thread of
  * the route.
  */
-final class EngineDeadLetters implements DeadLetters<InboundRecord>, AutoCloseable {
+final class EngineDeadLetters implements AutoCloseable {
     private final String route;
     private final RouteSettings settings;
     private final Engine engine;
@@ -29,9 +29,16 @@ final class EngineDeadLetters implements DeadLetters<InboundRecord>, AutoCloseab
         this.engine = engine;
     }
 
-    @Override
-    public CompletionStage<?> write(InboundRecord refused, String reason) {
-        Map<String, String> headers = new LinkedHashMap<>(refused.headers());
+    /**
+     * Stores a record with the reason; completes when that is confirmed.
+     *
+     * @param isReference whether to leave out its payload and headers, which stay at its position
+     */
+    CompletionStage<?> write(InboundRecord refused, String reason, boolean isReference) {
+        Map<String, String> headers = new LinkedHashMap<>(
+                isReference
+                        ? Map.of(BridgeHeaders.DEAD_LETTER_OMITTED, String.valueOf(refused.payload().length))
+                        : refused.headers());
         headers.put(BridgeHeaders.RECORD, BridgeHeaders.record(refused));
         headers.put(BridgeHeaders.DEAD_LETTER_ROUTE, route);
         headers.put(BridgeHeaders.DEAD_LETTER_TOPIC, refused.name());
@@ -43,7 +50,7 @@ final class EngineDeadLetters implements DeadLetters<InboundRecord>, AutoCloseab
             return sink.write(new OutboundRecord(
                     settings.deadLetter(),
                     refused.key(),
-                    refused.payload(),
+                    isReference ? new byte[0] : refused.payload(),
                     headers,
                     "dead-letter " + route + " " + refused.identity(),
                     refused.timestampMs()));

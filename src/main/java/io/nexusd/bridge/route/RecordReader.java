@@ -4,6 +4,7 @@ import io.nexusd.bridge.engine.Engine;
 import io.nexusd.bridge.engine.EngineException;
 import io.nexusd.bridge.engine.Gap;
 import io.nexusd.bridge.engine.InboundRecord;
+import io.nexusd.bridge.engine.RefusedException;
 import io.nexusd.bridge.engine.Source;
 import io.nexusd.bridge.mapping.Decision;
 import io.nexusd.bridge.mapping.SourceMapper;
@@ -41,6 +42,9 @@ final class RecordReader {
         private InboundRecord record;
         /** The connection that has read the record last. */
         private Source readBy;
+
+        /** Whether the engine has refused the record as a dead letter, so that only a reference to it is written. */
+        private boolean isTooLarge;
 
         private Pending(long number, InboundRecord record, Source readBy) {
             this.number = number;
@@ -107,6 +111,7 @@ final class RecordReader {
     void run() {
         while (!isOver()) {
             try (Source source = engine.openSource(settings)) {
+                health.hazard(source.hazard());
                 if (blocking.isEmpty()) {
                     health.running();
                 }
@@ -224,7 +229,7 @@ final class RecordReader {
         }
         deadLetters
                 .get()
-                .write(pending.record, reason)
+                .write(pending.record, reason, pending.isTooLarge)
                 .whenComplete((stored, failure) -> outcomes.add(new Outcome(pending, failure, true)));
     }
 
@@ -263,6 +268,7 @@ final class RecordReader {
                 : outcome.failure();
         if (outcome.isDeadLetter()) {
             deadLetters.ifPresent(EngineDeadLetters::close);
+            pending.isTooLarge |= cause instanceof RefusedException && pending.readBy.keepsConfirmed();
             block(pending, "the dead letter was not stored: " + cause.getMessage());
         } else if (cause instanceof NexusdException refusal && refusal.reason() == NexusdException.Reason.REJECTED) {
             refused(pending, refusal.getMessage());

@@ -56,7 +56,7 @@ final class RouteHealth {
         }
     }
 
-    /** Sets the reason for which the engine will delete records of a running route, if there is one. */
+    /** Sets the reason for which a running route will lose records, if there is one. */
     void hazard(Optional<String> found) {
         if (found.isPresent() && !found.equals(hazard)) {
             LOG.warn("route unsafe route={} problem=\"{}\"", route, found.get());

@@ -17,7 +17,7 @@ public record RouteStatus(RouteSettings settings, Phase phase, String problem, L
         INTERRUPTED,
         /** The other side refuses a message, and the route has no dead letters. It tries this message again, and no other one. */
         BLOCKED,
-        /** The route works, but a setting of its table lets the engine delete retained messages. */
+        /** The route works, but a setting of its table lets the engine delete retained messages, or it cannot read all that its rules name. */
         UNSAFE,
         CLOSED
     }

@@ -95,4 +95,15 @@ class LoopTest {
                     link.cluster(), forward.value().topic(), forward.value().headers()));
         }
     }
+
+    @Test
+    void shouldLeaveOutADeadLetterOnlyOnItsOwnTopic() {
+        SinkMapper mapper = new SinkMapper(new Identity("b", "A", 0), Routes.sink("#", "{topic}", 1));
+        Map<String, String> headers = Map.of(BridgeHeaders.DEAD_LETTER_ROUTE, "b/route");
+
+        assertThat(mapper.map(new MeshMessage("1", "dead/letters", new byte[0], "", "", headers, 0, "node")))
+                .isEqualTo(new Decision.Skip<>(Skipped.LOOP));
+        assertThat(mapper.map(new MeshMessage("2", "orders", new byte[0], "", "", headers, 0, "node")))
+                .isInstanceOf(Decision.Forward.class);
+    }
 }
