@@ -30,6 +30,7 @@ import io.nexusd.security.TlsSettings;
 import io.nexusd.transport.connect.ConnectionActivity;
 import io.nexusd.transport.grpc.ClientCall;
 import io.nexusd.transport.grpc.ServiceNames;
+import io.nexusd.transport.grpc.UnaryCalls;
 import io.nexusd.transport.tls.PeerCertificates;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpClientConnection;
@@ -108,7 +109,7 @@ final class MeshClient {
 
     /** Makes a unary call. It has no time limit while bytes are received. */
     Future<MessageSlice> unary(String method, MessageLite request) {
-        return ClientCall.unaryWhileHeard(connection, peer, SERVICE + method, request, MAX_MESSAGE_BYTES, SILENCE_MS);
+        return new UnaryCalls(connection, peer, MAX_MESSAGE_BYTES).callWhileHeard(SERVICE + method, request, SILENCE_MS);
     }
 
     /** Fetches the peer's identity and interest. */

@@ -5,9 +5,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
+import io.nexusd.transport.grpc.CallEndHandler;
 import io.nexusd.transport.grpc.CallObserver;
 import io.nexusd.transport.grpc.GrpcMethod;
-import io.nexusd.transport.grpc.ServerCall;
 import io.vertx.grpc.common.GrpcStatus;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -40,9 +40,9 @@ final class RpcMeters implements CallObserver {
     }
 
     @Override
-    public void onCall(GrpcMethod method, ServerCall call) {
+    public CallEndHandler onCall(GrpcMethod method) {
         long startedNs = System.nanoTime();
-        call.onEnded((status, text) -> ended(method.name(), status, startedNs));
+        return (status, text) -> ended(method.name(), status, startedNs);
     }
 
     @Override

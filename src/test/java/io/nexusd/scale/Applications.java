@@ -10,6 +10,7 @@ import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.transport.grpc.ClientCall;
 import io.nexusd.transport.grpc.GrpcFrames;
+import io.nexusd.transport.grpc.UnaryCalls;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -203,8 +204,7 @@ final class Applications implements AutoCloseable {
     }
 
     private Future<MessageSlice> unary(Connection connection, String method, com.google.protobuf.MessageLite request) {
-        return onLoop(() -> ClientCall.unary(
-                connection.http(), connection.daemon(), SERVICE + method, request, MAX_MESSAGE_BYTES, CALL_TIMEOUT_MS));
+        return onLoop(() -> new UnaryCalls(connection.http(), connection.daemon(), MAX_MESSAGE_BYTES).call(SERVICE + method, request, CALL_TIMEOUT_MS));
     }
 
     @Override

@@ -26,6 +26,12 @@ class VertxInternalsTest {
                     "io.vertx.core.internal.ContextBuilder",
                     "io.vertx.core.internal.ContextInternal",
                     "io.vertx.core.internal.VertxInternal"),
+            "io.nexusd.transport.grpc.ControlServer",
+            Set.of(
+                    "io.vertx.core.internal.http.HttpServerRequestInternal",
+                    "io.vertx.core.internal.http.HttpServerRequestWrapper"),
+            "io.nexusd.transport.grpc.UnaryCalls",
+            Set.of("io.vertx.grpc.client.impl.GrpcClientImpl"),
             "io.nexusd.transport.NettyBuffers",
             Set.of("io.vertx.core.internal.buffer.BufferInternal"),
             "io.nexusd.transport.NettyChannels",
@@ -52,7 +58,7 @@ class VertxInternalsTest {
                 JavaClass used = dependency.getTargetClass().getBaseComponentType();
                 if (used.getName().matches("io\\.(vertx|netty)\\.(.*\\.)?(internal|impl)\\..*")) {
                     internals
-                            .computeIfAbsent(user.getName(), name -> new TreeSet<>())
+                            .computeIfAbsent(user.getName().replaceFirst("\\$.*", ""), name -> new TreeSet<>())
                             .add(used.getName());
                 }
             }

@@ -18,6 +18,7 @@ import io.nexusd.transport.connect.HttpClients;
 import io.nexusd.transport.grpc.ClientCall;
 import io.nexusd.transport.grpc.GrpcFrames;
 import io.nexusd.transport.grpc.ServiceNames;
+import io.nexusd.transport.grpc.UnaryCalls;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -113,7 +114,7 @@ public final class DaemonClient implements AutoCloseable {
         T response = parsed(
                 parser,
                 await(
-                        onLoop(() -> ClientCall.unary(connection, daemon, path, request, MAX_MESSAGE_BYTES, withinMs)),
+                        onLoop(() -> new UnaryCalls(connection, daemon, MAX_MESSAGE_BYTES).call(path, request, withinMs)),
                         withinMs));
         reportIfIncomplete(path, response);
         return response;

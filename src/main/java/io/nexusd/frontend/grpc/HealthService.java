@@ -4,11 +4,11 @@ import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Requirement;
 import io.nexusd.telemetry.SafeText;
-import io.nexusd.transport.grpc.GrpcFrames;
+import io.nexusd.transport.grpc.ControlCall;
 import io.nexusd.transport.grpc.GrpcMethod;
+import io.nexusd.transport.grpc.GrpcMethod.Shape;
 import io.nexusd.transport.grpc.GrpcService;
 import io.nexusd.transport.grpc.GrpcService.Loop;
-import io.nexusd.transport.grpc.ServerCall;
 import io.nexusd.transport.grpc.ServiceNames;
 import io.vertx.core.Future;
 import io.vertx.grpc.common.GrpcStatus;
@@ -32,7 +32,7 @@ final class HealthService {
 
     private final Set<String> services;
     /** The watching calls, with the service that each watches. */
-    private final Map<ServerCall, String> watchers = new LinkedHashMap<>();
+    private final Map<ControlCall, String> watchers = new LinkedHashMap<>();
 
     private boolean serving;
 
@@ -51,7 +51,7 @@ final class HealthService {
         return List.of(
                 health.unary("Check", Requirement.NONE, HealthCheckRequest.parser(), this::check),
                 health.unary("List", Requirement.NONE, HealthListRequest.parser(), this::list),
-                health.serverStream("Watch", Requirement.NONE, HealthCheckRequest.parser(), this::watch));
+                health.control("Watch", Shape.SERVER_STREAM, Requirement.NONE, HealthCheckRequest.parser(), this::watch));
     }
 
     /** Changes the status, and notifies the watching calls if it differs. */
@@ -61,7 +61,7 @@ final class HealthService {
             // A copy, because a write that fails removes its call.
             new LinkedHashMap<>(watchers).forEach((call, service) -> {
                 if (services.contains(service)) {
-                    call.write(GrpcFrames.frame(response(service)));
+                    call.send(response(service));
                 }
             });
         }
@@ -83,14 +83,14 @@ final class HealthService {
         return Future.succeededFuture(response(request.getService()));
     }
 
-    private void watch(Caller caller, HealthCheckRequest request, ServerCall call) {
+    private void watch(Caller caller, HealthCheckRequest request, ControlCall call) {
         if (watchers.size() >= MAX_WATCHERS) {
             throw new GrpcStatusException(
                     GrpcStatus.RESOURCE_EXHAUSTED, "the limit of " + MAX_WATCHERS + " watching calls is reached");
         }
         watchers.put(call, request.getService());
-        call.onClosed(reason -> watchers.remove(call));
-        call.write(GrpcFrames.frame(response(request.getService())));
+        call.onOver(() -> watchers.remove(call));
+        call.send(response(request.getService()));
     }
 
     private Future<HealthListResponse> list(Caller caller, HealthListRequest request) {

@@ -6,12 +6,11 @@ import com.google.protobuf.Descriptors.GenericDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.security.Requirement;
-import io.nexusd.transport.grpc.GrpcFrames;
+import io.nexusd.transport.grpc.ControlCall;
 import io.nexusd.transport.grpc.GrpcMethod;
 import io.nexusd.transport.grpc.GrpcMethod.Shape;
 import io.nexusd.transport.grpc.GrpcService;
 import io.nexusd.transport.grpc.GrpcService.Loop;
-import io.nexusd.transport.grpc.ServerCall;
 import io.nexusd.transport.grpc.ServiceNames;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.reflection.v1.ErrorResponse;
@@ -51,22 +50,20 @@ final class ReflectionService {
     static List<GrpcMethod> methods(Supplier<ReflectionService> service) {
         return Stream.of(ServiceNames.REFLECTION, ServiceNames.REFLECTION_ALPHA)
                 .map(name -> new GrpcService(name, Loop.CONNECTION, settings -> MAX_REQUEST_BYTES, false)
-                        .call(
+                        .control(
                                 "ServerReflectionInfo",
                                 Shape.BIDI_STREAM,
                                 Requirement.IDENTITY,
-                                (caller, call) -> service.get().serve(call)))
+                                ServerReflectionRequest.parser(),
+                                (caller, request, call) -> service.get().serve(request, call)))
                 .toList();
     }
 
-    private void serve(ServerCall call) {
-        call.onMessages(messages -> messages.forEach(message -> {
-            if (!call.writable()) {
-                throw new GrpcStatusException(GrpcStatus.RESOURCE_EXHAUSTED, "too many unread responses");
-            }
-            call.write(GrpcFrames.frame(answer(message.parsed(ServerReflectionRequest.parser()))));
-        }));
-        call.onHalfClose(() -> call.end(GrpcStatus.OK, ""));
+    private void serve(ServerReflectionRequest request, ControlCall call) {
+        if (!call.writable()) {
+            throw new GrpcStatusException(GrpcStatus.RESOURCE_EXHAUSTED, "too many unread responses");
+        }
+        call.send(answer(request));
     }
 
     ServerReflectionResponse answer(ServerReflectionRequest request) {

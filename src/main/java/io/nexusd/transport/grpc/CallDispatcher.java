@@ -5,9 +5,12 @@ import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Requirement;
+import io.nexusd.transport.grpc.GrpcMethod.CallHandler;
+import io.nexusd.transport.grpc.GrpcMethod.ControlHandler;
 import io.nexusd.transport.grpc.GrpcMethod.Shape;
 import io.nexusd.transport.grpc.GrpcService.Loop;
 import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.Collection;
@@ -31,6 +34,9 @@ public final class CallDispatcher {
     private final CallObserver observer;
     /** Serves requests that are no gRPC calls. */
     private Handler<HttpServerRequest> others = this::refuseMediaType;
+
+    /** Made at the first call that needs it, so that it does not delay the start. */
+    private ControlServer controlServer;
 
     private boolean draining;
 
@@ -103,7 +109,7 @@ public final class CallDispatcher {
         if (draining && method.service().endsWithDrain()) {
             call(head, method).end(GrpcStatus.UNAVAILABLE, StatusTexts.DRAINING);
         } else {
-            serve(caller, head, method);
+            serve(caller, request, head, method);
         }
     }
 
@@ -126,31 +132,58 @@ public final class CallDispatcher {
         admission.judgeExpiry();
     }
 
-    private void serve(Caller caller, RequestHead head, GrpcMethod method) {
+    private void serve(Caller caller, HttpServerRequest request, RequestHead head, GrpcMethod method) {
         if (isAdministration(method.requirement())) {
             audit.administered(caller, method.name());
         }
-        if (method.service().loop() == Loop.CONNECTION) {
-            ServerCall call = call(head, method);
-            remember(caller, method, call);
-            observer.onCall(method, call);
-            method.handler().serve(caller, call);
+        if (method.handler() instanceof ControlHandler handler) {
+            serveControl(caller, request, head, method, handler);
         } else {
-            ServerCall call = head.call(() -> maxRequestBytes(method), verticleLoop);
-            withShape(call, method);
-            remember(caller, method, call);
-            observer.onCall(method, call);
-            verticleLoop.execute(() -> method.handler().serve(caller, call));
+            serveMessages(caller, head, method, (CallHandler) method.handler());
         }
     }
 
-    private void remember(Caller caller, GrpcMethod method, ServerCall call) {
-        // The request of a unary call may arrive long after its headers.
-        boolean canBeRevoked = method.shape() != Shape.UNARY || !caller.isAnonymous();
-        if (canBeRevoked && method.requirement() != Requirement.NONE) {
-            admission.remember(caller, method.requirement(), call);
+    private void serveControl(
+            Caller caller, HttpServerRequest request, RequestHead head, GrpcMethod method, ControlHandler handler) {
+        ControlCall call = head.controlCall(
+                method.shape(),
+                () -> maxRequestBytes(method),
+                method.service().loop() == Loop.CONNECTION ? Runnable::run : verticleLoop,
+                (message, open) -> handler.serve(caller, message, open));
+        if (remember(caller, method, call)) {
             call.onStreamClosed(() -> admission.forget(call));
         }
+        call.onEnded(observer.onCall(method));
+        if (controlServer == null) {
+            controlServer = new ControlServer(Vertx.currentContext().owner(), methods.values());
+        }
+        controlServer.serve(request, call);
+    }
+
+    private void serveMessages(Caller caller, RequestHead head, GrpcMethod method, CallHandler handler) {
+        boolean crosses = method.service().loop() != Loop.CONNECTION;
+        ServerCall call =
+                crosses ? withShape(head.call(() -> maxRequestBytes(method), verticleLoop), method) : call(head, method);
+        if (remember(caller, method, call)) {
+            call.onStreamClosed(() -> admission.forget(call));
+        }
+        call.onEnded(observer.onCall(method));
+        if (crosses) {
+            verticleLoop.execute(() -> handler.serve(caller, call));
+        } else {
+            handler.serve(caller, call);
+        }
+    }
+
+    /** Tracks a call if it can be revoked; returns whether it can. */
+    private boolean remember(Caller caller, GrpcMethod method, OpenCall call) {
+        // The request of a unary call may arrive long after its headers.
+        boolean canBeRevoked =
+                (method.shape() != Shape.UNARY || !caller.isAnonymous()) && method.requirement() != Requirement.NONE;
+        if (canBeRevoked) {
+            admission.remember(caller, method.requirement(), call);
+        }
+        return canBeRevoked;
     }
 
     private static boolean isAdministration(Requirement requirement) {

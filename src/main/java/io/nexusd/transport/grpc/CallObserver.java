@@ -7,8 +7,10 @@ public interface CallObserver {
     /** Observes nothing. */
     CallObserver NONE = new CallObserver() {};
 
-    /** A call begins; its handler runs afterwards. */
-    default void onCall(GrpcMethod method, ServerCall call) {}
+    /** A call begins; its handler runs afterwards. Returns the receiver of its outcome. */
+    default CallEndHandler onCall(GrpcMethod method) {
+        return CallEndHandler.NONE;
+    }
 
     /** A call of a method that is not served here was refused. */
     default void onUnknownMethod(String path, GrpcStatus status) {}

@@ -1,18 +1,11 @@
 package io.nexusd.transport.grpc;
 
-import com.google.protobuf.MessageLite;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
 import io.nexusd.model.Endpoint;
-import io.nexusd.model.MonotonicClock;
-import io.nexusd.transport.connect.ConnectionActivity;
 import io.nexusd.transport.connect.Connector;
-import io.nexusd.transport.connect.SilenceLimit;
-import io.nexusd.transport.connect.SilenceWatch;
 import io.nexusd.transport.http2.ConnectionWrites;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientConnection;
 import io.vertx.core.http.HttpClientRequest;
@@ -22,8 +15,6 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
@@ -45,11 +36,6 @@ public final class ClientCall {
     private HttpClientResponse response;
     private boolean over;
 
-    /** Limits the time until a reply. */
-    private interface TimeLimit {
-        Future<MessageSlice> apply(Promise<MessageSlice> reply);
-    }
-
     private ClientCall(HttpClientRequest request, int maxMessageBytes) {
         this.request = request;
         this.reader = new GrpcDeframer(maxMessageBytes);
@@ -62,98 +48,30 @@ public final class ClientCall {
      */
     public static Future<ClientCall> open(
             HttpClientConnection connection, Endpoint authority, String path, int maxMessageBytes) {
-        RequestOptions options = new RequestOptions()
-                .setMethod(HttpMethod.POST)
-                .setHost(authority.bracketedHost())
-                .setPort(authority.port())
-                .setURI(path);
-        return connection.request(options).map(request -> {
+        return request(connection, authority, new RequestOptions().setURI(path)).map(request -> {
             request.setChunked(true)
                     .putHeader(HttpHeaders.CONTENT_TYPE, "application/grpc")
                     .putHeader("te", "trailers");
-            Connector.authorization(connection)
-                    .ifPresent(credential -> request.putHeader(HttpHeaders.AUTHORIZATION, credential));
             ClientCall call = new ClientCall(request, maxMessageBytes);
             request.exceptionHandler(e -> call.ended(GrpcStatus.UNAVAILABLE, String.valueOf(e.getMessage())));
             request.response()
                     .onSuccess(call::respond)
                     .onFailure(e -> call.ended(GrpcStatus.UNAVAILABLE, String.valueOf(e.getMessage())));
-            ConnectionWrites.apply(request.connection());
             request.sendHead();
             return call;
         });
     }
 
-    /**
-     * Makes a unary call.
-     *
-     * @return the response; fails with a {@link GrpcStatusException}, DEADLINE_EXCEEDED after the timeout
-     */
-    public static Future<MessageSlice> unary(
-            HttpClientConnection connection,
-            Endpoint authority,
-            String path,
-            MessageLite message,
-            int maxMessageBytes,
-            long timeoutMs) {
-        return unary(
-                connection,
-                authority,
-                path,
-                message,
-                maxMessageBytes,
-                reply -> reply.future().timeout(timeoutMs, TimeUnit.MILLISECONDS));
-    }
-
-    /**
-     * Makes a unary call that may take long while it makes progress.
-     *
-     * @param silenceMs the time without a byte from the connection after which the call fails
-     * @return the response; fails with a {@link GrpcStatusException}, DEADLINE_EXCEEDED after the silence
-     */
-    public static Future<MessageSlice> unaryWhileHeard(
-            HttpClientConnection connection,
-            Endpoint authority,
-            String path,
-            MessageLite message,
-            int maxMessageBytes,
-            long silenceMs) {
-        Vertx vertx = Vertx.currentContext().owner();
-        ConnectionActivity activity = ConnectionActivity.of(connection);
-        SilenceLimit limit = new SilenceLimit(MonotonicClock.nowMs(), silenceMs, message.getSerializedSize());
-        return unary(
-                connection,
-                authority,
-                path,
-                message,
-                maxMessageBytes,
-                reply -> SilenceWatch.over(vertx, reply, limit, () -> activity, path));
-    }
-
-    private static Future<MessageSlice> unary(
-            HttpClientConnection connection,
-            Endpoint authority,
-            String path,
-            MessageLite message,
-            int maxMessageBytes,
-            TimeLimit limit) {
-        Future<MessageSlice> result = open(connection, authority, path, maxMessageBytes)
-                .compose(call -> {
-                    Promise<MessageSlice> reply = Promise.promise();
-                    call.onMessages(messages -> reply.tryComplete(messages.get(0)));
-                    call.onEnd((status, text) -> reply.tryFail(new GrpcStatusException(
-                            status == GrpcStatus.OK ? GrpcStatus.INTERNAL : status,
-                            status == GrpcStatus.OK ? "the call ended without a response" : text)));
-                    call.write(GrpcFrames.frame(message));
-                    call.halfClose();
-                    return limit.apply(reply).onFailure(e -> call.cancel());
-                });
-        return result.recover(e -> Future.failedFuture(
-                e instanceof GrpcStatusException
-                        ? e
-                        : new GrpcStatusException(
-                                e instanceof TimeoutException ? GrpcStatus.DEADLINE_EXCEEDED : GrpcStatus.UNAVAILABLE,
-                                path + ": " + e.getMessage())));
+    /** Creates the HTTP request of a call, with the credential of its connection. */
+    static Future<HttpClientRequest> request(
+            HttpClientConnection connection, Endpoint authority, RequestOptions options) {
+        options.setMethod(HttpMethod.POST).setHost(authority.bracketedHost()).setPort(authority.port());
+        return connection.request(options).map(request -> {
+            Connector.authorization(connection)
+                    .ifPresent(credential -> request.putHeader(HttpHeaders.AUTHORIZATION, credential));
+            ConnectionWrites.apply(request.connection());
+            return request;
+        });
     }
 
     /** Sets the receiver of messages. It gets all messages that one read completed, in order. */

@@ -16,7 +16,7 @@ import java.util.function.IntSupplier;
  * incomplete message, in an array that grows with the bytes that arrive and not with the length that the prefix claims. Compressed
  * messages are inflated up to {@link #INFLATED_AT_ONCE_BYTES} and one message at a time.
  */
-final class GrpcDeframer {
+final class GrpcDeframer implements PartialMessage {
     /**
      * The first capacity for an incomplete message, as a multiple of the bytes that have arrived. Links send batches of 64 KiB, of which a
      * quarter arrives in one read.
@@ -143,23 +143,28 @@ final class GrpcDeframer {
         return read(waiting.array(), waiting.from(), waiting.to());
     }
 
-    /** Discards the incomplete message. Nothing can be read afterwards. */
-    void forget() {
+    @Override
+    public void forget() {
         partial = null;
     }
 
-    /** The memory of the incomplete message, in bytes. */
-    int held() {
+    @Override
+    public int held() {
         return partial == null ? 0 : partial.length;
     }
 
-    /** Whether the bytes so far end within a message. */
-    boolean midMessage() {
+    @Override
+    public boolean midMessage() {
         return prefixFilled > 0;
     }
 
-    private void startMessage(List<MessageSlice> messages) {
-        compressed = prefix[0] == 1;
+    /**
+     * Returns the length that the prefix of a message announces.
+     *
+     * @throws GrpcStatusException if it exceeds the limit, or if the message is compressed without the declaration
+     */
+    static int announcedBytes(byte[] prefix, boolean gzip, int limit) {
+        boolean compressed = prefix[0] == 1;
         if (prefix[0] != 0 && !(compressed && gzip)) {
             throw new GrpcStatusException(
                     GrpcStatus.INTERNAL,
@@ -169,13 +174,20 @@ final class GrpcDeframer {
                                     + "; it must be 0 or 1 (compressed)");
         }
         long length = (prefix[1] & 0xFFL) << 24 | (prefix[2] & 0xFF) << 16 | (prefix[3] & 0xFF) << 8 | prefix[4] & 0xFF;
-        int limit = maxMessageBytes.getAsInt();
         if (length > (compressed ? GzipMessage.maxCompressedBytes(limit) : limit)) {
-            throw new GrpcStatusException(
-                    GrpcStatus.RESOURCE_EXHAUSTED,
-                    "message has " + length + " bytes; at most " + limit + " are allowed");
+            throw tooLarge(length, limit);
         }
-        messageLength = (int) length;
+        return (int) length;
+    }
+
+    static GrpcStatusException tooLarge(long length, int limit) {
+        return new GrpcStatusException(
+                GrpcStatus.RESOURCE_EXHAUSTED, "message has " + length + " bytes; at most " + limit + " are allowed");
+    }
+
+    private void startMessage(List<MessageSlice> messages) {
+        compressed = prefix[0] == 1;
+        messageLength = announcedBytes(prefix, gzip, maxMessageBytes.getAsInt());
         if (messageLength == 0) {
             messages.add(message(EMPTY, 0, 0));
             prefixFilled = 0;

@@ -1,5 +1,6 @@
 package io.nexusd.transport.grpc;
 
+import io.nexusd.codec.MessageSlice;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Requirement;
 
@@ -9,7 +10,7 @@ import io.nexusd.security.Requirement;
  * @param name without the name of the service
  * @param requirement what a caller needs for it
  */
-public record GrpcMethod(GrpcService service, String name, Shape shape, Requirement requirement, CallHandler handler) {
+public record GrpcMethod(GrpcService service, String name, Shape shape, Requirement requirement, Handler handler) {
 
     /** The number of messages in each direction. */
     public enum Shape {
@@ -23,10 +24,19 @@ public record GrpcMethod(GrpcService service, String name, Shape shape, Requirem
         BIDI_STREAM
     }
 
-    /** Serves a call. The handlers of the call have to be set before this method returns. */
+    /** Serves the calls of a method. Its type decides what reads and writes their messages. */
+    public sealed interface Handler {}
+
+    /** Serves a call that carries application messages. The handlers of the call have to be set before this method returns. */
     @FunctionalInterface
-    public interface CallHandler {
+    public non-sealed interface CallHandler extends Handler {
         void serve(Caller caller, ServerCall call);
+    }
+
+    /** Serves each request of a call that vertx-grpc reads and writes. */
+    @FunctionalInterface
+    public non-sealed interface ControlHandler extends Handler {
+        void serve(Caller caller, MessageSlice request, ControlCall call);
     }
 
     /** The path of its requests. */

@@ -8,6 +8,7 @@ import io.nexusd.model.Settings;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Requirement;
 import io.nexusd.transport.grpc.GrpcMethod.CallHandler;
+import io.nexusd.transport.grpc.GrpcMethod.ControlHandler;
 import io.nexusd.transport.grpc.GrpcMethod.Shape;
 import io.vertx.core.Future;
 import io.vertx.grpc.common.GrpcStatus;
@@ -45,22 +46,29 @@ public record GrpcService(String name, Loop loop, ToIntFunction<Settings> maxReq
         void serve(Caller caller, Q request, ServerCall call);
     }
 
+    /** The handler of each request of a control method. */
+    @FunctionalInterface
+    public interface RequestHandler<Q> {
+        void serve(Caller caller, Q request, ControlCall call);
+    }
+
     /** Declares a method with one request and one response, which is cut to the size that clients read. */
     public <Q extends Message> GrpcMethod unary(
             String method, Requirement requirement, Parser<Q> parser, UnaryHandler<Q> handler) {
-        return call(
-                method,
-                Shape.UNARY,
-                requirement,
-                (caller, call) -> call.onMessages(messages -> handler.answer(
-                                caller, messages.get(0).parsed(parser))
-                        .map(response ->
-                                GrpcFrames.frame(BoundedResponse.fit(response, BoundedResponse.CLIENT_MESSAGE_BYTES)))
-                        .onSuccess(call::endWith)
-                        .onFailure(e -> fail(call, e))));
+        return control(method, Shape.UNARY, requirement, parser, (caller, request, call) -> handler.answer(caller, request)
+                .map(response -> BoundedResponse.<Message>fit(response, BoundedResponse.CLIENT_MESSAGE_BYTES))
+                .onSuccess(call::endWith)
+                .onFailure(e -> fail(call, e)));
     }
 
-    /** Declares a method with one request and a stream of responses. */
+    /** Declares a method that carries no stream of application messages. A call with a stream of requests ends after the last one. */
+    public <Q extends Message> GrpcMethod control(
+            String method, Shape shape, Requirement requirement, Parser<Q> parser, RequestHandler<Q> handler) {
+        ControlHandler parsing = (caller, request, call) -> handler.serve(caller, request.parsed(parser), call);
+        return new GrpcMethod(this, method, shape, requirement, parsing);
+    }
+
+    /** Declares a method with one request and a stream of application messages. */
     public <Q extends Message> GrpcMethod serverStream(
             String method, Requirement requirement, Parser<Q> parser, StreamHandler<Q> handler) {
         return call(
@@ -76,7 +84,7 @@ public record GrpcService(String name, Loop loop, ToIntFunction<Settings> maxReq
         return new GrpcMethod(this, method, shape, requirement, handler);
     }
 
-    private static void fail(ServerCall call, Throwable e) {
+    private static void fail(ControlCall call, Throwable e) {
         if (e instanceof GrpcStatusException refusal) {
             call.end(refusal.status(), refusal.getMessage());
         } else {

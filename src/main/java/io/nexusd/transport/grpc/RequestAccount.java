@@ -10,14 +10,23 @@ import java.util.List;
  * has to complete it in time. Runs on the event loop of the connection.
  */
 final class RequestAccount {
+    /** The call of an account. */
+    interface Call extends UnfinishedRequests.Request {
+        /** Whether the call can still be refused with {@link #refuseSoon}. */
+        boolean isRefusable();
+
+        /** Refuses the call in another turn of the event loop, because its handlers may not be set yet. */
+        void refuseSoon(GrpcStatusException failure);
+    }
+
     /** The memory of an open call without its metadata and messages, measured with ten thousand of them. */
     static final int CALL_BYTES = 7 * 1024;
 
     /** The part of it that counts once the request is complete, as for a subscription, whose number a key limits. */
     private static final int COMPLETE_CALL_BYTES = 2 * 1024;
 
-    private final ServerCall call;
-    private final GrpcDeframer deframer;
+    private final Call call;
+    private final PartialMessage deframer;
     private final UnfinishedRequests requests;
     private final UnfinishedRequests.Place place;
     /** Whether the time limit covers the whole request; otherwise it covers each message. */
@@ -38,7 +47,7 @@ final class RequestAccount {
 
     private boolean closed;
 
-    RequestAccount(ServerCall call, GrpcDeframer deframer, UnfinishedRequests requests) {
+    RequestAccount(Call call, PartialMessage deframer, UnfinishedRequests requests) {
         this.call = call;
         this.deframer = deframer;
         this.requests = requests;

@@ -1,6 +1,7 @@
 package io.nexusd.transport.grpc;
 
 import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.codec.MessageSlice;
 import io.nexusd.security.Refusal;
 import io.nexusd.telemetry.SafeText;
 import io.nexusd.transport.http2.GuardedConnections;
@@ -17,6 +18,7 @@ import io.vertx.grpc.common.GrpcStatus;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.IntSupplier;
 
 /** The headers of a request. They decide whether the request is served, and hold memory while it is. */
@@ -61,6 +63,17 @@ public final class RequestHead implements Admission.Refuser {
         ServerCall call = new ServerCall(request, maxMessageBytes, handlerLoop);
         call.expireAfter(timeoutNs);
         call.holdsMetadata(metadataBytes);
+        return call;
+    }
+
+    /** Begins a call of a control method, see {@link ControlCall}. */
+    ControlCall controlCall(
+            GrpcMethod.Shape shape,
+            IntSupplier maxMessageBytes,
+            Executor handlerLoop,
+            BiConsumer<MessageSlice, ControlCall> handler) {
+        ControlCall call = new ControlCall(request, shape, maxMessageBytes, handlerLoop, handler);
+        call.limit(timeoutNs, metadataBytes);
         return call;
     }
 

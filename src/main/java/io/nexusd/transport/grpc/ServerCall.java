@@ -31,13 +31,13 @@ import org.slf4j.LoggerFactory;
  * In: messages, half-close, close. Out: frames and one status. A {@link GrpcStatusException} that a handler throws ends the call with its
  * status, any other exception with INTERNAL.
  */
-public final class ServerCall implements OpenCall, UnfinishedRequests.Request {
+public final class ServerCall implements OpenCall, RequestAccount.Call {
     private static final Logger LOG = LoggerFactory.getLogger(ServerCall.class);
     static final String GRPC = "application/grpc";
     /** The HTTP/2 error code with which clients reset the stream of a cancelled call. */
     private static final long CANCEL = 8;
     /** The memory of a smaller response is negligible beside that of the open call. */
-    private static final int SMALL_RESPONSE_BYTES = 1024;
+    static final int SMALL_RESPONSE_BYTES = 1024;
 
     private final HttpServerRequest request;
     private final HttpServerResponse response;
@@ -47,7 +47,7 @@ public final class ServerCall implements OpenCall, UnfinishedRequests.Request {
     private Consumer<List<MessageSlice>> onMessages = messages -> {};
     private Runnable onHalfClose = () -> {};
     private Consumer<String> onClosed = reason -> {};
-    private CallEndHandler onEnded = (status, text) -> {};
+    private CallEndHandler onEnded = CallEndHandler.NONE;
     private Runnable onWritable = () -> {};
     private final Promise<Void> flushed = Promise.promise();
     private boolean closed;
@@ -349,13 +349,13 @@ public final class ServerCall implements OpenCall, UnfinishedRequests.Request {
         handlerLoop.execute(() -> closed("revoked"));
     }
 
-    /** Whether the call can still be refused with {@link #refuseSoon}. */
-    boolean isRefusable() {
+    @Override
+    public boolean isRefusable() {
         return !resetAtEnd && !ended;
     }
 
-    /** Refuses the call in another turn of the event loop, because its handlers may not be set yet. */
-    void refuseSoon(GrpcStatusException failure) {
+    @Override
+    public void refuseSoon(GrpcStatusException failure) {
         resetAtEnd = true;
         connectionLoop.runOnContext(v -> refuse(failure));
     }
@@ -416,11 +416,19 @@ public final class ServerCall implements OpenCall, UnfinishedRequests.Request {
     private void handle(Runnable action) {
         try {
             action.run();
-        } catch (GrpcStatusException e) {
-            end(e.status(), e.getMessage());
         } catch (RuntimeException e) {
-            LOG.error("call failed path={}", request.path(), e);
-            end(GrpcStatus.INTERNAL, "internal error: " + e.getClass().getSimpleName());
+            GrpcStatusException failure = statusOf(request, e);
+            end(failure.status(), failure.getMessage());
         }
+    }
+
+    /** Returns the status for an exception of a handler, and logs an unexpected one. */
+    static GrpcStatusException statusOf(HttpServerRequest request, RuntimeException thrown) {
+        if (thrown instanceof GrpcStatusException refusal) {
+            return refusal;
+        }
+        LOG.error("call failed path={}", request.path(), thrown);
+        return new GrpcStatusException(
+                GrpcStatus.INTERNAL, "internal error: " + thrown.getClass().getSimpleName());
     }
 }

@@ -120,7 +120,7 @@ class CallDispatcherTest {
     @Test
     void shouldRefuseUnregisteredMethods() throws Exception {
         assertThat(call("t.Messages/Other")).isEqualTo("UNIMPLEMENTED Method not found: t.Messages/Other");
-        assertThat(call("Other")).isEqualTo("UNIMPLEMENTED Method not found: Other");
+        assertThat(status("Other", 1)).isEqualTo("UNIMPLEMENTED Method not found: Other");
         assertThat(unknown).containsExactly("/t.Messages/Other UNIMPLEMENTED", "/Other UNIMPLEMENTED");
         assertThat(callers).isEmpty();
     }
@@ -179,13 +179,7 @@ class CallDispatcherTest {
     /** Calls a method with one request; returns the message id of the response, or status and text. */
     private String call(String path) throws Exception {
         try {
-            MessageSlice reply = get(onLoop(() -> ClientCall.unary(
-                    connection,
-                    server,
-                    "/" + path,
-                    Ack.newBuilder().setMessageId("m1").build(),
-                    MAX_BYTES,
-                    60_000)));
+            MessageSlice reply = get(onLoop(() -> new UnaryCalls(connection, server, MAX_BYTES).call("/" + path, Ack.newBuilder().setMessageId("m1").build(), 60_000)));
             return reply.parsed(Ack.parser()).getMessageId();
         } catch (ExecutionException e) {
             GrpcStatusException failure = (GrpcStatusException) e.getCause();

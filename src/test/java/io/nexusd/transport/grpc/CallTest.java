@@ -46,7 +46,7 @@ class CallTest {
                             GrpcFrames.frame(hello.toBuilder().setSuccess(true).build()))));
                     call.onHalfClose(() -> call.end(GrpcStatus.OK, ""));
                 })
-                .compose(connection -> ClientCall.unary(connection, server, "/t.T/Echo", hello, MAX_BYTES, 5000))
+                .compose(connection -> new UnaryCalls(connection, server, MAX_BYTES).call("/t.T/Echo", hello, 5000))
                 .onComplete(context.succeeding(reply -> context.verify(() -> {
                     assertThat(reply.parsed(Ack.parser()).getSuccess()).isTrue();
                     assertThat(reply.parsed(Ack.parser()).getMessageId()).isEqualTo("m1");
@@ -57,7 +57,7 @@ class CallTest {
     @Test
     void shouldReportTheStatusAndTextOfAFailure(Vertx vertx, VertxTestContext context) {
         connected(vertx, request -> new ServerCall(request, () -> 100).onMessages(messages -> {}))
-                .compose(connection -> ClientCall.unary(connection, server, "/t.T/Big", BIG, MAX_BYTES, 5000))
+                .compose(connection -> new UnaryCalls(connection, server, MAX_BYTES).call("/t.T/Big", BIG, 5000))
                 .onComplete(context.failing(failure -> context.verify(() -> {
                     assertThat(((GrpcStatusException) failure).status()).isEqualTo(GrpcStatus.RESOURCE_EXHAUSTED);
                     assertThat(failure).hasMessageContaining("at most 100");
@@ -140,7 +140,7 @@ class CallTest {
                         vertx,
                         request -> new ServerCall(request, () -> MAX_BYTES)
                                 .onMessages(messages -> request.connection().close()))
-                .compose(connection -> ClientCall.unary(connection, server, "/t.T/Cut", BIG, MAX_BYTES, 5000))
+                .compose(connection -> new UnaryCalls(connection, server, MAX_BYTES).call("/t.T/Cut", BIG, 5000))
                 .onComplete(context.failing(failure -> context.verify(() -> {
                     assertThat(((GrpcStatusException) failure).status()).isEqualTo(GrpcStatus.UNAVAILABLE);
                     context.completeNow();
@@ -169,7 +169,7 @@ class CallTest {
     @Test
     void shouldGiveUpAfterTheTimeout(Vertx vertx, VertxTestContext context) {
         connected(vertx, request -> new ServerCall(request, () -> MAX_BYTES).onMessages(messages -> {}))
-                .compose(connection -> ClientCall.unary(connection, server, "/t.T/Mute", BIG, MAX_BYTES, 50))
+                .compose(connection -> new UnaryCalls(connection, server, MAX_BYTES).call("/t.T/Mute", BIG, 50))
                 .map(MessageSlice::size)
                 .onComplete(context.failing(failure -> context.verify(() -> {
                     assertThat(((GrpcStatusException) failure).status()).isEqualTo(GrpcStatus.DEADLINE_EXCEEDED);
