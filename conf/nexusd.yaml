@@ -8,283 +8,370 @@
 # `nexusd --check-config` validates this file and prints the effective configuration with the source of each value.
 
 cluster:
-  # Only nodes with the same cluster id connect to each other. 1 to 128 visible characters without whitespace.
+  # Only nodes with the same cluster id connect to each other.
+  # Value: 1 to 128 visible characters without whitespace.
   id: default
 
 node:
   # Name of this node in logs, metrics and the member lists of other nodes; it should be unique.
-  # 1 to 253 visible characters without whitespace. Not set: the host name.
+  # Value: 1 to 253 visible characters without whitespace. Not set: host name.
   name:
-  # Address that other nodes dial to reach this node: an IP address or a host name, without port.
-  # Not set: the first non-loopback address. Of several, the one that the routing table prefers counts as the first.
+  # Address that other nodes dial to reach this node; by default the one that the routing table prefers.
+  # Value: an IP address or a host name, without port; empty chooses one. Not set: first non-loopback address.
   advertise:
 
 # The listener for other nodes.
 mesh:
-  # IP address or host name. 0.0.0.0 or "::": all addresses, IPv4 and IPv6.
+  # Address of the listener for other nodes. 0.0.0.0 and "::" stand for all addresses, IPv4 and IPv6.
+  # Value: an IP address or a host name, without port.
   bind: 0.0.0.0
-  # TCP port, 0 to 65535. 0: any free port.
+  # TCP port of the listener for other nodes; 0 chooses a free port.
+  # Value: an integer from 0 to 65535.
   port: 5671
-  # Maximum number of messages queued for one peer while its link is slow or broken; further ones are dropped and counted as
-  # link_overflow. 1 to 10000000.
+  # Maximum number of messages queued for one peer; publishers wait for a slow link first, then messages are dropped and counted
+  # as link_overflow.
+  # Value: an integer from 1 to 10000000.
   outbound-queue-limit: 10000
-  # Maximum size of that queue. Bytes, 1024 to 1099511627776.
+  # Maximum size of the queue of one peer, with the same effect.
+  # Value: an integer from 1024 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
   outbound-queue-bytes: 33554432
-  # Time limit for the TLS handshake and HTTP preface of a new connection; connections.request-timeout-ms applies too. ms, 100 to 3600000.
+  # Time limit for the TLS handshake and HTTP preface of a new connection; connections.request-timeout-ms applies too.
+  # Value: an integer from 100 to 3600000.
   handshake-timeout-ms: 10000
   tls:
-    # TLS between nodes: off, optional or required. optional: accept connections with and without it, and dial with TLS first.
+    # TLS between nodes: optional accepts connections with and without it and dials with TLS first; required refuses others.
+    # Value: one of off, optional, required.
     mode: off
-    # Names that the certificates of nodes must have: DNS names such as *.mesh.example and URIs such as spiffe://example/node/*.
-    # A star stands for one label or path segment. A list, or one text with commas. Not set: any certificate of tls.ca.
+    # Names that the certificates of nodes must have; * stands for one path segment or one DNS label. Examples: *.mesh.example,
+    # spiffe://example/node/*.
+    # Value: a list of DNS names such as *.mesh.example and URIs such as spiffe://example/node/*. Not set: any certificate of
+    # tls.ca.
     peers:
 
 # The listener for applications.
 app:
-  # IP address or host name. 127.0.0.1: this host only.
+  # Address of the listener for applications. 127.0.0.1 serves this host only.
+  # Value: an IP address or a host name, without port.
   bind: 127.0.0.1
-  # TCP port, 0 to 65535. 0: any free port.
+  # TCP port of the listener for applications; 0 chooses a free port.
+  # Value: an integer from 0 to 65535.
   port: 5672
-  # Maximum payload of a message; it should be the same on all nodes. Bytes, 1 to 268435456.
+  # Maximum payload of a message; it should be the same on all nodes.
+  # Value: an integer from 1 to 268435456 or a size such as 64K, 50M or 1G (powers of 1024).
   max-payload-bytes: 4194304
-  # Maximum number of subscriptions, including paused ones. 1 to 10000000.
+  # Maximum number of subscriptions, including paused ones.
+  # Value: an integer from 1 to 10000000.
   max-subscriptions: 10000
-  # Maximum number of topic filters of one subscription. 1 to 1000000.
+  # Maximum number of topic filters of one subscription.
+  # Value: an integer from 1 to 1000000.
   max-topics-per-subscription: 1000
   http:
-    # Whether this port also serves HTTP requests, Server-Sent Events and WebSockets. true or false.
+    # Whether the listener for applications also serves HTTP requests, Server-Sent Events and WebSockets.
+    # Value: true or false.
     enabled: true
-    # Origins of web pages that may use it, such as https://app.example, separated by commas; '*' allows all.
-    # Not set: none. Programs other than browsers need no entry.
+    # Origins of web pages that may use HTTP on the listener for applications; * allows all. Programs other than browsers need no
+    # entry.
+    # Value: a list of origins such as https://app.example or http://localhost:3000, or * for all. Not set: none.
     cors-origins:
-    # Host names under which a proxy on this host passes on requests, without ports, separated by commas.
-    # Not set: none. The hosts of cors-origins need no entry.
+    # Host names under which a proxy on this host passes on HTTP requests, besides those of the allowed origins.
+    # Value: a list of host names such as console.example, without ports. Not set: none.
     host-names:
-  # Maximum number of connections of other hosts, and as many again of this host. 1 to 10000000.
+  # Maximum number of connections of applications on other hosts, and as many again of this host.
+  # Value: an integer from 1 to 10000000.
   max-connections: 10000
-  # Maximum number of connections of one other host. 1 to 10000000.
+  # Maximum number of connections of applications on one other host.
+  # Value: an integer from 1 to 10000000.
   max-connections-per-address: 1000
-  # Time limit for the TLS handshake and HTTP preface of a new connection; connections.request-timeout-ms applies too. ms, 100 to 3600000.
+  # Time limit for the TLS handshake and HTTP preface of a new connection; connections.request-timeout-ms applies too.
+  # Value: an integer from 100 to 3600000.
   handshake-timeout-ms: 10000
-  # Path of a unix socket for applications on this host, besides the port. The caller is the user of the application,
-  # unix:<name>. Not set: none.
+  # Unix socket for applications on this host, besides the port. They are identified by their user. The caller is unix: followed
+  # by the name of the user.
+  # Value: a path; empty for none. Not set: none.
   socket:
-  # Permissions of that socket, in octal digits.
+  # Permissions of that socket.
+  # Value: three octal digits with or without a leading 0, such as 0660.
   socket-mode: 0660
   tls:
-    # TLS for applications: off, optional (connections with and without it, on the same port) or required.
+    # TLS for applications: optional accepts connections with and without it on the same port; required refuses others.
+    # Value: one of off, optional, required.
     mode: off
-    # Certificate authorities of applications, in PEM. If set, clients are asked for a certificate, and its name is the
-    # caller. Not set: none.
+    # Certificate authorities of applications, in PEM. If set, clients are asked for a certificate, which identifies them.
+    # Value: the path of a file; empty for none. Not set: none.
     client-ca:
-    # Certificate and private key of this listener, in PEM, if they are not those of the section tls. Not set: none.
+    # Certificate of the listener for applications, if it is not that of the node, in PEM.
+    # Value: the path of a file; empty for none. Not set: none.
     cert:
-    # Not set: none.
+    # Private key of that certificate, in PEM.
+    # Value: the path of a file; empty for none. Not set: none.
     key:
 
 # The HTTP server for probes, metrics and views.
 admin:
-  # IP address or host name.
+  # Address of the HTTP server for probes, metrics and views.
+  # Value: an IP address or a host name, without port.
   bind: 127.0.0.1
-  # TCP port, 0 to 65535. 0: off. Not set: 9090; if another process uses that port, the daemon starts without the server and
-  # retries. If a port that is set here is in use, the daemon does not start.
+  # TCP port of the HTTP server for probes, metrics and views; 0 turns it off. If the key is not set and another process uses the
+  # default port, the daemon starts without the server and retries. If a port that is set is in use, the daemon does not start.
+  # Value: an integer from 0 to 65535. Not set: 9090.
   port:
-  # Whether callers on other hosts may use the AdminService, on the application port, and /meshz, /explainz and /trafficz:
-  # true or false. The AdminService shows subscriptions, the configuration, and messages.
+  # Whether callers on other hosts may use the AdminService, /meshz, /explainz and /trafficz. The AdminService is on the
+  # application port, and shows subscriptions, the configuration and messages.
+  # Value: true or false.
   remote: false
-  # Names under which the web console and the views may be opened, such as that of an ingress or a Service: host names without ports,
-  # separated by commas. IP addresses, localhost and node.name are always accepted. Not set: none.
+  # Names under which the web console and the views may be opened, besides localhost and node.name. An ingress or a Service needs
+  # an entry; IP addresses are always accepted.
+  # Value: a list of host names such as console.example, without ports. Not set: none.
   host-names:
-  # With access rules, the paths that need the right admin: views (all except probes and metrics) or all (all except probes).
+  # Paths of the admin port for which access rules require the right admin: views, or all including metrics. Probes are always
+  # open.
+  # Value: one of views, all.
   auth: views
   tls:
-    # TLS for the admin port: off, optional or required. Probes stay available without TLS.
+    # TLS for the admin port: optional or required, as for applications. Probes stay available without it.
+    # Value: one of off, optional, required.
     mode: off
 
 # Connections to any of the listeners above.
 connections:
-  # Time without received data after which an HTTP/2 ping is sent on a connection. ms, 100 to 86400000.
+  # Time without received data after which an HTTP/2 ping is sent on a connection.
+  # Value: an integer from 100 to 86400000.
   keepalive-interval-ms: 10000
-  # Time limit for the response to that ping; then the connection is closed. ms, 100 to 86400000.
+  # Time limit for the response to that ping; then the connection is closed.
+  # Value: an integer from 100 to 86400000.
   keepalive-timeout-ms: 20000
-  # Time limit for the HTTP preface of a new connection, and for each 16 KiB of an incomplete request. ms, 100 to 86400000.
+  # Time limit for the HTTP preface of a new connection, and for each 16 KiB of an incomplete request.
+  # Value: an integer from 100 to 86400000.
   request-timeout-ms: 30000
-  # Time after which a connection without open calls is closed; clients reconnect when they need it. ms, 1000 to 2147483647.
+  # Time after which a connection without open calls is closed; clients reconnect when they need it.
+  # Value: an integer from 1000 to 2147483647.
   idle-timeout-ms: 3600000
-  # Maximum number of connections to one port; further ones are closed at once. 1 to 10000000.
+  # Maximum number of connections to one port; further ones are closed at once.
+  # Value: an integer from 1 to 10000000.
   max-per-port: 20000
-  # Maximum rate of HTTP/2 frames other than requests and data on one connection; a cancelled call counts as two.
-  # 100 to 10000000.
+  # Maximum rate of HTTP/2 control frames on one connection; a cancelled call counts as two. These are all frames other than
+  # requests and data.
+  # Value: an integer from 100 to 10000000.
   max-control-frames-per-second: 10000
   # Maximum size of the headers of one call, with 32 bytes added for each header as in HTTP/2; larger calls are rejected.
-  # Bytes, 1024 to 262144.
+  # Value: an integer from 1024 to 262144 or a size such as 64K, 50M or 1G (powers of 1024).
   max-metadata-bytes: 8192
-  # Maximum memory for the requests of all connections: headers of open calls, incomplete and unanswered messages.
-  # One connection can use all that the others leave free. Bytes, 0 to 1099511627776; 0 is a quarter of the heap, and
-  # less than 1 MiB counts as 1 MiB.
+  # Maximum memory for the requests of all connections: headers of open calls, incomplete and unanswered messages; 0 is a quarter
+  # of the heap. One connection can use all that the others leave free. Less than 1 MiB counts as 1 MiB.
+  # Value: an integer from 0 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
   max-request-bytes: 0
 
-# Certificates, for links to other nodes and for all listeners. Files are read again when they change; new connections use the
-# new content, and links are renewed one after the other. docs/security.md describes the setup.
+# Certificates, for links to other nodes and for all listeners. Files are read again when they change; new connections use the new
+# content, and links are renewed one after the other.
 tls:
-  # Certificate of this node in PEM, followed by those of intermediate authorities. Not set: none.
+  # Certificate of this node, in PEM, for all listeners and for links to other nodes. The certificates of intermediate authorities
+  # follow it.
+  # Value: the path of a file; empty for none. Not set: none.
   cert:
-  # Its private key in PEM, without a password. Not set: none.
+  # Private key of that certificate, in PEM. It must not have a password.
+  # Value: the path of a file; empty for none. Not set: none.
   key:
-  # Certificate authorities of nodes, in PEM. During a change, the file contains the old and the new one. Not set: none.
+  # Certificate authorities of nodes, in PEM. During a change, it contains the old and the new one.
+  # Value: the path of a file; empty for none. Not set: none.
   ca:
-  # SHA-256 fingerprints of certificates that are refused, one in each line. Not set: none.
+  # SHA-256 fingerprints of certificates that are refused, one in each line.
+  # Value: the path of a file; empty for none. Not set: none.
   denied:
-  # Lowest accepted version of TLS: 1.2 or 1.3.
+  # Lowest accepted version of TLS.
+  # Value: one of 1.2, 1.3.
   min-version: 1.2
-  # Implementation of TLS: auto (OpenSSL if its library loads, otherwise that of the JDK), openssl or jdk.
+  # Implementation of TLS: auto uses OpenSSL if its library loads, otherwise that of the JDK.
+  # Value: one of auto, openssl, jdk.
   engine: auto
 
 # Credentials of applications. A call may have a token (authorization: Bearer TOKEN); otherwise the certificate of the connection
 # or the user behind a unix socket identifies the caller.
 auth:
-  # Whether calls without a credential are refused: true or false. Otherwise their caller is anonymous.
+  # Whether calls without a credential are refused. Otherwise their caller is anonymous.
+  # Value: true or false.
   required: false
-  # File of static tokens, in YAML; nexusd token prints its entries. Not set: none.
+  # Static tokens: principals with the SHA-256 hashes of their tokens, in YAML. The command nexusd token prints entries for it.
+  # Value: the path of a file; empty for none. Not set: none.
   tokens:
-  # Connections without TLS on which tokens are accepted: loopback (of this host), never or always.
+  # Connections without TLS on which tokens are accepted: those of this host, none or all.
+  # Value: one of loopback, never, always.
   tokens-in-clear: loopback
   jwt:
-    # File with the public keys of JSON Web Tokens (JWKS). It needs an issuer and an audience. Not set: none.
+    # Public keys of JSON Web Tokens, as a JWKS file. Requires an issuer and an audience.
+    # Value: the path of a file; empty for none. Not set: none.
     keys:
-    # Issuer that tokens must have (iss). Not set: none.
+    # Issuer that tokens must have (iss).
+    # Value: at most 1024 characters; empty for none. Not set: none.
     issuer:
-    # Audience that tokens must have (aud). Not set: none.
+    # Audience that tokens must have (aud).
+    # Value: at most 1024 characters; empty for none. Not set: none.
     audience:
     # Claim with the name of the caller.
+    # Value: 1 to 128 visible characters without whitespace.
     principal: sub
-    # Claim with the roles of the caller. Not set: none.
+    # Claim with the roles of the caller.
+    # Value: at most 1024 characters; empty for none. Not set: none.
     roles:
-    # Allowed difference of clocks for the times in tokens. ms, 0 to 3600000.
+    # Allowed difference of clocks for the times in tokens.
+    # Value: an integer from 0 to 3600000.
     leeway-ms: 30000
 
 acl:
-  # File of access rules, in YAML. If set, everything that no rule allows is denied. Not set: none.
+  # Access rules, in YAML. If set, everything that no rule allows is denied; otherwise everything is allowed.
+  # Value: the path of a file; empty for none. Not set: none.
   file:
 
 discovery:
   multicast:
-    # Whether nodes discover each other by multicast: auto, true or false. auto: if neither static nor DNS peers are configured.
+    # Whether nodes discover each other by multicast; auto means only if neither static nor DNS peers are configured.
+    # Value: one of auto, true, false.
     enabled: auto
-    # Multicast address of the beacons, IPv4 or IPv6 (such as ff05::2a01), the same on all nodes. Beacons announce addresses of
-    # the same family.
+    # Multicast address of the beacons. It must be the same on all nodes. Beacons announce addresses of the same family, IPv4 or
+    # IPv6.
+    # Value: a multicast address (224.0.0.0 to 239.255.255.255, or IPv6 ff02:: to ff0e::) without zone.
     group: 239.255.42.1
-    # UDP port of the beacons, 1 to 65535; several daemons on one host can share it.
+    # UDP port of the beacons; several daemons on one host can share it.
+    # Value: an integer from 1 to 65535.
     port: 5670
-    # Multicast TTL of the beacons, 0 to 255. 0: this host only, 1: the local network.
+    # Multicast TTL of the beacons: 0 reaches this host only, 1 the local network.
+    # Value: an integer from 0 to 255.
     ttl: 1
-    # Name of the network interface of the beacons. auto: all interfaces that support multicast.
+    # Network interface of the beacons; auto uses all interfaces that support multicast.
+    # Value: auto, or the name of a network interface (1 to 64 characters without whitespace, '/' or ',').
     interface: auto
-  # Interval of beacons and heartbeats; a node that is silent for two intervals is suspected. ms, 10 to 3600000.
+  # Interval of beacons and heartbeats; a node that is silent for two intervals is suspected.
+  # Value: an integer from 10 to 3600000.
   beacon-interval-ms: 1000
-  # Time without heartbeats after which a node is removed as dead. ms, 20 to 86400000, greater than the beacon interval.
+  # Time without heartbeats after which a node is removed as dead; greater than the beacon interval.
+  # Value: an integer from 20 to 86400000.
   peer-timeout-ms: 5000
-  # File with one or two keys for the signatures of beacons, each 32 bytes or more in base64. The first signs, both verify.
-  # Not set: none.
+  # One or two keys for the signatures of beacons, each 32 bytes or more in base64. The first signs, both verify.
+  # Value: the path of a file; empty for none. Not set: none.
   keys:
-  # Beacons without a valid signature: required (ignore them), warn (accept unsigned ones, and count them) or off. auto: required
-  # if there are keys.
+  # Treatment of beacons without a valid signature: required ignores them, warn accepts and counts unsigned ones; auto means
+  # required if there are keys.
+  # Value: one of auto, required, warn, off.
   verify: auto
 
 peers:
-  # Nodes that are always dialed; of two nodes, one needs to list the other. A list of host:port, or one text with commas. IPv6
-  # addresses are written as "[address]:port", with quotes, and link-local ones as "[fe80::1%eth0]:port". At most 1000.
-  # Not set: none.
+  # Nodes that are always dialed; of two nodes, one needs to list the other. An IPv6 address needs brackets, and quotes in YAML:
+  # "[fe80::1%eth0]:5671".
+  # Value: host:port or [ipv6]:port, several separated by commas, at most 1000. Not set: none.
   static:
-  # DNS names, such as a headless Service, whose addresses are all dialed. host:port as above, or the name of a service such as
-  # _mesh._tcp.name, for which every host and port of its SRV records is dialed. They are resolved periodically. Not set: none.
+  # DNS names, such as a headless Service, whose addresses are all dialed; names starting with _ are looked up as SRV records.
+  # They are resolved periodically. For a name such as _mesh._tcp.name, every host and port of its records is dialed.
+  # Value: host:port, [ipv6]:port or a service such as _mesh._tcp.name, several separated by commas, at most 1000. Not set: none.
   dns:
-  # Interval at which the names in dns are resolved. ms, 100 to 86400000.
+  # Interval at which the names in peers.dns are resolved.
+  # Value: an integer from 100 to 86400000.
   dns-refresh-ms: 5000
-  # Number of failed dials at the fixed interval before a warning is logged and the interval grows. 0 to 1000000.
+  # Number of failed dials at the fixed interval before a warning is logged and the interval grows.
+  # Value: an integer from 0 to 1000000.
   retry-count: 10
-  # The fixed interval. ms, 10 to 3600000.
+  # Interval of the first retry-count dials of a peer.
+  # Value: an integer from 10 to 3600000.
   retry-interval-ms: 2000
-  # Maximum interval of later dials, which never stop. ms, 10 to 86400000, at least the fixed interval.
+  # Maximum interval of later dials, which never stop; at least the retry interval.
+  # Value: an integer from 10 to 86400000.
   retry-max-interval-ms: 60000
-  # Time limit for one dial: name resolution, connection and exchange of identities. ms, 10 to 600000.
+  # Time limit for one dial: name resolution, connection and exchange of identities.
+  # Value: an integer from 10 to 600000.
   dial-timeout-ms: 5000
 
 delivery:
-  # Maximum number of messages queued for one subscription. 1 to 10000000.
+  # Maximum number of messages queued for one subscription.
+  # Value: an integer from 1 to 10000000.
   subscriber-queue-limit: 10000
-  # Maximum size of that queue. Bytes, 1024 to 1099511627776.
+  # Maximum size of the queue of one subscription.
+  # Value: an integer from 1024 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
   subscriber-queue-bytes: 33554432
-  # Handling of a message for a subscription whose queue is full: drop-oldest (make space), drop-newest (drop this message) or
-  # block (delay the publisher).
+  # Handling of a message for a subscription whose queue is full. drop-oldest makes room, drop-newest drops this message, block
+  # delays the publisher.
+  # Value: one of drop-oldest, drop-newest, block.
   backpressure-policy: drop-oldest
-  # Maximum time that a publish waits for a slow receiver that makes progress. With the policy block it also waits for one that
-  # does not, and then the oldest message is dropped. ms, 0 to 3600000. 0: publishes never wait.
+  # Maximum time that a publish waits for a slow receiver; with the policy block, the oldest message is dropped then. Only the
+  # policy block also waits for a receiver that makes no progress. With 0, publishes never wait.
+  # Value: an integer from 0 to 3600000.
   block-timeout-ms: 5000
-  # Maximum share of the time for which a slow subscriber delays publishers that have other receivers too; beyond it the policy
-  # applies to its queue. Percent, 0 to 100. 0: never. 100: no limit.
+  # Maximum share of the time for which a slow subscriber delays publishers that have other receivers too. Beyond it the policy
+  # applies to its queue. With 0 it never delays them, with 100 without a limit.
+  # Value: an integer from 0 to 100.
   slow-subscriber-share: 20
-  # Lifetime of messages that do not set one. ms, 0 to 315360000000. 0: unlimited.
+  # Lifetime of messages that do not set one; 0 is unlimited.
+  # Value: an integer from 0 to 315360000000.
   default-message-ttl-ms: 0
-  # Interval at which expired messages are removed from memory; they are never delivered, even before that. ms, 10 to 3600000.
+  # Interval at which expired messages are removed from memory; they are never delivered, even before that.
+  # Value: an integer from 10 to 3600000.
   ttl-reaper-interval-ms: 1000
-  # Time limit for delivering queued messages when the daemon stops. ms, 0 to 3600000. 0: stop at once.
+  # Time limit for delivering queued messages when the daemon stops. With 0 it stops at once.
+  # Value: an integer from 0 to 3600000.
   drain-timeout-ms: 10000
 
 # Recent messages, kept for subscriptions that resume.
 history:
-  # Number of messages kept of each topic, 0 to 1000000. 0: none.
+  # Number of recent messages kept of each topic for subscriptions that resume; 0 keeps none.
+  # Value: an integer from 0 to 1000000.
   messages-per-topic: 1000
-  # Maximum size of the history of all topics; beyond it the least recently used topic is removed. Bytes, 0 to 1099511627776.
-  # 0: no history.
+  # Maximum size of the history of all topics; beyond it the least recently used topic is removed. With 0 there is no history.
+  # Value: an integer from 0 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
   max-bytes: 52428800
-  # Time for which a paused subscription can be resumed. ms, 0 to 315360000000.
+  # Time for which a paused subscription can be resumed.
+  # Value: an integer from 0 to 315360000000.
   paused-subscription-ttl-ms: 300000
-  # Time for which a subscription can be resumed after its stream broke. ms, 0 to 86400000.
+  # Time for which a subscription can be resumed after its stream broke.
+  # Value: an integer from 0 to 86400000.
   linger-ms: 30000
-  # Maximum size of the origin log, from which subscribers on any node recover messages; at most a quarter of the heap.
-  # Bytes, 0 to 1099511627776. 0: none.
+  # Maximum size of the origin log, from which subscribers on any node recover messages; at most a quarter of the heap. With 0
+  # there is no log.
+  # Value: an integer from 0 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
   log-bytes: 58720256
 
 # The last retained message of each topic, for later subscribers.
 retained:
-  # Maximum number of retained messages, 0 to 10000000. 0: none.
+  # Maximum number of retained messages, one for each topic; 0 retains none.
+  # Value: an integer from 0 to 10000000.
   max-messages: 100000
-  # Maximum size of all retained messages. Bytes, 0 to 1099511627776. 0: none.
+  # Maximum size of all retained messages. With 0 none are retained.
+  # Value: an integer from 0 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
   max-bytes: 67108864
 
 # Messages for acknowledged groups.
 jobs:
   # Maximum size of the open jobs that were published on this node; at most a third of the heap.
-  # Bytes, 1024 to 1099511627776.
+  # Value: an integer from 1024 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
   backlog-bytes: 67108864
   # Whether another node gets a copy of each job before its publish is confirmed.
-  # true or false.
+  # Value: true or false.
   standby: true
   # Time for which a group keeps and collects jobs after its last worker has left.
-  # Milliseconds, 0 to 315360000000.
+  # Value: an integer from 0 to 315360000000.
   group-linger-ms: 300000
   # Groups that collect jobs even without a worker, each as name/filter.
-  # A list, such as [workers/jobs/#]. Not set: none.
+  # Value: a list of groups, each as its name, a slash and a topic filter, such as workers/jobs/#. Not set: none.
   groups:
   # Handling of a job of a declared group when the backlog is full.
-  # drop-oldest, drop-newest, block or refuse.
+  # Value: one of drop-oldest, drop-newest, block, refuse.
   when-full: refuse
 
 metrics:
-  # Number of topics with metrics of their own, in the order of their first message, 0 to 10000; the others are counted
-  # together. 0: none.
+  # Number of topics with metrics of their own, in the order of their first message; 0 is none. The other topics are counted
+  # together.
+  # Value: an integer from 0 to 10000.
   topics: 0
 
 # OpenTelemetry spans (publish, route, forward, deliver).
 tracing:
-  # Whether trace spans are exported for messages that carry a sampled traceparent: true or false.
+  # Whether trace spans are exported for messages that carry a sampled traceparent.
+  # Value: true or false.
   enabled: false
-  # URL of the OTLP/HTTP collector, such as http://host:4318/path.
+  # URL of the collector to which spans are sent by OTLP/HTTP.
+  # Value: a URL such as http://host:4318/path.
   endpoint: http://127.0.0.1:4318/v1/traces
 
 log:
-  # Minimum severity of log messages: TRACE, DEBUG, INFO, WARN, ERROR or FATAL.
+  # Minimum severity of log messages.
+  # Value: one of TRACE, DEBUG, INFO, WARN, ERROR, FATAL.
   level: INFO
-  # Format of log lines: text or json.
+  # Format of log lines: text or JSON.
+  # Value: one of text, json.
   format: text

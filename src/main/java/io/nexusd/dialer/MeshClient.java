@@ -109,7 +109,8 @@ final class MeshClient {
 
     /** Makes a unary call. It has no time limit while bytes are received. */
     Future<MessageSlice> unary(String method, MessageLite request) {
-        return new UnaryCalls(connection, peer, MAX_MESSAGE_BYTES).callWhileHeard(SERVICE + method, request, SILENCE_MS);
+        return new UnaryCalls(connection, peer, MAX_MESSAGE_BYTES)
+                .callWhileHeard(SERVICE + method, request, SILENCE_MS);
     }
 
     /** Fetches the peer's identity and interest. */

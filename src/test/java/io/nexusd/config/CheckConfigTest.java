@@ -147,8 +147,13 @@ class CheckConfigTest {
         ShowAndExit shown = check(environment, "--cluster", "blue", "--bind=[::1]");
         assertThat(shown.exitCode()).isZero();
         assertThat(shown.stderr()).isEmpty();
-        assertThat(shown.stdout().replace(file.toString(), "FILE").replaceAll("[0-9a-f]{64}", "DIGEST"))
-                .isEqualTo(GOLDEN);
+        assertThat(shown.stdout()
+                        .replace(file.toString(), "FILE")
+                        .replaceAll("[0-9a-f]{64}", "DIGEST")
+                        .lines())
+                .as("these lines, and one for each later key")
+                .containsSubsequence(GOLDEN.lines().toList())
+                .hasSize(Keys.ALL.size() + 2);
     }
 
     @Test

@@ -89,7 +89,7 @@ class ConfFileTest {
         for (String line : Files.readAllLines(FILE)) {
             Matcher matcher = LINE.matcher(line);
             if (line.strip().startsWith("#")) {
-                comment.append(line.strip().substring(1)).append(' ');
+                comment.append(line.strip().substring(1));
                 continue;
             }
             if (matcher.matches()) {

@@ -174,10 +174,10 @@ class PrecedenceTest {
         String tree = load(dir, Map.of()).settings().toString();
         assertThat(tree)
                 .contains(
-                        "Cluster[id=blue]",
-                        "Node[name=n1, advertise=10.1.1.1]",
+                        "Cluster[id=blue",
+                        "Node[name=n1, advertise=10.1.1.1",
                         "Admin[bind=127.0.0.7, port=9190, remote=true, hostNames=[console.a.example, nexusd-lb], auth=ALL",
-                        "tls=AdminTls[mode=OPTIONAL]]")
+                        "tls=AdminTls[mode=OPTIONAL")
                 .contains(
                         "Mesh[bind=127.0.0.3, port=5771, outboundQueueLimit=10100, outboundQueueBytes=33554532, handshake")
                 .contains("App[bind=127.0.0.5, port=5772, maxPayloadBytes=4194404, maxSubscriptions=10100")
@@ -185,15 +185,15 @@ class PrecedenceTest {
                         "maxTopicsPerSubscription=1100, http=Http[enabled=false, corsOrigins=[https://a.example, ",
                         "maxConnections=10100",
                         "Multicast[enabled=TRUE, group=239.1.2.3, port=5770, ttl=101")
-                .contains("networkInterface=eth0]", "beaconIntervalMs=1100, peerTimeoutMs=5100, keys=")
+                .contains("networkInterface=eth0", "beaconIntervalMs=1100, peerTimeoutMs=5100, keys=")
                 .contains("staticPeers=[a:1, b:2], dns=[mesh.example:5671], dnsRefreshMs=5100, retryCount=110")
-                .contains("retryIntervalMs=2100, retryMaxIntervalMs=60100, dialTimeoutMs=5100]")
+                .contains("retryIntervalMs=2100, retryMaxIntervalMs=60100, dialTimeoutMs=5100")
                 .contains("subscriberQueueLimit=10100, subscriberQueueBytes=33554532, backpressurePolicy=BLOCK")
                 .contains(
                         "blockTimeoutMs=5100, slowSubscriberShare=30, defaultMessageTtlMs=100, ttlReaperIntervalMs=1100")
                 .contains(
                         "messagesPerTopic=1100, maxBytes=52428900, pausedSubscriptionTtlMs=300100, lingerMs=30100,",
-                        "logBytes=58720356]")
-                .contains("Retained[maxMessages=100100, maxBytes=67108964]", "Log[level=TRACE, format=JSON]");
+                        "logBytes=58720356")
+                .contains("Retained[maxMessages=100100, maxBytes=67108964", "Log[level=TRACE, format=JSON");
     }
 }

@@ -107,7 +107,26 @@ final class Samples {
 
     private static String sample(Key<?> key, int index) {
         String[] texts = TEXTS.get(key.path());
-        return texts != null ? texts[index] : String.valueOf(Long.parseLong(key.defaultText()) + 100 + index);
+        if (texts != null) {
+            return texts[index];
+        }
+        List<String> valid = candidates(key).stream()
+                .filter(text -> !text.equals(key.defaultText())
+                        && key.type().parse(text).value().isPresent())
+                .toList();
+        assertThat(valid).as("values of " + key.path() + "; add two to Samples").isNotEmpty();
+        return valid.get(Math.min(index, valid.size() - 1));
+    }
+
+    /** Values for a number, a switch or a choice, so that a new key of these types needs no samples. */
+    private static List<String> candidates(Key<?> key) {
+        if (key.defaultText().matches("\\d+")) {
+            long usual = Long.parseLong(key.defaultText());
+            return Stream.of(100, 101, 1, 2, -1, -2)
+                    .map(step -> String.valueOf(usual + step))
+                    .toList();
+        }
+        return List.of(key.type().rule().replaceFirst("^one of ", "").split(", | or "));
     }
 
     static EffectiveConfig load(Path workingDir, Map<String, String> environment, String... args) {

@@ -204,7 +204,8 @@ final class Applications implements AutoCloseable {
     }
 
     private Future<MessageSlice> unary(Connection connection, String method, com.google.protobuf.MessageLite request) {
-        return onLoop(() -> new UnaryCalls(connection.http(), connection.daemon(), MAX_MESSAGE_BYTES).call(SERVICE + method, request, CALL_TIMEOUT_MS));
+        return onLoop(() -> new UnaryCalls(connection.http(), connection.daemon(), MAX_MESSAGE_BYTES)
+                .call(SERVICE + method, request, CALL_TIMEOUT_MS));
     }
 
     @Override

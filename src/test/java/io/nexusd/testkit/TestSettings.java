@@ -1,8 +1,12 @@
 package io.nexusd.testkit;
 
+import static java.util.Map.entry;
+
+import io.nexusd.config.keys.SettingsFactory;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.BackpressurePolicy;
 import java.util.List;
+import java.util.Map;
 
 /** Settings for tests: the defaults with free ports, and the values that a test sets. */
 public final class TestSettings {
@@ -23,67 +27,33 @@ public final class TestSettings {
     public List<String> adminHostNames = List.of();
 
     public Settings build() {
-        return new Settings(
-                new Settings.Cluster("default"),
-                new Settings.Node("n1", ""),
-                new Settings.Mesh(
-                        "127.0.0.1",
-                        0,
-                        outboundQueueLimit,
-                        33_554_432,
-                        10_000,
-                        new Settings.MeshTls(Settings.TlsMode.OFF, List.of())),
-                app(),
-                new Settings.Admin(
-                        "127.0.0.1",
-                        adminPort,
-                        false,
-                        adminHostNames,
-                        Settings.AdminAuth.VIEWS,
-                        new Settings.AdminTls(Settings.TlsMode.OFF)),
-                new Settings.Connections(10_000, 20_000, 30_000, 3_600_000, 20_000, 10_000, 8192, 0),
-                new Settings.Tls("", "", "", "", Settings.TlsVersion.TLS_1_2, Settings.TlsEngine.AUTO),
-                new Settings.Auth(
-                        false, "", Settings.TokensInClear.LOOPBACK, new Settings.Jwt("", "", "", "sub", "", 30_000)),
-                new Settings.Acl(""),
-                new Settings.Discovery(
-                        new Settings.Multicast(Settings.Switch.FALSE, "239.255.42.1", 5670, 1, "auto"),
-                        1000,
-                        5000,
-                        "",
-                        Settings.BeaconVerification.AUTO),
-                new Settings.Peers(List.of(), List.of(), 5000, 10, 2000, 60_000, 5000),
-                new Settings.Delivery(
-                        subscriberQueueLimit,
-                        subscriberQueueBytes,
-                        policy,
-                        blockTimeoutMs,
-                        slowSubscriberShare,
-                        defaultTtlMs,
-                        reaperIntervalMs,
-                        10_000),
-                new Settings.History(1000, 52_428_800, 300_000, 30_000, 58_720_256),
-                new Settings.Retained(100_000, retainedMaxBytes),
-                new Settings.Jobs(67_108_864, true, 300_000, List.of(), Settings.BacklogPolicy.REFUSE),
-                new Settings.Metrics(0),
-                new Settings.Tracing(false, "http://127.0.0.1:4318/v1/traces"),
-                new Settings.Log(Settings.Level.INFO, Settings.Format.TEXT));
+        Map<String, Object> set = Map.ofEntries(
+                entry("node.name", "n1"),
+                entry("mesh.bind", "127.0.0.1"),
+                entry("mesh.port", 0),
+                entry("mesh.outbound-queue-limit", outboundQueueLimit),
+                entry("app.port", appPort),
+                entry("app.max-payload-bytes", maxPayloadBytes),
+                entry("app.max-subscriptions", maxSubscriptions),
+                entry("app.max-topics-per-subscription", maxTopicsPerSubscription),
+                entry("admin.port", adminPort),
+                entry("admin.host-names", adminHostNames),
+                entry("discovery.multicast.enabled", Settings.Switch.FALSE),
+                entry("delivery.subscriber-queue-limit", subscriberQueueLimit),
+                entry("delivery.subscriber-queue-bytes", subscriberQueueBytes),
+                entry("delivery.backpressure-policy", policy),
+                entry("delivery.block-timeout-ms", blockTimeoutMs),
+                entry("delivery.slow-subscriber-share", slowSubscriberShare),
+                entry("delivery.default-message-ttl-ms", defaultTtlMs),
+                entry("delivery.ttl-reaper-interval-ms", reaperIntervalMs),
+                entry("retained.max-bytes", retainedMaxBytes));
+        return SettingsFactory.from(key -> set.containsKey(key.path())
+                ? set.get(key.path())
+                : key.type().parse(key.defaultText()).value().orElseThrow());
     }
 
     /** The section {@code app} alone. */
     public Settings.App app() {
-        return new Settings.App(
-                "127.0.0.1",
-                appPort,
-                maxPayloadBytes,
-                maxSubscriptions,
-                maxTopicsPerSubscription,
-                new Settings.Http(true, List.of(), List.of()),
-                10_000,
-                1000,
-                10_000,
-                "",
-                "0660",
-                new Settings.AppTls(Settings.TlsMode.OFF, "", "", ""));
+        return build().app();
     }
 }

@@ -114,7 +114,8 @@ public final class DaemonClient implements AutoCloseable {
         T response = parsed(
                 parser,
                 await(
-                        onLoop(() -> new UnaryCalls(connection, daemon, MAX_MESSAGE_BYTES).call(path, request, withinMs)),
+                        onLoop(() ->
+                                new UnaryCalls(connection, daemon, MAX_MESSAGE_BYTES).call(path, request, withinMs)),
                         withinMs));
         reportIfIncomplete(path, response);
         return response;

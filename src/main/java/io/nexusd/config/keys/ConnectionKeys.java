@@ -11,7 +11,7 @@ import static io.nexusd.config.schema.ValueTypes.longInteger;
 import io.nexusd.config.schema.Key;
 import io.nexusd.model.Settings;
 
-/** The configuration keys of connections and their limits. {@link Keys} has their order. */
+/** The configuration keys of connections and their limits. */
 final class ConnectionKeys {
     static final Key<Integer> KEEPALIVE_INTERVAL_MS = Key.of(
                     "connections.keepalive-interval-ms",
@@ -59,7 +59,8 @@ final class ConnectionKeys {
                     "launch",
                     "Maximum rate of HTTP/2 control frames on one connection; a cancelled call counts as two.")
             .defaultsTo(10_000)
-            .in("frames");
+            .in("frames")
+            .explained("These are all frames other than requests and data.");
 
     static final Key<Integer> MAX_METADATA_BYTES = Key.of(
                     "connections.max-metadata-bytes",
@@ -75,7 +76,8 @@ final class ConnectionKeys {
                     "launch",
                     "Maximum memory for the requests of all connections: headers of open calls, incomplete and unanswered messages; 0 is a quarter of the heap.")
             .defaultsTo(0L)
-            .in("bytes");
+            .in("bytes")
+            .explained("One connection can use all that the others leave free. Less than 1 MiB counts as 1 MiB.");
 
     private ConnectionKeys() {}
 }

@@ -15,7 +15,7 @@ import io.nexusd.config.schema.Key;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.BackpressurePolicy;
 
-/** The configuration keys of delivery, history and retained messages. {@link Keys} has their order. */
+/** The configuration keys of delivery, history and retained messages. */
 final class DeliveryKeys {
     static final Key<Integer> SUBSCRIBER_QUEUE_LIMIT = Key.of(
                     "delivery.subscriber-queue-limit",
@@ -40,7 +40,8 @@ final class DeliveryKeys {
                     "core.routing, dialer, frontend.grpc",
                     "Handling of a message for a subscription whose queue is full.")
             .defaultsTo("drop-oldest")
-            .flag("--backpressure-policy");
+            .flag("--backpressure-policy")
+            .explained("drop-oldest makes room, drop-newest drops this message, block delays the publisher.");
 
     static final Key<Integer> BLOCK_TIMEOUT_MS = Key.of(
                     "delivery.block-timeout-ms",
@@ -49,7 +50,9 @@ final class DeliveryKeys {
                     "Maximum time that a publish waits for a slow receiver; with the policy block, the oldest message is dropped then.")
             .defaultsTo(5 * SECOND)
             .flag("--block-timeout-ms")
-            .in("ms");
+            .in("ms")
+            .explained(
+                    "Only the policy block also waits for a receiver that makes no progress. With 0, publishes never wait.");
 
     static final Key<Integer> SLOW_SUBSCRIBER_SHARE = Key.of(
                     "delivery.slow-subscriber-share",
@@ -57,7 +60,9 @@ final class DeliveryKeys {
                     "frontend.grpc",
                     "Maximum share of the time for which a slow subscriber delays publishers that have other receivers too.")
             .defaultsTo(20)
-            .in("percent");
+            .in("percent")
+            .explained(
+                    "Beyond it the policy applies to its queue. With 0 it never delays them, with 100 without a limit.");
 
     static final Key<Long> DEFAULT_MESSAGE_TTL_MS = Key.of(
                     "delivery.default-message-ttl-ms",
@@ -83,7 +88,8 @@ final class DeliveryKeys {
                     "launch",
                     "Time limit for delivering queued messages when the daemon stops.")
             .defaultsTo(10 * SECOND)
-            .in("ms");
+            .in("ms")
+            .explained("With 0 it stops at once.");
 
     static final Key<Integer> HISTORY_MESSAGES_PER_TOPIC = Key.of(
                     "history.messages-per-topic",
@@ -101,7 +107,8 @@ final class DeliveryKeys {
                     "Maximum size of the history of all topics; beyond it the least recently used topic is removed.")
             .defaultsTo(50 * MIB)
             .flag("--max-buffer-memory")
-            .in("bytes");
+            .in("bytes")
+            .explained("With 0 there is no history.");
 
     static final Key<Long> PAUSED_SUBSCRIPTION_TTL_MS = Key.of(
                     "history.paused-subscription-ttl-ms",
@@ -126,7 +133,8 @@ final class DeliveryKeys {
                     "core.routing",
                     "Maximum size of the origin log, from which subscribers on any node recover messages; at most a quarter of the heap.")
             .defaultsTo(56 * MIB)
-            .in("bytes");
+            .in("bytes")
+            .explained("With 0 there is no log.");
 
     static final Key<Integer> RETAINED_MAX_MESSAGES = Key.of(
                     "retained.max-messages",
@@ -142,7 +150,8 @@ final class DeliveryKeys {
                     "core.routing, frontend.admin, frontend.grpc",
                     "Maximum size of all retained messages.")
             .defaultsTo(64 * MIB)
-            .in("bytes");
+            .in("bytes")
+            .explained("With 0 none are retained.");
 
     private DeliveryKeys() {}
 }

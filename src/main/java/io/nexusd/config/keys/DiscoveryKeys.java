@@ -16,7 +16,7 @@ import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.Switch;
 import java.util.List;
 
-/** The configuration keys of discovery and configured peers. {@link Keys} has their order. */
+/** The configuration keys of discovery and configured peers. */
 public final class DiscoveryKeys {
     public static final Key<Switch> MULTICAST_ENABLED = Key.of(
                     "discovery.multicast.enabled",
@@ -33,7 +33,9 @@ public final class DiscoveryKeys {
                     "Multicast address of the beacons.")
             .defaultsTo(Settings.Multicast.DEFAULT_GROUP)
             .flag("--mcast-addr")
-            .environment("NEXUSD_MCAST_ADDR");
+            .environment("NEXUSD_MCAST_ADDR")
+            .explained(
+                    "It must be the same on all nodes. Beacons announce addresses of the same family, IPv4 or IPv6.");
 
     static final Key<Integer> MULTICAST_PORT = Key.of(
                     "discovery.multicast.port",
@@ -83,7 +85,8 @@ public final class DiscoveryKeys {
                     "Nodes that are always dialed; of two nodes, one needs to list the other.")
             .defaultIs("none")
             .flag("--peers")
-            .environment("NEXUSD_PEERS");
+            .environment("NEXUSD_PEERS")
+            .explained("An IPv6 address needs brackets, and quotes in YAML: \"[fe80::1%eth0]:5671\".");
 
     static final Key<List<PeerName>> PEERS_DNS = Key.of(
                     "peers.dns",
@@ -91,7 +94,8 @@ public final class DiscoveryKeys {
                     "dialer, discovery",
                     "DNS names, such as a headless Service, whose addresses are all dialed; names starting with _ are looked up as SRV records. They are resolved periodically.")
             .defaultIs("none")
-            .flag("--peers-dns");
+            .flag("--peers-dns")
+            .explained("For a name such as _mesh._tcp.name, every host and port of its records is dialed.");
 
     static final Key<Integer> PEERS_DNS_REFRESH_MS = Key.of(
                     "peers.dns-refresh-ms",

@@ -29,7 +29,8 @@ public final class HttpKeys {
                             HttpKeys::isOrigin),
                     "frontend.grpc",
                     "Origins of web pages that may use HTTP on the listener for applications; * allows all.")
-            .defaultIs("none");
+            .defaultIs("none")
+            .explained("Programs other than browsers need no entry.");
 
     static final Key<List<String>> APP_HOST_NAMES = Key.of(
                     "app.http.host-names",
@@ -43,7 +44,8 @@ public final class HttpKeys {
                     hostNames(),
                     "frontend.admin",
                     "Names under which the web console and the views may be opened, besides localhost and node.name.")
-            .defaultIs("none");
+            .defaultIs("none")
+            .explained("An ingress or a Service needs an entry; IP addresses are always accepted.");
 
     private HttpKeys() {}
 

@@ -12,7 +12,7 @@ import io.nexusd.model.Settings;
 import io.nexusd.model.SharedFilter;
 import java.util.List;
 
-/** The configuration keys of acknowledged groups. {@link Keys} has their order. */
+/** The configuration keys of acknowledged groups. */
 final class JobKeys {
     static final Key<Long> BACKLOG_BYTES = Key.of(
                     "jobs.backlog-bytes",

@@ -15,8 +15,11 @@ import io.nexusd.config.schema.ValueTypes;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.Format;
 import io.nexusd.model.Settings.Level;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -53,7 +56,8 @@ public final class Keys {
                     "mesh.bind", address(), "discovery, gossip, meshapi", "Address of the listener for other nodes.")
             .defaultsTo("0.0.0.0")
             .flag("--bind")
-            .environment("NEXUSD_BIND_ADDR");
+            .environment("NEXUSD_BIND_ADDR")
+            .explained("0.0.0.0 and \"::\" stand for all addresses, IPv4 and IPv6.");
     public static final Key<Integer> MESH_PORT = Key.of(
                     "mesh.port",
                     integer(0, 65535),
@@ -67,14 +71,14 @@ public final class Keys {
                     "mesh.outbound-queue-limit",
                     integer(1, MANY),
                     "core.routing, dialer",
-                    "Maximum number of messages queued for one peer; further ones are dropped and counted as link_overflow.")
+                    "Maximum number of messages queued for one peer; publishers wait for a slow link first, then messages are dropped and counted as link_overflow.")
             .defaultsTo(10_000)
             .in("messages");
     static final Key<Long> MESH_OUTBOUND_QUEUE_BYTES = Key.of(
                     "mesh.outbound-queue-bytes",
                     longInteger(1024, ONE_TIB),
                     "core.routing, dialer",
-                    "Maximum size of the queue of one peer; further messages are dropped and counted as link_overflow.")
+                    "Maximum size of the queue of one peer, with the same effect.")
             .defaultsTo(32 * MIB)
             .in("bytes");
 
@@ -82,7 +86,8 @@ public final class Keys {
                     "app.bind", address(), "frontend.grpc", "Address of the listener for applications.")
             .defaultsTo("127.0.0.1")
             .flag("--app-bind", "--bind")
-            .environment("NEXUSD_BIND_ADDR");
+            .environment("NEXUSD_BIND_ADDR")
+            .explained("127.0.0.1 serves this host only.");
     static final Key<Integer> APP_PORT = Key.of(
                     "app.port",
                     integer(0, 65535),
@@ -128,13 +133,17 @@ public final class Keys {
                     "TCP port of the HTTP server for probes, metrics and views; 0 turns it off.")
             .defaultsTo(9090)
             .flag("--admin-port")
-            .in("port");
+            .in("port")
+            .explained(
+                    "If the key is not set and another process uses the default port, the daemon starts without the server and retries. If a port that is set is in use, the daemon does not start.");
     static final Key<Boolean> ADMIN_REMOTE = Key.of(
                     "admin.remote",
                     ValueTypes.trueOrFalse(),
                     "config",
                     "Whether callers on other hosts may use the AdminService, /meshz, /explainz and /trafficz.")
-            .defaultsTo(false);
+            .defaultsTo(false)
+            .explained(
+                    "The AdminService is on the application port, and shows subscriptions, the configuration and messages.");
 
     public static final Key<Integer> METRICS_TOPICS = Key.of(
                     "metrics.topics",
@@ -142,7 +151,8 @@ public final class Keys {
                     "core.routing",
                     "Number of topics with metrics of their own, in the order of their first message; 0 is none.")
             .defaultsTo(0)
-            .in("topics");
+            .in("topics")
+            .explained("The other topics are counted together.");
 
     static final Key<Boolean> TRACING_ENABLED = Key.of(
                     "tracing.enabled",
@@ -170,105 +180,15 @@ public final class Keys {
             .defaultsTo("text")
             .flag("--log-format");
 
-    public static final List<Key<?>> ALL = List.of(
-            CLUSTER_ID,
-            NODE_NAME,
-            NODE_ADVERTISE,
-            MESH_BIND,
-            MESH_PORT,
-            MESH_OUTBOUND_QUEUE_LIMIT,
-            MESH_OUTBOUND_QUEUE_BYTES,
-            SecurityKeys.MESH_HANDSHAKE_TIMEOUT_MS,
-            SecurityKeys.MESH_TLS_MODE,
-            SecurityKeys.MESH_TLS_PEERS,
-            APP_BIND,
-            APP_PORT,
-            APP_MAX_PAYLOAD_BYTES,
-            APP_MAX_SUBSCRIPTIONS,
-            APP_MAX_TOPICS,
-            HttpKeys.ENABLED,
-            HttpKeys.CORS_ORIGINS,
-            HttpKeys.APP_HOST_NAMES,
-            SecurityKeys.APP_MAX_CONNECTIONS,
-            SecurityKeys.APP_MAX_CONNECTIONS_PER_ADDRESS,
-            SecurityKeys.APP_HANDSHAKE_TIMEOUT_MS,
-            SecurityKeys.APP_SOCKET,
-            SecurityKeys.APP_SOCKET_MODE,
-            SecurityKeys.APP_TLS_MODE,
-            SecurityKeys.APP_TLS_CLIENT_CA,
-            SecurityKeys.APP_TLS_CERT,
-            SecurityKeys.APP_TLS_KEY,
-            ADMIN_BIND,
-            ADMIN_PORT,
-            ADMIN_REMOTE,
-            HttpKeys.HOST_NAMES,
-            SecurityKeys.ADMIN_AUTH,
-            SecurityKeys.ADMIN_TLS_MODE,
-            ConnectionKeys.KEEPALIVE_INTERVAL_MS,
-            ConnectionKeys.KEEPALIVE_TIMEOUT_MS,
-            ConnectionKeys.REQUEST_TIMEOUT_MS,
-            ConnectionKeys.IDLE_TIMEOUT_MS,
-            ConnectionKeys.MAX_PER_PORT,
-            ConnectionKeys.MAX_CONTROL_FRAMES_PER_SECOND,
-            ConnectionKeys.MAX_METADATA_BYTES,
-            ConnectionKeys.MAX_REQUEST_BYTES,
-            SecurityKeys.TLS_CERT,
-            SecurityKeys.TLS_KEY,
-            SecurityKeys.TLS_CA,
-            SecurityKeys.TLS_DENIED,
-            SecurityKeys.TLS_MIN_VERSION,
-            SecurityKeys.TLS_ENGINE,
-            SecurityKeys.AUTH_REQUIRED,
-            SecurityKeys.AUTH_TOKENS,
-            SecurityKeys.AUTH_TOKENS_IN_CLEAR,
-            SecurityKeys.JWT_KEYS,
-            SecurityKeys.JWT_ISSUER,
-            SecurityKeys.JWT_AUDIENCE,
-            SecurityKeys.JWT_PRINCIPAL,
-            SecurityKeys.JWT_ROLES,
-            SecurityKeys.JWT_LEEWAY_MS,
-            SecurityKeys.ACL_FILE,
-            DiscoveryKeys.MULTICAST_ENABLED,
-            DiscoveryKeys.MULTICAST_GROUP,
-            DiscoveryKeys.MULTICAST_PORT,
-            DiscoveryKeys.MULTICAST_TTL,
-            DiscoveryKeys.MULTICAST_INTERFACE,
-            DiscoveryKeys.BEACON_INTERVAL_MS,
-            DiscoveryKeys.PEER_TIMEOUT_MS,
-            SecurityKeys.DISCOVERY_KEYS,
-            SecurityKeys.DISCOVERY_VERIFY,
-            DiscoveryKeys.PEERS_STATIC,
-            DiscoveryKeys.PEERS_DNS,
-            DiscoveryKeys.PEERS_DNS_REFRESH_MS,
-            DiscoveryKeys.PEERS_RETRY_COUNT,
-            DiscoveryKeys.PEERS_RETRY_INTERVAL_MS,
-            DiscoveryKeys.PEERS_RETRY_MAX_INTERVAL_MS,
-            DiscoveryKeys.PEERS_DIAL_TIMEOUT_MS,
-            DeliveryKeys.SUBSCRIBER_QUEUE_LIMIT,
-            DeliveryKeys.SUBSCRIBER_QUEUE_BYTES,
-            DeliveryKeys.BACKPRESSURE_POLICY,
-            DeliveryKeys.BLOCK_TIMEOUT_MS,
-            DeliveryKeys.SLOW_SUBSCRIBER_SHARE,
-            DeliveryKeys.DEFAULT_MESSAGE_TTL_MS,
-            DeliveryKeys.TTL_REAPER_INTERVAL_MS,
-            DeliveryKeys.DRAIN_TIMEOUT_MS,
-            DeliveryKeys.HISTORY_MESSAGES_PER_TOPIC,
-            DeliveryKeys.HISTORY_MAX_BYTES,
-            DeliveryKeys.PAUSED_SUBSCRIPTION_TTL_MS,
-            DeliveryKeys.LINGER_MS,
-            DeliveryKeys.LOG_BYTES,
-            DeliveryKeys.RETAINED_MAX_MESSAGES,
-            DeliveryKeys.RETAINED_MAX_BYTES,
-            JobKeys.BACKLOG_BYTES,
-            JobKeys.STANDBY,
-            JobKeys.GROUP_LINGER_MS,
-            JobKeys.GROUPS,
-            JobKeys.WHEN_FULL,
-            METRICS_TOPICS,
-            TRACING_ENABLED,
-            TRACING_ENDPOINT,
-            LOG_LEVEL,
-            LOG_FORMAT);
+    /** The keys that the static fields of these classes declare, in the order of their components in {@link Settings}. */
+    public static final List<Key<?>> ALL = SettingsFactory.ordered(declaredIn(
+            Keys.class,
+            ConnectionKeys.class,
+            DeliveryKeys.class,
+            DiscoveryKeys.class,
+            HttpKeys.class,
+            JobKeys.class,
+            SecurityKeys.class));
 
     /** The keys whose values differ between the nodes of a mesh by nature: names, addresses, ports, and the files of one node. */
     public static final Set<Key<?>> OF_ONE_NODE = Set.of(
@@ -296,4 +216,24 @@ public final class Keys {
     public static final Set<String> SECTIONS = TABLE.sections();
 
     private Keys() {}
+
+    private static List<Key<?>> declaredIn(Class<?>... tables) {
+        List<Key<?>> keys = new ArrayList<>();
+        for (Class<?> table : tables) {
+            for (Field field : table.getDeclaredFields()) {
+                if (field.getType() == Key.class) {
+                    keys.add(declaredBy(field));
+                }
+            }
+        }
+        return keys;
+    }
+
+    private static Key<?> declaredBy(Field field) {
+        try {
+            return Objects.requireNonNull((Key<?>) field.get(null), field.getName() + " must be declared before ALL");
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException("a key must not be private: " + field, e);
+        }
+    }
 }

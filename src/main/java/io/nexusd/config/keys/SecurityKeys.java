@@ -17,7 +17,7 @@ import io.nexusd.model.Settings.TokensInClear;
 import java.util.List;
 import java.util.Set;
 
-/** The configuration keys of TLS, authentication and access rules. {@link Keys} has their order. */
+/** The configuration keys of TLS, authentication and access rules. */
 public final class SecurityKeys {
     private static final int HANDSHAKE_MS = 10_000;
     private static final String NONE = "none";
@@ -31,7 +31,8 @@ public final class SecurityKeys {
                     ValueTypes.certificateNames(),
                     "config",
                     "Names that the certificates of nodes must have; * stands for one path segment or one DNS label.")
-            .defaultIs("any certificate of tls.ca");
+            .defaultIs("any certificate of tls.ca")
+            .explained("Examples: *.mesh.example, spiffe://example/node/*.");
 
     static final Key<Integer> APP_MAX_CONNECTIONS = Key.of(
                     "app.max-connections",
@@ -53,7 +54,8 @@ public final class SecurityKeys {
                     file("a path"),
                     "frontend.grpc",
                     "Unix socket for applications on this host, besides the port. They are identified by their user.")
-            .defaultIs(NONE);
+            .defaultIs(NONE)
+            .explained("The caller is unix: followed by the name of the user.");
     static final Key<String> APP_SOCKET_MODE = Key.of(
                     "app.socket-mode", ValueTypes.permissions(), "frontend.grpc", "Permissions of that socket.")
             .defaultsTo("0660");
@@ -77,9 +79,11 @@ public final class SecurityKeys {
             "admin",
             "TLS for the admin port: optional or required, as for applications. Probes stay available without it.");
 
-    public static final Key<String> TLS_CERT =
-            path("tls.cert", "Certificate of this node, in PEM, for all listeners and for links to other nodes.");
-    public static final Key<String> TLS_KEY = path("tls.key", "Private key of that certificate, in PEM.");
+    public static final Key<String> TLS_CERT = path(
+                    "tls.cert", "Certificate of this node, in PEM, for all listeners and for links to other nodes.")
+            .explained("The certificates of intermediate authorities follow it.");
+    public static final Key<String> TLS_KEY =
+            path("tls.key", "Private key of that certificate, in PEM.").explained("It must not have a password.");
     public static final Key<String> TLS_CA = path(
             "tls.ca",
             "Certificate authorities of nodes, in PEM. During a change, it contains the old and the new one.");
@@ -104,8 +108,9 @@ public final class SecurityKeys {
                     "config",
                     "Whether calls without a credential are refused. Otherwise their caller is anonymous.")
             .defaultsTo(false);
-    public static final Key<String> AUTH_TOKENS =
-            path("auth.tokens", "Static tokens: principals with the SHA-256 hashes of their tokens, in YAML.");
+    public static final Key<String> AUTH_TOKENS = path(
+                    "auth.tokens", "Static tokens: principals with the SHA-256 hashes of their tokens, in YAML.")
+            .explained("The command nexusd token prints entries for it.");
     static final Key<TokensInClear> AUTH_TOKENS_IN_CLEAR = Key.of(
                     "auth.tokens-in-clear",
                     oneOf(TokensInClear.class, ValueTypes::lowerCase),

@@ -14,6 +14,7 @@ import java.util.Set;
  * @param flags command line flags that set the key, in descending precedence
  * @param plainNames environment variables besides {@link #environmentName()}, in descending precedence
  * @param effect description in one line
+ * @param detail further sentences for the reference and the commented file, or empty
  * @param unit unit of a number, or empty
  * @param components the components that read the key and apply its changes, separated by ", "; a test compares them with the code
  * @param secret whether the value is never shown
@@ -27,41 +28,69 @@ public record Key<T>(
         List<String> flags,
         List<String> plainNames,
         String effect,
+        String detail,
         String unit,
         String components,
         boolean secret) {
 
     public static <T> Key<T> of(String path, ValueType<T> type, String components, String effect) {
-        return new Key<>(path, type, "", "", List.of(), List.of(), effect, "", components, false);
+        return new Key<>(path, type, "", "", List.of(), List.of(), effect, "", "", components, false);
     }
 
     public Key<T> defaultsTo(Object value) {
         String text = String.valueOf(value);
-        return new Key<>(path, type, text, defaultNote, flags, plainNames, effect, unit, components, secret);
+        return new Key<>(path, type, text, defaultNote, flags, plainNames, effect, detail, unit, components, secret);
     }
 
     public Key<T> defaultIs(String note) {
-        return new Key<>(path, type, defaultText, note, flags, plainNames, effect, unit, components, secret);
+        return new Key<>(path, type, defaultText, note, flags, plainNames, effect, detail, unit, components, secret);
     }
 
     public Key<T> flag(String... names) {
         return new Key<>(
-                path, type, defaultText, defaultNote, List.of(names), plainNames, effect, unit, components, secret);
+                path,
+                type,
+                defaultText,
+                defaultNote,
+                List.of(names),
+                plainNames,
+                effect,
+                detail,
+                unit,
+                components,
+                secret);
     }
 
     public Key<T> environment(String... names) {
-        return new Key<>(path, type, defaultText, defaultNote, flags, List.of(names), effect, unit, components, secret);
+        return new Key<>(
+                path, type, defaultText, defaultNote, flags, List.of(names), effect, detail, unit, components, secret);
     }
 
     /** Sets the unit. Values in {@code bytes} also accept sizes such as {@code 64K}. */
     public Key<T> in(String newUnit) {
         ValueType<T> unitType = newUnit.equals("bytes") ? ValueTypes.size(type) : type;
         return new Key<>(
-                path, unitType, defaultText, defaultNote, flags, plainNames, effect, newUnit, components, secret);
+                path,
+                unitType,
+                defaultText,
+                defaultNote,
+                flags,
+                plainNames,
+                effect,
+                detail,
+                newUnit,
+                components,
+                secret);
+    }
+
+    public Key<T> explained(String sentences) {
+        return new Key<>(
+                path, type, defaultText, defaultNote, flags, plainNames, effect, sentences, unit, components, secret);
     }
 
     public Key<T> hidden() {
-        return new Key<>(path, type, defaultText, defaultNote, flags, plainNames, effect, unit, components, true);
+        return new Key<>(
+                path, type, defaultText, defaultNote, flags, plainNames, effect, detail, unit, components, true);
     }
 
     /** Returns the packages of the components that read the key. */

@@ -51,7 +51,8 @@ final class HealthService {
         return List.of(
                 health.unary("Check", Requirement.NONE, HealthCheckRequest.parser(), this::check),
                 health.unary("List", Requirement.NONE, HealthListRequest.parser(), this::list),
-                health.control("Watch", Shape.SERVER_STREAM, Requirement.NONE, HealthCheckRequest.parser(), this::watch));
+                health.control(
+                        "Watch", Shape.SERVER_STREAM, Requirement.NONE, HealthCheckRequest.parser(), this::watch));
     }
 
     /** Changes the status, and notifies the watching calls if it differs. */

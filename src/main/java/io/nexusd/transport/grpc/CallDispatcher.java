@@ -162,8 +162,9 @@ public final class CallDispatcher {
 
     private void serveMessages(Caller caller, RequestHead head, GrpcMethod method, CallHandler handler) {
         boolean crosses = method.service().loop() != Loop.CONNECTION;
-        ServerCall call =
-                crosses ? withShape(head.call(() -> maxRequestBytes(method), verticleLoop), method) : call(head, method);
+        ServerCall call = crosses
+                ? withShape(head.call(() -> maxRequestBytes(method), verticleLoop), method)
+                : call(head, method);
         if (remember(caller, method, call)) {
             call.onStreamClosed(() -> admission.forget(call));
         }

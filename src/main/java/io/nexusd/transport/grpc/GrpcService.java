@@ -55,10 +55,15 @@ public record GrpcService(String name, Loop loop, ToIntFunction<Settings> maxReq
     /** Declares a method with one request and one response, which is cut to the size that clients read. */
     public <Q extends Message> GrpcMethod unary(
             String method, Requirement requirement, Parser<Q> parser, UnaryHandler<Q> handler) {
-        return control(method, Shape.UNARY, requirement, parser, (caller, request, call) -> handler.answer(caller, request)
-                .map(response -> BoundedResponse.<Message>fit(response, BoundedResponse.CLIENT_MESSAGE_BYTES))
-                .onSuccess(call::endWith)
-                .onFailure(e -> fail(call, e)));
+        return control(
+                method,
+                Shape.UNARY,
+                requirement,
+                parser,
+                (caller, request, call) -> handler.answer(caller, request)
+                        .map(response -> BoundedResponse.<Message>fit(response, BoundedResponse.CLIENT_MESSAGE_BYTES))
+                        .onSuccess(call::endWith)
+                        .onFailure(e -> fail(call, e)));
     }
 
     /** Declares a method that carries no stream of application messages. A call with a stream of requests ends after the last one. */

@@ -179,7 +179,8 @@ class CallDispatcherTest {
     /** Calls a method with one request; returns the message id of the response, or status and text. */
     private String call(String path) throws Exception {
         try {
-            MessageSlice reply = get(onLoop(() -> new UnaryCalls(connection, server, MAX_BYTES).call("/" + path, Ack.newBuilder().setMessageId("m1").build(), 60_000)));
+            MessageSlice reply = get(onLoop(() -> new UnaryCalls(connection, server, MAX_BYTES)
+                    .call("/" + path, Ack.newBuilder().setMessageId("m1").build(), 60_000)));
             return reply.parsed(Ack.parser()).getMessageId();
         } catch (ExecutionException e) {
             GrpcStatusException failure = (GrpcStatusException) e.getCause();

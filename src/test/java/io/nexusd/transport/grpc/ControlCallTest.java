@@ -53,8 +53,13 @@ class ControlCallTest {
         GrpcService service = new GrpcService("t.T", Loop.CONNECTION, settings -> MAX_BYTES, false);
         CallDispatcher dispatcher = new CallDispatcher(
                 List.of(
-                        service.unary("Echo", Requirement.NONE, Ack.parser(), (caller, ack) -> Future.succeededFuture(ack)),
-                        service.unary("Mute", Requirement.NONE, Ack.parser(), (caller, ack) -> Promise.<Ack>promise().future()),
+                        service.unary(
+                                "Echo", Requirement.NONE, Ack.parser(), (caller, ack) -> Future.succeededFuture(ack)),
+                        service.unary(
+                                "Mute",
+                                Requirement.NONE,
+                                Ack.parser(),
+                                (caller, ack) -> Promise.<Ack>promise().future()),
                         service.unary("Refuse", Requirement.NONE, Ack.parser(), (caller, ack) -> {
                             throw new GrpcStatusException(GrpcStatus.NOT_FOUND, ack.getErrorMessage());
                         })),
@@ -63,7 +68,9 @@ class ControlCallTest {
                 () -> new TestSettings().build(),
                 Runnable::run,
                 CallObserver.NONE);
-        int port = get(() -> vertx.createHttpServer().requestHandler(dispatcher::dispatch).listen(0, "127.0.0.1"))
+        int port = get(() -> vertx.createHttpServer()
+                        .requestHandler(dispatcher::dispatch)
+                        .listen(0, "127.0.0.1"))
                 .actualPort();
         server = new Endpoint("127.0.0.1", port);
         client = HttpClients.command(vertx, 60_000, ClientOptions.PLAIN);
@@ -131,7 +138,8 @@ class ControlCallTest {
     /** The C core of gRPC, and so grpcio, names the encoded path of a unix socket. */
     @Test
     void shouldAcceptThePathOfASocketAsTheAuthority() throws TimeoutException {
-        assertThat(status("run%2Fnexusd%2Fapp.sock", "Echo", Map.of(), prefix(0, 0))).isEqualTo("0 ");
+        assertThat(status("run%2Fnexusd%2Fapp.sock", "Echo", Map.of(), prefix(0, 0)))
+                .isEqualTo("0 ");
     }
 
     private static Ack ack(String text) {
@@ -159,7 +167,8 @@ class ControlCallTest {
     }
 
     /** Sends bytes as a request; returns the code and the text of its status. */
-    private String status(String host, String method, Map<String, String> headers, Buffer body) throws TimeoutException {
+    private String status(String host, String method, Map<String, String> headers, Buffer body)
+            throws TimeoutException {
         RequestOptions options = new RequestOptions()
                 .setMethod(HttpMethod.POST)
                 .setHost(host)

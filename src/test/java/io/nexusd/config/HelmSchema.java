@@ -1,23 +1,20 @@
 package io.nexusd.config;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.nexusd.config.keys.Keys;
 import io.nexusd.config.schema.Key;
+import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Test;
+import java.util.stream.Collectors;
 
-/** Compares the property {@code config} of the chart's schema with the table of keys. A failure prints the expected schema. */
-class HelmSchemaTest {
-    private static final Path SCHEMA = Path.of("deploy", "helm", "nexusd", "values.schema.json");
+/** Writes the property {@code config} of the chart's schema from the table of keys. */
+final class HelmSchema {
+    static final Path FILE = Path.of("deploy", "helm", "nexusd", "values.schema.json");
 
     /** Keys that are set by the environment of the pod, which overrides the file. */
     private static final Set<String> OF_THE_POD = Set.of("node.name", "node.advertise");
@@ -28,15 +25,31 @@ class HelmSchemaTest {
     private static final Pattern RANGE = Pattern.compile("an integer from (\\d+) to (\\d+)( or a size .*)?");
     private static final String SIZE = "^[0-9]+ ?([KMGTkmgt]([Ii]?[Bb]|[Ii])?|[Bb])?$";
 
-    @Test
-    void shouldHaveEveryKeyWithItsTypeAndRange() throws IOException {
-        JsonObject config = new JsonObject(Files.readString(SCHEMA))
-                .getJsonObject("properties")
-                .getJsonObject("config");
-        JsonObject expected = expected();
-        assertThat(config)
-                .withFailMessage(() -> "config in " + SCHEMA + " must be:\n\n" + expected.encodePrettily() + "\n")
-                .isEqualTo(expected);
+    private HelmSchema() {}
+
+    /** Returns the text of the schema with a new property {@code config}. */
+    static String updated(String schema) {
+        String name = "\n    \"config\": ";
+        int from = schema.indexOf(name) + name.length();
+        String end = "\n    }";
+        return schema.substring(0, from)
+                + text(expected(), "    ")
+                + schema.substring(schema.indexOf(end, from) + end.length());
+    }
+
+    private static String text(Object json, String indent) {
+        String inner = indent + "  ";
+        if (json instanceof JsonObject object) {
+            return object.stream()
+                    .map(field -> inner + Json.encode(field.getKey()) + ": " + text(field.getValue(), inner))
+                    .collect(Collectors.joining(",\n", "{\n", "\n" + indent + "}"));
+        }
+        if (json instanceof JsonArray array) {
+            return array.stream()
+                    .map(element -> inner + text(element, inner))
+                    .collect(Collectors.joining(",\n", "[\n", "\n" + indent + "]"));
+        }
+        return Json.encode(json);
     }
 
     private static JsonObject expected() {

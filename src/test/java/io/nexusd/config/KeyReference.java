@@ -1,0 +1,58 @@
+package io.nexusd.config;
+
+import io.nexusd.config.keys.Keys;
+import io.nexusd.config.schema.Key;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Writes the tables of keys at the end of the page about the configuration. */
+final class KeyReference {
+    static final Path FILE = Path.of("docs", "configuration.md");
+
+    private static final String MARK = "<!-- scripts/nexusd-keys writes the rest of this page. -->\n";
+
+    private KeyReference() {}
+
+    /** Returns the text of the page with new tables. */
+    static String updated(String page) {
+        StringBuilder text = new StringBuilder(page.substring(0, page.indexOf(MARK))).append(MARK);
+        String section = "";
+        for (Key<?> key : Keys.ALL) {
+            if (!key.section().equals(section)) {
+                section = key.section();
+                text.append("\n### ").append(section).append("\n\n");
+                if (ConfFile.SECTIONS.containsKey(section)) {
+                    text.append(ConfFile.SECTIONS.get(section)).append("\n\n");
+                }
+                text.append("| key | default | effect | values | flags and variables |\n|---|---|---|---|---|\n");
+            }
+            text.append(row(key));
+        }
+        return text.toString();
+    }
+
+    private static String row(Key<?> key) {
+        String names = Stream.of(key.flags(), List.of(key.environmentName()), key.plainNames())
+                .flatMap(List::stream)
+                .map(KeyReference::code)
+                .collect(Collectors.joining(", "));
+        return Stream.of(
+                        code(key.path()),
+                        key.defaultNote().isEmpty() ? code(key.defaultText()) : key.defaultNote(),
+                        plain((key.effect() + " " + key.detail()).strip()),
+                        plain(key.type().rule()),
+                        names)
+                .collect(Collectors.joining(" | ", "| ", " |\n"))
+                .replace("|  |", "| |");
+    }
+
+    private static String plain(String text) {
+        return text.replaceAll("[|*<]", "\\\\$0");
+    }
+
+    private static String code(String text) {
+        return "`" + text + "`";
+    }
+}
