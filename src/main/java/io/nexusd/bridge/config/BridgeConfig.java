@@ -1,5 +1,6 @@
 package io.nexusd.bridge.config;
 
+import java.io.File;
 import io.nexusd.bridge.model.BridgeSettings;
 import io.nexusd.bus.Configuration.Entry;
 import io.nexusd.config.Listing;
@@ -19,12 +20,20 @@ public final class BridgeConfig {
     private final Optional<String> file;
     private final boolean emptyFile;
 
+    /** The keys for a file with a password whose value names no file, and so may be the password. */
+    private final List<Key<?>> passwords;
+
     BridgeConfig(ConfigSources sources, Values values, BridgeSettings settings, Snapshot files) {
         this.sources = sources;
         this.values = values;
         this.settings = settings;
         file = files.used();
         emptyFile = files.isEmpty();
+        passwords = values.keys().all().stream().filter(key -> key.path().endsWith(".password-file") && isNoFile(values.shown(key))).toList();
+    }
+
+    private static boolean isNoFile(String value) {
+        return !value.isEmpty() && !value.startsWith("/") && !new File(value).exists();
     }
 
     public BridgeSettings settings() {
@@ -38,7 +47,7 @@ public final class BridgeConfig {
 
     /** Returns all keys with their values and sources. Secrets are hidden. */
     public List<Entry> entries() {
-        return values.entries();
+        return values.entries().stream().map(entry -> new Entry(entry.key(), shown(values.keys().byPath().get(entry.key())), entry.source())).toList();
     }
 
     /** Returns the SHA-256 of all keys and values in hexadecimal. */
@@ -49,6 +58,10 @@ public final class BridgeConfig {
     /** Returns the configuration as YAML, which can be loaded again. */
     public String listing() {
         return Listing.of(file, values.keys(), entries(), digest(), List.of());
+    }
+
+    private String shown(Key<?> key) {
+        return passwords.contains(key) ? "(hidden)" : values.shown(key);
     }
 
     ConfigSources sources() {
@@ -64,13 +77,13 @@ public final class BridgeConfig {
         List<String> changes = new ArrayList<>();
         for (Key<?> key : values.changedFrom(before.values)) {
             Key<?> same = before.values.keys().byPath().get(key.path());
-            String old = same == null ? "" : before.values.shown(same);
-            changes.add("key=" + key.path() + " old=\"" + old + "\" new=\"" + values.shown(key) + "\" source=\""
+            String old = same == null ? "" : before.shown(same);
+            changes.add("key=" + key.path() + " old=\"" + old + "\" new=\"" + shown(key) + "\" source=\""
                     + values.byKey().get(key).source() + "\"");
         }
         for (Key<?> key : before.values.keys().all()) {
             if (!values.keys().byPath().containsKey(key.path())) {
-                changes.add("key=" + key.path() + " old=\"" + before.values.shown(key) + "\" removed");
+                changes.add("key=" + key.path() + " old=\"" + before.shown(key) + "\" removed");
             }
         }
         return changes;

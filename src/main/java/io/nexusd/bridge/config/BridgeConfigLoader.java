@@ -1,5 +1,6 @@
 package io.nexusd.bridge.config;
 
+import java.util.stream.Stream;
 import io.nexusd.config.ConfigLoader;
 import io.nexusd.config.schema.KeyTable;
 import io.nexusd.config.source.ConfigSources;
@@ -17,7 +18,7 @@ public final class BridgeConfigLoader {
      * A valid configuration, or a report of its problems.
      *
      * @param report problems for the user; empty if there is a configuration
-     * @param warnings entries that are ignored
+     * @param warnings entries that are ignored, and files that cannot be used
      */
     public record Result(Optional<BridgeConfig> config, String report, List<Problem> warnings) {
         public Result {
@@ -40,7 +41,7 @@ public final class BridgeConfigLoader {
         return new Result(
                 result.config(),
                 result.config().isPresent() ? "" : ConfigLoader.report(result.problems(), "bridge"),
-                result.warnings());
+                Stream.concat(result.warnings().stream(), result.config().stream().flatMap(config -> BridgeCredentials.warnings(config.settings()).stream())).toList());
     }
 
     private static FileSource files(String path, Map<String, String> environment, Path workingDir) {
