@@ -176,5 +176,7 @@ class SecurityFilesTest {
         assertThat(check(yaml).stderr())
                 .contains("has no token", "has no key", "line 1: 'config/*'", "set admin.auth to all");
         assertThat(check(yaml + "admin.auth: all").stderr()).doesNotContain("metrics.topics");
+        assertThat(check(yaml + "jobs.groups: [workers/jobs]").stderr())
+                .containsPattern("jobs.groups.*set admin.auth to all");
     }
 }

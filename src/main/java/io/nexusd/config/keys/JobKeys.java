@@ -13,7 +13,7 @@ import io.nexusd.model.SharedFilter;
 import java.util.List;
 
 /** The configuration keys of acknowledged groups. */
-final class JobKeys {
+public final class JobKeys {
     static final Key<Long> BACKLOG_BYTES = Key.of(
                     "jobs.backlog-bytes",
                     longInteger(1024, ONE_TIB),
@@ -37,7 +37,7 @@ final class JobKeys {
             .defaultsTo(300 * SECOND)
             .in("ms");
 
-    static final Key<List<String>> GROUPS = Key.of(
+    public static final Key<List<String>> GROUPS = Key.of(
                     "jobs.groups",
                     HttpKeys.list(
                             "a list of groups, each as its name, a slash and a topic filter, such as workers/jobs/#",

@@ -1,5 +1,6 @@
 package io.nexusd.config.security;
 
+import io.nexusd.config.keys.JobKeys;
 import io.nexusd.config.keys.Keys;
 import io.nexusd.config.keys.SecurityKeys;
 import io.nexusd.config.keys.SettingsFactory;
@@ -178,12 +179,16 @@ public final class SecurityLoader {
 
     private void warnOfOpenMetrics(Settings settings) {
         boolean areTopicsProtected = settings.auth().required() || isSet(SecurityKeys.ACL_FILE);
-        if (areTopicsProtected
-                && values.get(Keys.METRICS_TOPICS) > 0
-                && settings.admin().auth() == Settings.AdminAuth.VIEWS) {
-            warning(
-                    Keys.METRICS_TOPICS,
-                    "lists the names of protected topics in /metrics, which needs no credential; set admin.auth to all");
+        if (!areTopicsProtected || settings.admin().auth() != Settings.AdminAuth.VIEWS) {
+            return;
+        }
+        String text =
+                "lists the names of protected topics in /metrics, which needs no credential; set admin.auth to all";
+        if (values.get(Keys.METRICS_TOPICS) > 0) {
+            warning(Keys.METRICS_TOPICS, text);
+        }
+        if (!values.get(JobKeys.GROUPS).isEmpty()) {
+            warning(JobKeys.GROUPS, text);
         }
     }
 
