@@ -1,6 +1,5 @@
 package io.nexusd.bridge.config;
 
-import java.io.File;
 import io.nexusd.bridge.model.BridgeSettings;
 import io.nexusd.bus.Configuration.Entry;
 import io.nexusd.config.Listing;
@@ -8,6 +7,7 @@ import io.nexusd.config.schema.Key;
 import io.nexusd.config.schema.Values;
 import io.nexusd.config.source.ConfigSources;
 import io.nexusd.config.source.Snapshot;
+import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +29,9 @@ public final class BridgeConfig {
         this.settings = settings;
         file = files.used();
         emptyFile = files.isEmpty();
-        passwords = values.keys().all().stream().filter(key -> key.path().endsWith(".password-file") && isNoFile(values.shown(key))).toList();
+        passwords = values.keys().all().stream()
+                .filter(key -> key.path().endsWith(".password-file") && isNoFile(values.shown(key)))
+                .toList();
     }
 
     private static boolean isNoFile(String value) {
@@ -47,7 +49,10 @@ public final class BridgeConfig {
 
     /** Returns all keys with their values and sources. Secrets are hidden. */
     public List<Entry> entries() {
-        return values.entries().stream().map(entry -> new Entry(entry.key(), shown(values.keys().byPath().get(entry.key())), entry.source())).toList();
+        return values.entries().stream()
+                .map(entry ->
+                        new Entry(entry.key(), shown(values.keys().byPath().get(entry.key())), entry.source()))
+                .toList();
     }
 
     /** Returns the SHA-256 of all keys and values in hexadecimal. */

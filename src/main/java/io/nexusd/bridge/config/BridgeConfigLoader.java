@@ -1,6 +1,5 @@
 package io.nexusd.bridge.config;
 
-import java.util.stream.Stream;
 import io.nexusd.config.ConfigLoader;
 import io.nexusd.config.schema.KeyTable;
 import io.nexusd.config.source.ConfigSources;
@@ -11,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Loads the configuration of the bridge. Reads files, so it must not run on an event loop. */
 public final class BridgeConfigLoader {
@@ -41,7 +41,11 @@ public final class BridgeConfigLoader {
         return new Result(
                 result.config(),
                 result.config().isPresent() ? "" : ConfigLoader.report(result.problems(), "bridge"),
-                Stream.concat(result.warnings().stream(), result.config().stream().flatMap(config -> BridgeCredentials.warnings(config.settings()).stream())).toList());
+                Stream.concat(
+                                result.warnings().stream(),
+                                result.config().stream()
+                                        .flatMap(config -> BridgeCredentials.warnings(config.settings()).stream()))
+                        .toList());
     }
 
     private static FileSource files(String path, Map<String, String> environment, Path workingDir) {

@@ -10,6 +10,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Reads the certificates for the connections to an engine. */
 public final class PemFiles {
@@ -22,6 +23,13 @@ public final class PemFiles {
         Optional<Identity> identity = settings.cert().isEmpty()
                 ? Optional.empty()
                 : Optional.of(CredentialFiles.identity(settings.cert(), settings.key()));
-        return ClientTls.ofApplication(authorities, identity).context();
+        ClientTls tls = ClientTls.ofApplication(authorities, identity);
+        return new ClientTls(
+                        identity,
+                        new HostTrust((X509ExtendedTrustManager) tls.trust()),
+                        true,
+                        tls.minVersion(),
+                        tls.engine())
+                .context();
     }
 }

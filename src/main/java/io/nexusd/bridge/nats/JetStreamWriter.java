@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -86,9 +87,7 @@ final class JetStreamWriter {
             }
         });
         connection.createDispatcher(this::onAnswer).subscribe(inbox + "*");
-        if (isClustered) {
-            watch();
-        }
+        watch();
     }
 
     /**
@@ -182,7 +181,13 @@ final class JetStreamWriter {
     }
 
     private synchronized void watch() {
-        if (!unanswered.isEmpty() && System.nanoTime() - answeredNs > TimeUnit.SECONDS.toNanos(SILENCE_S)) {
+        // A sink works without the right to read the limits of streams.
+        Optional<String> denial = NatsConnections.denial(connection).filter(error -> !error.contains("$JS.API."));
+        if (denial.isPresent()) {
+            abandon(denial.get());
+        } else if (isClustered
+                && !unanswered.isEmpty()
+                && System.nanoTime() - answeredNs > TimeUnit.SECONDS.toNanos(SILENCE_S)) {
             abandon("the stream has not answered for " + SILENCE_S + " seconds");
         } else if (end == null) {
             CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(this::watch);

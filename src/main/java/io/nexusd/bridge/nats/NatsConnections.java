@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Properties;
 
 /** Opens connections to NATS servers. Files are read for each connection. */
@@ -45,17 +46,25 @@ final class NatsConnections {
     }
 
     private Connection open(String name, boolean isReading) throws EngineException {
+        LastFailure failure = new LastFailure();
         try {
-            return Nats.connect(options(name, isReading));
+            return Nats.connect(options(name, isReading, failure));
         } catch (IOException | IllegalStateException | GeneralSecurityException e) {
-            throw new EngineException("cannot connect to " + settings.servers() + " (" + e.getMessage() + ")", e);
+            throw new EngineException("cannot connect to " + settings.servers() + " (" + failure.explain(e) + ")", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new EngineException("interrupted", e);
         }
     }
 
-    private Options options(String name, boolean isReading) throws IOException, GeneralSecurityException {
+    /** Returns the last error of a connection if it is a lack of rights. The server does not answer the request that it concerns. */
+    static Optional<String> denial(Connection connection) {
+        return Optional.ofNullable(connection.getLastError())
+                .filter(error -> error.startsWith("Permissions Violation"));
+    }
+
+    private Options options(String name, boolean isReading, ErrorListener failures)
+            throws IOException, GeneralSecurityException {
         Options.Builder options = new Options.Builder()
                 .servers(settings.servers().stream().map(this::url).toArray(String[]::new))
                 .connectionName(name)
@@ -65,9 +74,11 @@ final class NatsConnections {
                 .supportUTF8Subjects()
                 // Otherwise the library writes each record to the socket by itself.
                 .dontForceFlushOnRequest()
-                .errorListener(new ErrorListener() {});
+                .errorListener(failures);
         if (settings.tls()) {
-            options.sslContext(PemFiles.context(settings));
+            // In its default mode the library dials addresses, so that no name could be verified.
+            options.sslContext(PemFiles.context(settings))
+                    .hostnameResolveMode(Options.HostnameResolveMode.HappyEyeballs);
         }
         if (!settings.user().isEmpty()) {
             String password =
@@ -91,5 +102,25 @@ final class NatsConnections {
 
     private String url(Endpoint server) {
         return (settings.tls() ? "tls://" : "nats://") + server;
+    }
+
+    /** The library reports why it could not connect to its listener only. */
+    private static final class LastFailure implements ErrorListener {
+        private volatile Throwable last;
+
+        @Override
+        public void exceptionOccurred(Connection connection, Exception failure) {
+            last = failure;
+        }
+
+        String explain(Exception thrown) {
+            Throwable cause = last;
+            while (cause != null && cause.getCause() != null) {
+                cause = cause.getCause();
+            }
+            return cause == null || cause.getMessage() == null
+                    ? thrown.getMessage()
+                    : thrown.getMessage() + ": " + cause.getMessage();
+        }
     }
 }

@@ -12,6 +12,7 @@ import io.nexusd.bridge.model.BridgeSettings.EngineSettings;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /** NATS JetStream. Streams have to exist; the subject of a record selects its stream. */
 public final class NatsEngine implements Engine {
@@ -65,10 +66,11 @@ public final class NatsEngine implements Engine {
     }
 
     private static EngineException closed(Connection connection, Exception failure) {
+        Optional<String> denial = NatsConnections.denial(connection);
         close(connection);
         return failure instanceof EngineException known
                 ? known
-                : new EngineException(String.valueOf(failure.getMessage()), failure);
+                : new EngineException(denial.orElse(String.valueOf(failure.getMessage())), failure);
     }
 
     static void close(Connection connection) {

@@ -55,6 +55,10 @@ final class NatsSource implements Source {
         if (connection.getStatus() != Connection.Status.CONNECTED) {
             throw new EngineException("the connection to the NATS server was lost");
         }
+        Optional<String> denial = NatsConnections.denial(connection);
+        if (denial.isPresent()) {
+            throw new EngineException(denial.get());
+        }
         touch();
         long endNs = System.nanoTime() + wait.toNanos();
         try {

@@ -173,10 +173,15 @@ class BridgeConfigTest {
     @Test
     void shouldWarnOfCredentialFilesThatCannotBeUsed() throws IOException {
         Path token = Files.writeString(directory.resolve("token"), "two words");
-        BridgeConfigLoader.Result result = load("daemon.token-file: " + token + "\nengines.nats: {ca: missing.pem, user: u, password-file: hunter2}", Map.of());
+        BridgeConfigLoader.Result result = load(
+                "daemon.token-file: " + token + "\nengines.nats: {ca: missing.pem, user: u, password-file: hunter2}",
+                Map.of());
 
         assertThat(result.warnings().toString())
-                .contains("must contain one token", "engines.nats.ca: 'missing.pem' cannot be read", "password-file names no file")
+                .contains(
+                        "must contain one token",
+                        "engines.nats.ca: 'missing.pem' cannot be read",
+                        "password-file names no file")
                 .doesNotContain("hunter2");
         assertThat(result.config().orElseThrow().listing()).doesNotContain("hunter2");
     }
