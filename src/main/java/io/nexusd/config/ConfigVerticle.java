@@ -15,15 +15,13 @@ import io.nexusd.config.schema.Key;
 import io.nexusd.config.schema.SafeValue;
 import io.nexusd.config.security.CertificateExpiry;
 import io.nexusd.config.security.Revocations;
-import io.nexusd.config.source.FilesStore;
-import io.nexusd.config.source.FilesStoreFactory;
+import io.nexusd.config.source.ConfigStores;
 import io.nexusd.config.source.Problem;
 import io.nexusd.config.source.Snapshot;
+import io.nexusd.config.source.StoreContent;
 import io.nexusd.security.SecuritySettings;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
-import io.vertx.config.ConfigRetriever;
-import io.vertx.config.ConfigRetrieverOptions;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.time.Instant;
@@ -48,7 +46,6 @@ public final class ConfigVerticle extends VerticleBase {
     /** A file of credentials that is missing for this time is deleted, and not just being replaced. */
     private static final long MISSING_MS = 5000;
 
-    private static final long NEVER = -1;
     private static final long HOUR_MS = 3_600_000;
     private static final long MINUTE_MS = 60_000;
 
@@ -77,8 +74,7 @@ public final class ConfigVerticle extends VerticleBase {
 
     private final CertificateExpiry expiry;
     private boolean stopped;
-    private FilesStore files;
-    private ConfigRetriever retriever;
+    private ConfigStores stores;
     private Counter succeeded;
     private Counter failed;
 
@@ -110,16 +106,12 @@ public final class ConfigVerticle extends VerticleBase {
         bus.answer(Configuration.RELOAD, this::reload);
         bus.on(Configuration.NOT_APPLIED, this::onNotApplied);
         ConfigReader reader = new ConfigReader(current.sources());
-        files = new FilesStore(vertx, () -> reader.read(current.namedPaths()));
-        retriever = ConfigRetriever.create(
+        stores = new ConfigStores(
                 vertx,
-                new ConfigRetrieverOptions()
-                        .setIncludeDefaultStores(false)
-                        .setScanPeriod(watch ? scanIntervalMs : NEVER)
-                        .addStore(FilesStoreFactory.optionsFor(files)));
-        if (watch) {
-            retriever.listen(change -> onFilesChanged());
-        }
+                current.sources().environment(),
+                () -> reader.read(current.namedPaths()),
+                watch ? scanIntervalMs : ConfigStores.NEVER,
+                this::onChange);
         publishHash();
         checkSecurity();
         vertx.setPeriodic(HOUR_MS, timer -> checkSecurity());
@@ -139,7 +131,7 @@ public final class ConfigVerticle extends VerticleBase {
     @Override
     public Future<?> stop() {
         stopped = true;
-        return retriever.close();
+        return stores.close();
     }
 
     private void onNotApplied(NotApplied report) {
@@ -169,9 +161,8 @@ public final class ConfigVerticle extends VerticleBase {
 
     private Future<ReloadResult> reload() {
         bus.publish(Configuration.RELOADING);
-        return retriever
-                .getConfig()
-                .compose(v -> evaluate())
+        return stores.retrieve()
+                .compose(this::evaluate)
                 .recover(failure -> Future.succeededFuture(unreadable(failure)))
                 .map(evaluated -> {
                     ReloadResult result = apply(evaluated);
@@ -181,11 +172,11 @@ public final class ConfigVerticle extends VerticleBase {
                 });
     }
 
-    private void onFilesChanged() {
+    private void onChange(StoreContent content) {
         if (stopped) {
             return;
         }
-        evaluate().onComplete(evaluated -> {
+        evaluate(content).onComplete(evaluated -> {
             if (stopped) {
                 return;
             }
@@ -202,23 +193,23 @@ public final class ConfigVerticle extends VerticleBase {
         if (stopped || lastReload.successful()) {
             return;
         }
-        evaluate().onSuccess(evaluated -> {
+        stores.latest().ifPresent(content -> evaluate(content).onSuccess(evaluated -> {
             if (!stopped && evaluated.config().isPresent()) {
                 record(apply(evaluated));
             }
-        });
+        }));
     }
 
     /**
      * Evaluates the files on a worker thread, since large ones take a while, and applies the revocations of rejected ones. Evaluations
      * complete in the order of the calls.
      */
-    private Future<Evaluation.Result> evaluate() {
+    private Future<Evaluation.Result> evaluate(StoreContent content) {
         record Evaluated(Evaluation.Result result, Optional<Revocations> revocations) {}
-        Snapshot snapshot = files.latest();
+        Snapshot snapshot = content.files();
         EffectiveConfig inForce = current;
         return vertx.executeBlocking(() -> {
-                    Evaluation.Result result = evaluate(inForce, snapshot);
+                    Evaluation.Result result = evaluate(inForce, content);
                     return new Evaluated(
                             result,
                             result.config().isPresent()
@@ -234,20 +225,21 @@ public final class ConfigVerticle extends VerticleBase {
                 });
     }
 
-    private static Evaluation.Result evaluate(EffectiveConfig inForce, Snapshot snapshot) {
+    private static Evaluation.Result evaluate(EffectiveConfig inForce, StoreContent content) {
+        Snapshot snapshot = content.files();
         Optional<String> file = inForce.file();
         if (file.isPresent() && snapshot.isAbsent()) {
             return Evaluation.Result.failed(removed(file.get()));
         }
         return file.isPresent() && snapshot.isEmpty() && !inForce.hasEmptyFile()
                 ? Evaluation.Result.failed(emptied(file.get()))
-                : Evaluation.evaluate(inForce.sources(), snapshot, inForce.security());
+                : Evaluation.evaluate(content.sourcesFrom(inForce.sources()), snapshot, inForce.security());
     }
 
     private void revokeIfLasting(Snapshot rejected) {
         vertx.timer(MISSING_MS).onSuccess(tick -> {
             EffectiveConfig inForce = current;
-            if (!stopped && files.latest().equals(rejected)) {
+            if (!stopped && stores.latest().map(StoreContent::files).equals(Optional.of(rejected))) {
                 vertx.executeBlocking(() -> Revocations.read(inForce, rejected, true))
                         .onSuccess(this::revoke);
             }

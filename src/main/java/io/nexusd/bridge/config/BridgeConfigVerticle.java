@@ -3,14 +3,12 @@ package io.nexusd.bridge.config;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.nexusd.bridge.model.BridgeSettings;
 import io.nexusd.config.ConfigVerticle;
+import io.nexusd.config.source.ConfigStores;
 import io.nexusd.config.source.FileSource;
-import io.nexusd.config.source.FilesStore;
-import io.nexusd.config.source.FilesStoreFactory;
 import io.nexusd.config.source.Problem;
 import io.nexusd.config.source.Snapshot;
+import io.nexusd.config.source.StoreContent;
 import io.nexusd.telemetry.MeterId;
-import io.vertx.config.ConfigRetriever;
-import io.vertx.config.ConfigRetrieverOptions;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.util.List;
@@ -33,8 +31,7 @@ public final class BridgeConfigVerticle extends VerticleBase {
     /** Replaced on the event loop, read by any thread. */
     private volatile BridgeConfig current;
 
-    private FilesStore files;
-    private ConfigRetriever retriever;
+    private ConfigStores stores;
     private boolean stopped;
 
     /**
@@ -60,41 +57,35 @@ public final class BridgeConfigVerticle extends VerticleBase {
             MeterId.CONFIG_RELOADS.counter(registry, result);
         }
         FileSource source = current.sources().files();
-        files = new FilesStore(vertx, source::read);
-        retriever = ConfigRetriever.create(
-                vertx,
-                new ConfigRetrieverOptions()
-                        .setIncludeDefaultStores(false)
-                        .setScanPeriod(ConfigVerticle.SCAN_INTERVAL_MS)
-                        .addStore(FilesStoreFactory.optionsFor(files)));
-        retriever.listen(change -> evaluate());
+        stores = new ConfigStores(
+                vertx, current.sources().environment(), source::read, ConfigVerticle.SCAN_INTERVAL_MS, this::evaluate);
         return Future.succeededFuture();
     }
 
     /** Reads the files again without waiting for the next scan. Called by any thread. */
     public void reload() {
-        context.runOnContext(now -> retriever.getConfig().onComplete(read -> evaluate()));
+        context.runOnContext(now -> stores.retrieve().onSuccess(this::evaluate).onFailure(e -> LOG.error("config could not be read", e)));
     }
 
     @Override
     public Future<?> stop() {
         stopped = true;
-        return retriever.close();
+        return stores.close();
     }
 
-    private void evaluate() {
+    private void evaluate(StoreContent content) {
         // Closing Vert.x ends the wait between two scans early.
         if (stopped) {
             return;
         }
-        Snapshot snapshot = files.latest();
+        Snapshot snapshot = content.files();
         BridgeConfig before = current;
         vertx.executeBlocking(() -> {
                     if (before.file().isPresent() && (snapshot.isAbsent() || isEmptied(before, snapshot))) {
                         return BridgeEvaluation.Result.failed(new Problem(
                                 "configuration", before.file().get(), "", "was removed or is empty; restore it"));
                     }
-                    return BridgeEvaluation.evaluate(before.sources(), snapshot);
+                    return BridgeEvaluation.evaluate(content.sourcesFrom(before.sources()), snapshot);
                 })
                 .onSuccess(this::apply)
                 .onFailure(e -> LOG.error("config could not be read", e));

@@ -1,18 +1,11 @@
 package io.nexusd.config.source;
 
-import io.vertx.config.spi.ConfigStore;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.JsonObject;
-import io.vertx.core.shareddata.Shareable;
 import java.util.concurrent.Callable;
 
-/**
- * The configuration files as a store that a configuration retriever polls. The retriever only needs to see that something has changed,
- * so it gets the number of the last different reading; {@link #latest} has the reading itself. Lives on the event loop of its owner.
- */
-public final class FilesStore implements ConfigStore, Shareable {
+/** Reads the configuration files until they have stopped changing. Lives on the event loop of its owner. */
+final class StableFiles {
     /** A file that is being written can be incomplete or empty. Two equal readings at this interval are taken as stable. */
     private static final long SETTLE_MS = 100;
 
@@ -25,28 +18,15 @@ public final class FilesStore implements ConfigStore, Shareable {
     private final Vertx vertx;
     private final Callable<Snapshot> reader;
     private Snapshot latest = Snapshot.none();
-    private int number;
     private boolean closed;
 
-    public FilesStore(Vertx vertx, Callable<Snapshot> reader) {
+    StableFiles(Vertx vertx, Callable<Snapshot> reader) {
         this.vertx = vertx;
         this.reader = reader;
     }
 
-    /** Returns the last stable reading. */
-    public Snapshot latest() {
-        return latest;
-    }
-
-    @Override
-    public Future<Buffer> get() {
-        return readOnce().compose(first -> settle(first, MAX_READINGS)).map(snapshot -> {
-            if (!snapshot.equals(latest)) {
-                latest = snapshot;
-                number++;
-            }
-            return new JsonObject().put("number", number).toBuffer();
-        });
+    Future<Snapshot> read() {
+        return readOnce().compose(first -> settle(first, MAX_READINGS)).onSuccess(stable -> latest = stable);
     }
 
     private Future<Snapshot> settle(Snapshot last, int readingsLeft) {
@@ -67,9 +47,7 @@ public final class FilesStore implements ConfigStore, Shareable {
         return vertx.executeBlocking(reader);
     }
 
-    @Override
-    public Future<Void> close() {
+    void close() {
         closed = true;
-        return Future.succeededFuture();
     }
 }
