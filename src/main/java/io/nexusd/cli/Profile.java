@@ -1,6 +1,7 @@
 package io.nexusd.cli;
 
 import io.nexusd.model.FalseSpace;
+import io.nexusd.model.YamlText;
 import io.nexusd.security.CredentialFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,11 +9,10 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
-import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.Tag;
 
 /**
  * The profile of a user, {@code ~/.config/nexusd/cli.yaml}: values for the options of {@link SecurityOptions}, by their names without the
@@ -44,19 +44,21 @@ record Profile(Map<String, String> values) {
             FalseSpace.find(text).ifPresent(space -> {
                 throw new CliException(CliException.USAGE, file + " line " + space.line() + " " + space.problem());
             });
-            Object root = new Yaml(new SafeConstructor(new LoaderOptions())).load(text);
-            if (root instanceof Map<?, ?> entries) {
-                entries.forEach((name, value) -> values.put(String.valueOf(name), String.valueOf(value)));
+            Node root = YamlText.parse(text).filter(Profile::isSet).orElse(null);
+            if (root instanceof MappingNode entries) {
+                entries.getValue().stream()
+                        .filter(entry -> isSet(entry.getValueNode()))
+                        .forEach(entry -> values.put(text(file, entry.getKeyNode()), text(file, entry.getValueNode())));
             } else if (root != null) {
-                throw new CliException(CliException.USAGE, file + " must have entries such as 'ca: /path/ca.crt'");
+                throw notEntries(file);
             }
-        } catch (MarkedYAMLException e) {
+        } catch (YamlText.Invalid e) {
             // The message of the parser quotes the line, which may have a secret.
             throw new CliException(
                     CliException.USAGE,
-                    file + " is not valid YAML in line " + (e.getProblemMark().getLine() + 1)
+                    file + " is not valid YAML in line " + e.line()
                             + "; write entries such as 'ca: /path/ca.crt'");
-        } catch (IOException | YAMLException e) {
+        } catch (IOException e) {
             throw new CliException(CliException.USAGE, file + " cannot be read: " + e.getMessage());
         }
         for (String name : values.keySet()) {
@@ -66,6 +68,23 @@ record Profile(Map<String, String> values) {
             }
         }
         return new Profile(values);
+    }
+
+    private static boolean isSet(Node node) {
+        return !node.getTag().equals(Tag.NULL);
+    }
+
+    private static String text(Path file, Node node) {
+        if (!(node instanceof ScalarNode scalar)) {
+            throw notEntries(file);
+        }
+        return node.getTag().equals(Tag.BOOL)
+                ? String.valueOf(scalar.getValue().matches("(?i)true|yes|on"))
+                : scalar.getValue();
+    }
+
+    private static CliException notEntries(Path file) {
+        return new CliException(CliException.USAGE, file + " must have entries such as 'ca: /path/ca.crt'");
     }
 
     /** Returns a value, null if it is not set. */

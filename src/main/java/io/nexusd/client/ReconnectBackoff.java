@@ -1,5 +1,6 @@
 package io.nexusd.client;
 
+import io.nexusd.model.Backoff;
 import java.util.random.RandomGenerator;
 
 /**
@@ -8,17 +9,16 @@ import java.util.random.RandomGenerator;
  */
 final class ReconnectBackoff {
     private static final long FIRST_LIMIT_MS = 100;
-    private static final int MAX_DOUBLINGS = 20;
     private static final int OUTAGE_PER_WAIT = 8;
 
     private final int addresses;
-    private final long maxMs;
+    private final Backoff backoff;
     private final RandomGenerator random;
     private int attempts;
 
     ReconnectBackoff(int addresses, long maxMs, RandomGenerator random) {
         this.addresses = addresses;
-        this.maxMs = maxMs;
+        this.backoff = new Backoff(FIRST_LIMIT_MS, maxMs);
         this.random = random;
     }
 
@@ -41,6 +41,6 @@ final class ReconnectBackoff {
     }
 
     private long limitMs(int rounds) {
-        return Math.max(1, Math.min(maxMs, FIRST_LIMIT_MS << Math.min(MAX_DOUBLINGS, rounds - 1)));
+        return Math.max(1, backoff.ceilingMs(rounds - 1));
     }
 }

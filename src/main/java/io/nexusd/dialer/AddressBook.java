@@ -43,7 +43,7 @@ final class AddressBook {
         FORGOTTEN
     }
 
-    private Backoff backoff;
+    private DialSchedule backoff;
     private int selfRecheckMs;
     private final Map<Endpoint, Candidate> candidates = new LinkedHashMap<>();
     /** Endpoints at which another node answered than the expected one. */
@@ -62,13 +62,13 @@ final class AddressBook {
      *
      * @param selfRecheckMs when an endpoint at which this node itself answered is dialed again, because addresses are reassigned
      */
-    AddressBook(Backoff backoff, int selfRecheckMs) {
+    AddressBook(DialSchedule backoff, int selfRecheckMs) {
         this.backoff = backoff;
         this.selfRecheckMs = selfRecheckMs;
     }
 
     /** Changes the times. Waits that are longer than the longest new one are shortened. */
-    void setTimes(Backoff newBackoff, int newSelfRecheckMs, long longestWaitMs, long nowMonoMs) {
+    void setTimes(DialSchedule newBackoff, int newSelfRecheckMs, long longestWaitMs, long nowMonoMs) {
         backoff = newBackoff;
         selfRecheckMs = newSelfRecheckMs;
         candidates.values().forEach(candidate -> candidate.limitWait(nowMonoMs + longestWaitMs));

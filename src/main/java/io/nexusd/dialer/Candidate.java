@@ -172,7 +172,7 @@ final class Candidate {
         failures = 0;
     }
 
-    void attemptFailed(Backoff backoff, long nowMonoMs) {
+    void attemptFailed(DialSchedule backoff, long nowMonoMs) {
         failures++;
         phase = Phase.WAITING;
         nextAttemptMonoMs = backoff.nextAttemptMonoMs(failures, attemptStartedMonoMs, nowMonoMs);
@@ -224,7 +224,7 @@ final class Candidate {
     }
 
     /** Whether further attempts are futile; a former peer is dialed for some time, because a partition may heal. */
-    boolean isHopeless(Backoff backoff, long forgetAfterMs, long nowMonoMs) {
+    boolean isHopeless(DialSchedule backoff, long forgetAfterMs, long nowMonoMs) {
         return everLinked ? nowMonoMs - lastGoodMonoMs > forgetAfterMs : backoff.isPastFixedInterval(failures);
     }
 }

@@ -79,8 +79,8 @@ public final class DialerVerticle extends VerticleBase {
         this.initialRound = new InitialDialRound(() -> bus.publish(Lifecycle.FIRST_ROUND_DONE));
     }
 
-    private static Backoff backoff(Settings.Peers peers) {
-        return new Backoff(
+    private static DialSchedule backoff(Settings.Peers peers) {
+        return new DialSchedule(
                 peers.retryCount(), peers.retryIntervalMs(), peers.retryMaxIntervalMs(), new SplittableRandom());
     }
 

@@ -1,8 +1,8 @@
 package io.nexusd.security;
 
 import io.nexusd.model.FalseSpace;
+import io.nexusd.model.YamlText;
 import io.nexusd.telemetry.SafeText;
-import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -22,10 +22,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.error.Mark;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
@@ -46,7 +42,6 @@ final class TokenFileReader {
     private static final Pattern TIME = Pattern.compile(
             "(\\S+?)(?:T|\\h+)([\\d:.,]+)\\h*(?:Z|UTC|GMT|([+-][\\d:]+)(?: [A-Z]{3,5})?)", Pattern.CASE_INSENSITIVE);
 
-    private static final int MAX_DEPTH = 10;
     private static final int MAX_PROBLEMS = 100;
     private static final Pattern HASH = Pattern.compile(TokenFile.HASH_PREFIX + "[0-9a-f]{64}");
     private static final Set<String> PRINCIPAL_KEYS = Set.of("tokens", "expires", "roles");
@@ -106,20 +101,14 @@ final class TokenFileReader {
 
     /** Returns the root of the node tree; null if there is none, which is a problem unless the file is empty. */
     private Node compose(String text) {
-        LoaderOptions options = new LoaderOptions();
-        options.setNestingDepthLimit(MAX_DEPTH);
-        options.setMaxAliasesForCollections(0);
-        options.setAllowRecursiveKeys(false);
         // The messages of the parser are left out, because they may quote a token.
         try {
-            return new Yaml(options).compose(new StringReader(text));
-        } catch (MarkedYAMLException e) {
-            Mark mark = e.getProblemMark();
-            String place = mark == null ? "" : ":" + (mark.getLine() + 1) + ": column " + (mark.getColumn() + 1);
-            problems.add(fileName + place + ": is not valid YAML; write 'principal: [sha256:...]'");
-        } catch (RuntimeException e) {
-            // SnakeYAML reports some errors with exceptions of the JDK, such as an escape sequence beyond Unicode.
-            problems.add(fileName + ": is not valid YAML, or has aliases; write 'principal: [sha256:...]'");
+            return YamlText.parse(text).orElse(null);
+        } catch (YamlText.Invalid e) {
+            String problem = e.isLocated()
+                    ? ":" + e.line() + ": column " + e.column() + ": is not valid YAML"
+                    : ": is not valid YAML, or has aliases";
+            problems.add(fileName + problem + "; write 'principal: [sha256:...]'");
         }
         return null;
     }

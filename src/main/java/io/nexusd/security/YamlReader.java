@@ -1,6 +1,7 @@
 package io.nexusd.security;
 
 import io.nexusd.model.FalseSpace;
+import io.nexusd.model.YamlText;
 import io.nexusd.telemetry.SafeText;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -11,19 +12,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.composer.Composer;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
-import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
-import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.StreamReader;
-import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
  * A reader of a YAML file that collects problems with their lines. Only the node tree is used and no objects are constructed, so that
@@ -33,7 +28,6 @@ final class YamlReader {
     static final int MAX_BYTES = 1 << 20;
     static final int MAX_PROBLEMS = 100;
 
-    private static final int MAX_DEPTH = 10;
     private static final Set<Tag> PLAIN_TAGS =
             Set.of(Tag.STR, Tag.INT, Tag.FLOAT, Tag.BOOL, Tag.NULL, Tag.TIMESTAMP, Tag.MERGE);
 
@@ -54,22 +48,10 @@ final class YamlReader {
             return Optional.empty();
         }
         content = text;
-        LoaderOptions options = new LoaderOptions();
-        options.setNestingDepthLimit(MAX_DEPTH);
-        options.setMaxAliasesForCollections(0);
-        options.setAllowRecursiveKeys(false);
-        StreamReader reader = new StreamReader(text);
         try {
-            Node root = new Composer(new ParserImpl(reader, options), new Resolver(), options).getSingleNode();
-            return root == null || isEmpty(root) ? Optional.empty() : Optional.of(root);
-        } catch (MarkedYAMLException e) {
-            int line = e.getProblemMark() == null
-                    ? reader.getLine()
-                    : e.getProblemMark().getLine();
-            invalid(line + 1, e.getProblem() == null ? e.getContext() : e.getProblem());
-        } catch (YAMLException | IllegalArgumentException e) {
-            // Invalid escapes and version numbers are reported as IllegalArgumentException by the parser.
-            invalid(reader.getLine() + 1, e.getMessage());
+            return YamlText.parse(text).filter(root -> !isEmpty(root));
+        } catch (YamlText.Invalid e) {
+            invalid(e.line(), e.getMessage());
         }
         return Optional.empty();
     }

@@ -17,7 +17,7 @@ class AddressBookTest {
     private static final Endpoint B = new Endpoint("b", 5671);
     private static final NodeId NODE = new NodeId("node");
 
-    private final AddressBook book = new AddressBook(new Backoff(3, 1_000, 60_000, new SplittableRandom(1)), 60_000);
+    private final AddressBook book = new AddressBook(new DialSchedule(3, 1_000, 60_000, new SplittableRandom(1)), 60_000);
     private final Set<NodeId> linked = new HashSet<>();
 
     private List<Candidate> due(long nowMonoMs) {
@@ -246,7 +246,7 @@ class AddressBookTest {
             book.failed(candidate, candidate.nextAttemptMonoMs());
         }
         long nowMonoMs = book.nextDueMonoMs().orElseThrow() - 50_000;
-        book.setTimes(new Backoff(3, 100, 500, new SplittableRandom(1)), 500, 500, nowMonoMs);
+        book.setTimes(new DialSchedule(3, 100, 500, new SplittableRandom(1)), 500, 500, nowMonoMs);
         assertThat(book.nextDueMonoMs().orElseThrow()).isLessThanOrEqualTo(nowMonoMs + 500);
     }
 }

@@ -11,6 +11,7 @@ import io.nexusd.bridge.mapping.SourceMapper;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdException;
+import io.nexusd.model.Backoff;
 import io.nexusd.model.BoundedMap;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,7 +77,7 @@ final class RecordReader {
     /** Filled by the event loop of the client. */
     private final BlockingQueue<Outcome> outcomes = new LinkedBlockingQueue<>();
 
-    private final Backoff backoff = new Backoff();
+    private final Backoff backoff = RouteThread.backoff();
     private long accepted;
     private long bytes;
     /** Records that the mesh refuses, while there are no dead letters. Until they have passed, no other record is read. */

@@ -10,6 +10,7 @@ import io.nexusd.bridge.mapping.MeshMessage;
 import io.nexusd.bridge.mapping.SinkMapper;
 import io.nexusd.bridge.model.BridgeSettings.Direction;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
+import io.nexusd.model.Backoff;
 import io.nexusd.model.BoundedMap;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -42,7 +43,7 @@ final class RecordWriter {
     private final Set<String> done;
 
     private final AcknowledgementBatch acknowledgements;
-    private final Backoff backoff = new Backoff();
+    private final Backoff backoff = RouteThread.backoff();
     private final AnswerWatch answers = new AnswerWatch();
     /** Null without a connection. */
     private Sink sink;

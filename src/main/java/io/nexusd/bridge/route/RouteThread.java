@@ -1,6 +1,7 @@
 package io.nexusd.bridge.route;
 
 import io.nexusd.client.NexusdClient;
+import io.nexusd.model.Backoff;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -11,6 +12,11 @@ import java.util.concurrent.TimeUnit;
 
 /** The thread that owns the state of a route. */
 interface RouteThread extends Executor {
+    /** Returns the waits between the failing attempts of one part of a route. */
+    static Backoff backoff() {
+        return new Backoff(100, 10_000);
+    }
+
     /** Runs a task on the thread after a delay. */
     void schedule(long delayMs, Runnable task);
 

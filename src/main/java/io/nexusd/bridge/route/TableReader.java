@@ -11,6 +11,7 @@ import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
 import io.nexusd.client.NexusdException;
 import io.nexusd.client.RetainedMessage;
 import io.nexusd.client.RetainedVersion;
+import io.nexusd.model.Backoff;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -59,7 +60,7 @@ final class TableReader {
     private final Ledger ledger;
     private final RouteHealth health;
     private final Listener listener;
-    private final Backoff backoff = new Backoff();
+    private final Backoff backoff = RouteThread.backoff();
     /** Records that were read and not restored. */
     private final Deque<InboundRecord> waiting = new ArrayDeque<>();
     /** The parts of a batch that the daemon has refused. They are halved until the record at fault is alone. */

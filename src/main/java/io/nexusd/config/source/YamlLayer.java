@@ -5,6 +5,7 @@ import io.nexusd.config.schema.KeyTable;
 import io.nexusd.config.schema.SafeValue;
 import io.nexusd.config.schema.Suggestion;
 import io.nexusd.model.FalseSpace;
+import io.nexusd.model.YamlText;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -14,8 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
-import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
@@ -57,7 +56,7 @@ final class YamlLayer {
 
     private void read(String text) {
         try {
-            Node root = YamlTree.compose(text);
+            Node root = YamlText.parse(text).orElse(null);
             if (root == null || isNull(root)) {
                 return;
             }
@@ -66,23 +65,9 @@ final class YamlLayer {
             } else {
                 problem("configuration", "", root, "is not a mapping; write keys such as 'log.level: INFO'");
             }
-        } catch (MarkedYAMLException e) {
-            String line = e.getProblemMark() == null
-                    ? ""
-                    : " line " + (e.getProblemMark().getLine() + 1);
-            String cause = e.getProblem() == null ? e.getContext() : e.getProblem();
-            problems.add(new Problem(
-                    "configuration",
-                    "",
-                    source + line,
-                    "is not valid YAML: " + SafeValue.plain(String.valueOf(cause))));
-        } catch (YAMLException | IllegalArgumentException e) {
-            // The parser throws the latter for some invalid escapes.
-            problems.add(new Problem(
-                    "configuration",
-                    "",
-                    source,
-                    "is not valid YAML: " + SafeValue.plain(String.valueOf(e.getMessage()))));
+        } catch (YamlText.Invalid e) {
+            String place = e.isLocated() ? source + " line " + e.line() : source;
+            problems.add(new Problem("configuration", "", place, "is not valid YAML: " + SafeValue.plain(e.getMessage())));
         }
     }
 

@@ -1,47 +1,26 @@
 package io.nexusd.config.source;
 
+import io.nexusd.model.YamlText;
 import io.vertx.core.json.Json;
-import java.io.StringReader;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 
-/** The node tree of a YAML text. No objects are constructed from it, so that values keep their text and tags have no effect. */
+/** Reads parts of the node tree of a configuration file. */
 public final class YamlTree {
-    private static final int MAX_DEPTH = 10;
-
     private YamlTree() {}
-
-    /**
-     * Parses a text.
-     *
-     * @return the root, null for an empty text
-     * @throws YAMLException or IllegalArgumentException if it is invalid
-     */
-    static Node compose(String text) {
-        LoaderOptions options = new LoaderOptions();
-        options.setNestingDepthLimit(MAX_DEPTH);
-        // Aliases of collections have no use here, and a few lines of them can expand to gigabytes.
-        options.setMaxAliasesForCollections(0);
-        options.setAllowRecursiveKeys(false);
-        options.setCodePointLimit(FileSource.MAX_BYTES);
-        return new Yaml(options).compose(new StringReader(text));
-    }
 
     /** Returns the names that a section contains, which are chosen by the user. An invalid text has none. */
     public static Set<String> names(String text, String section) {
         Set<String> names = new LinkedHashSet<>();
         try {
-            collect("", compose(text), section + ".", names);
-        } catch (YAMLException | IllegalArgumentException e) {
+            YamlText.parse(text).ifPresent(root -> collect("", root, section + ".", names));
+        } catch (YamlText.Invalid e) {
             // Reported when the values are read.
             return Set.of();
         }

@@ -9,6 +9,7 @@ import io.nexusd.transport.grpc.Admission;
 import io.nexusd.transport.grpc.RequestHead;
 import io.nexusd.transport.grpc.StatusTexts;
 import io.nexusd.transport.http.Problem;
+import io.nexusd.transport.http.ServerSentEvents;
 import io.nexusd.transport.http2.GuardedConnections;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -125,7 +126,7 @@ final class HttpExchange implements Admission.Refuser {
         } else if (problem.code() == GrpcStatus.UNAVAILABLE) {
             if (acceptsEvents()) {
                 // An EventSource tries again after the end of a stream, but never after another status.
-                end(200, SseWriter.MEDIA_TYPE, SseWriter.unavailable(problem));
+                end(200, ServerSentEvents.MEDIA_TYPE, SseWriter.unavailable(problem));
                 return;
             }
             put("retry-after", "1");
@@ -135,7 +136,7 @@ final class HttpExchange implements Admission.Refuser {
 
     private boolean acceptsEvents() {
         String accept = request.getHeader(HttpHeaders.ACCEPT);
-        return accept != null && accept.contains(SseWriter.MEDIA_TYPE);
+        return accept != null && accept.contains(ServerSentEvents.MEDIA_TYPE);
     }
 
     void json(JsonObject body) {

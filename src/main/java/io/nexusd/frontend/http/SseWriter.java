@@ -3,11 +3,11 @@ package io.nexusd.frontend.http;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.transport.grpc.OpenCall;
 import io.nexusd.transport.http.Problem;
+import io.nexusd.transport.http.ServerSentEvents;
 import io.nexusd.transport.http2.GuardedConnections;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.http.HttpVersion;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,7 +16,6 @@ import java.util.Optional;
  * the event loop of the connection.
  */
 final class SseWriter implements EventWriter, OpenCall {
-    static final String MEDIA_TYPE = "text/event-stream";
     /** A part of the first event: some libraries would report a block of its own as an empty message. */
     private static final String RETRY = "retry: 1000\n";
 
@@ -90,39 +89,22 @@ final class SseWriter implements EventWriter, OpenCall {
     /** Returns a whole stream, after which the client tries again. */
     static Buffer unavailable(Problem problem) {
         Buffer bytes = Buffer.buffer(RETRY);
-        append("end", "", problem.toJson().encode(), bytes);
+        ServerSentEvents.append("end", "", problem.toJson().encode(), bytes);
         return bytes;
     }
 
     private void begin() {
         GuardedConnections.setStreaming(exchange.request().connection(), true);
-        exchange.put("content-type", MEDIA_TYPE)
-                .put("cache-control", "no-store")
-                // Some proxies collect responses otherwise.
-                .put("x-accel-buffering", "no");
-        if (exchange.request().version() != HttpVersion.HTTP_1_0) {
-            response.setChunked(true);
-        }
+        ServerSentEvents.begin(exchange.request());
     }
 
     private void append(StreamEvent event, Buffer bytes) {
         if (event instanceof StreamEvent.Message message) {
-            append("", message.id(), encoder.encode(message, payload), bytes);
+            ServerSentEvents.append("", message.id(), encoder.encode(message, payload), bytes);
         } else {
             JsonMessages.Named notice = JsonMessages.encode((StreamEvent.Other) event);
-            append(notice.name(), event.id(), notice.fields().encode(), bytes);
+            ServerSentEvents.append(notice.name(), event.id(), notice.fields().encode(), bytes);
         }
-    }
-
-    /** The type of an event without one is {@code message}. */
-    private static void append(String type, String id, String data, Buffer bytes) {
-        if (!type.isEmpty()) {
-            bytes.appendString("event: ").appendString(type).appendString("\n");
-        }
-        if (!id.isEmpty()) {
-            bytes.appendString("id: ").appendString(id).appendString("\n");
-        }
-        bytes.appendString("data: ").appendString(data).appendString("\n\n");
     }
 
     @Override
@@ -136,7 +118,7 @@ final class SseWriter implements EventWriter, OpenCall {
             sent = Future.succeededFuture();
         } else if (reason.isPresent()) {
             Buffer last = Buffer.buffer();
-            append("end", "", Problem.of(reason.get()).toJson().encode(), last);
+            ServerSentEvents.append("end", "", Problem.of(reason.get()).toJson().encode(), last);
             sent = response.end(last);
         } else {
             sent = response.end();

@@ -1,5 +1,7 @@
 package io.nexusd.frontend.admin.console;
 
+import io.nexusd.transport.http.ServerSentEvents;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
@@ -45,12 +47,12 @@ final class EventStream {
      * @param data JSON in one line
      */
     void send(String event, String data) {
-        write("event: " + event + "\ndata: " + data + "\n\n");
+        write(ServerSentEvents.append(event, "", data, Buffer.buffer()));
     }
 
     /** Sends a comment, which clients ignore, so that neither side takes the connection for a dead one. */
     void keepAlive() {
-        write(":\n\n");
+        write(Buffer.buffer(ServerSentEvents.COMMENT));
     }
 
     /** Ends the stream with a reason. */
@@ -74,20 +76,17 @@ final class EventStream {
         }
     }
 
-    private void write(String text) {
+    private void write(Buffer bytes) {
         if (closed) {
             return;
         }
         if (!begun) {
             begun = true;
-            response.setChunked(true)
-                    .putHeader("content-type", "text/event-stream")
-                    // Some proxies would delay the events otherwise.
-                    .putHeader("x-accel-buffering", "no")
-                    .closeHandler(v -> closed())
+            ServerSentEvents.begin(request);
+            response.closeHandler(v -> closed())
                     .exceptionHandler(e -> closed());
         }
-        response.write(text);
+        response.write(bytes);
     }
 
     private void closed() {

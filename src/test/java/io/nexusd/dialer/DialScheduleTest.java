@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-class BackoffTest {
-    private final Backoff backoff = new Backoff(3, 2_000, 60_000, new SplittableRandom(1));
+class DialScheduleTest {
+    private final DialSchedule backoff = new DialSchedule(3, 2_000, 60_000, new SplittableRandom(1));
 
     @Test
     void shouldStartTheFirstAttemptsAtAFixedInterval() {

@@ -1,5 +1,6 @@
 package io.nexusd.dialer;
 
+import io.nexusd.model.Backoff;
 import java.util.random.RandomGenerator;
 
 /**
@@ -7,16 +8,16 @@ import java.util.random.RandomGenerator;
  * grow exponentially up to a maximum, with full jitter, so that the nodes do not dial a returning one at the same moments. Immutable
  * except for the generator.
  */
-final class Backoff {
+final class DialSchedule {
     private final int retryCount;
     private final int intervalMs;
-    private final int maxIntervalMs;
+    private final Backoff backoff;
     private final RandomGenerator random;
 
-    Backoff(int retryCount, int intervalMs, int maxIntervalMs, RandomGenerator random) {
+    DialSchedule(int retryCount, int intervalMs, int maxIntervalMs, RandomGenerator random) {
         this.retryCount = retryCount;
         this.intervalMs = intervalMs;
-        this.maxIntervalMs = maxIntervalMs;
+        this.backoff = new Backoff(intervalMs, maxIntervalMs);
         this.random = random;
     }
 
@@ -45,8 +46,6 @@ final class Backoff {
 
     /** The longest wait after this number of failures. */
     long ceilingMs(int failures) {
-        // Shifts beyond 20 would overflow and are far above any maximum.
-        int doublings = Math.min(20, Math.max(0, failures - retryCount) + 1);
-        return Math.min(maxIntervalMs, (long) intervalMs << doublings);
+        return backoff.ceilingMs(Math.max(0, failures - retryCount) + 1);
     }
 }

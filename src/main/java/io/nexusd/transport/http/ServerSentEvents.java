@@ -1,0 +1,44 @@
+package io.nexusd.transport.http;
+
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
+
+/** Writes the headers and the events of a response that a browser's {@code EventSource} reads. */
+public final class ServerSentEvents {
+    public static final String MEDIA_TYPE = "text/event-stream";
+
+    /** A comment, which clients ignore. */
+    public static final String COMMENT = ":\n\n";
+
+    private ServerSentEvents() {}
+
+    /** Sets the headers of the response, before its first event. */
+    public static void begin(HttpServerRequest request) {
+        request.response()
+                .putHeader("content-type", MEDIA_TYPE)
+                .putHeader("cache-control", "no-store")
+                // Some proxies collect responses otherwise.
+                .putHeader("x-accel-buffering", "no");
+        if (request.version() != HttpVersion.HTTP_1_0) {
+            request.response().setChunked(true);
+        }
+    }
+
+    /**
+     * Appends an event, and returns the buffer.
+     *
+     * @param type empty for the type {@code message}
+     * @param id empty for none
+     * @param data one line
+     */
+    public static Buffer append(String type, String id, String data, Buffer bytes) {
+        if (!type.isEmpty()) {
+            bytes.appendString("event: ").appendString(type).appendString("\n");
+        }
+        if (!id.isEmpty()) {
+            bytes.appendString("id: ").appendString(id).appendString("\n");
+        }
+        return bytes.appendString("data: ").appendString(data).appendString("\n\n");
+    }
+}
