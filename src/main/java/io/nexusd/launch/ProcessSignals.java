@@ -1,10 +1,10 @@
 package io.nexusd.launch;
 
+import io.nexusd.model.Signals;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.LoggerFactory;
-import sun.misc.Signal;
 
 /** The signals that stop and reload a process. */
 public final class ProcessSignals {
@@ -38,14 +38,14 @@ public final class ProcessSignals {
             exitWithin(started.drainTimeoutMs());
             started.stop().onComplete(stopped -> Main.exit(0));
         });
-        Signal.handle(new Signal("HUP"), signal -> running.future().onSuccess(Running::reload));
+        Signals.handle("HUP", () -> running.future().onSuccess(Running::reload));
     }
 
     /** Sets the action for the first SIGTERM or SIGINT; a second one ends the process at once. */
     static void onStop(Runnable action) {
         AtomicBoolean stopping = new AtomicBoolean();
         for (String name : new String[] {"TERM", "INT"}) {
-            Signal.handle(new Signal(name), signal -> {
+            Signals.handle(name, () -> {
                 if (!stopping.compareAndSet(false, true)) {
                     Runtime.getRuntime().halt(KILLED_BY_SECOND_SIGNAL);
                 }

@@ -6,6 +6,7 @@ import io.nexusd.cli.command.Commands;
 import io.nexusd.cli.command.Help;
 import io.nexusd.cli.render.Output;
 import io.nexusd.cli.render.Screen;
+import io.nexusd.model.Signals;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
-import sun.misc.Signal;
 
 /**
  * The command line client. It runs the command in its arguments; without one it reads commands from a prompt if it has a terminal,
@@ -43,7 +43,7 @@ public final class Cli {
             if (needsPrompt(commands, args)) {
                 return prompt(context, commands, args, screen);
             }
-            Signal.handle(new Signal("INT"), signal -> {
+            Signals.handle("INT", () -> {
                 if (!context.interrupt()) {
                     Runtime.getRuntime().halt(INTERRUPTED);
                 }
