@@ -56,8 +56,7 @@ record Profile(Map<String, String> values) {
             // The message of the parser quotes the line, which may have a secret.
             throw new CliException(
                     CliException.USAGE,
-                    file + " is not valid YAML in line " + e.line()
-                            + "; write entries such as 'ca: /path/ca.crt'");
+                    file + " is not valid YAML in line " + e.line() + "; write entries such as 'ca: /path/ca.crt'");
         } catch (IOException e) {
             throw new CliException(CliException.USAGE, file + " cannot be read: " + e.getMessage());
         }

@@ -193,11 +193,12 @@ public final class ConfigVerticle extends VerticleBase {
         if (stopped || lastReload.successful()) {
             return;
         }
-        stores.latest().ifPresent(content -> evaluate(content).onSuccess(evaluated -> {
-            if (!stopped && evaluated.config().isPresent()) {
-                record(apply(evaluated));
-            }
-        }));
+        stores.latest()
+                .ifPresent(content -> evaluate(content).onSuccess(evaluated -> {
+                    if (!stopped && evaluated.config().isPresent()) {
+                        record(apply(evaluated));
+                    }
+                }));
     }
 
     /**

@@ -31,9 +31,11 @@ public final class Signals {
                     .invoke(
                             null,
                             signal.getConstructor(String.class).newInstance(name),
-                            Proxy.newProxyInstance(Signals.class.getClassLoader(), new Class<?>[] {handlerType}, handler));
+                            Proxy.newProxyInstance(
+                                    Signals.class.getClassLoader(), new Class<?>[] {handlerType}, handler));
         } catch (InvocationTargetException e) {
-            throw new IllegalArgumentException("SIG" + name + " cannot be handled; start the JVM without -Xrs", e.getCause());
+            throw new IllegalArgumentException(
+                    "SIG" + name + " cannot be handled; start the JVM without -Xrs", e.getCause());
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("signals cannot be handled; use a JVM with the module jdk.unsupported", e);
         }

@@ -54,7 +54,8 @@ public final class YamlText {
         options.setAllowRecursiveKeys(false);
         StreamReader reader = new StreamReader(text);
         try {
-            return Optional.ofNullable(new Composer(new ParserImpl(reader, options), new Resolver(), options).getSingleNode());
+            return Optional.ofNullable(
+                    new Composer(new ParserImpl(reader, options), new Resolver(), options).getSingleNode());
         } catch (MarkedYAMLException e) {
             String problem = e.getProblem() == null ? e.getContext() : e.getProblem();
             Mark mark = e.getProblemMark();

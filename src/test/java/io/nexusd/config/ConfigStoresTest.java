@@ -20,7 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 class ConfigStoresTest {
     @Test
     void shouldCarryTheContentOfEverySourceUnchanged(@TempDir Path dir) throws Exception {
-        write(dir, "nexusd.yaml", "# \u00fc \ud83d\ude00\r\ncluster.id: 12:30\nacl.file: acl.txt\nauth.tokens: missing\n");
+        write(
+                dir,
+                "nexusd.yaml",
+                "# \u00fc \ud83d\ude00\r\ncluster.id: 12:30\nacl.file: acl.txt\nauth.tokens: missing\n");
         write(dir, "NEXUSD_NODE_NAME", "00123\n");
         write(dir, "acl.txt", "rules: []\n");
         write(dir, "other.yaml", "");

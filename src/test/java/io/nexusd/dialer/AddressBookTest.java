@@ -17,7 +17,8 @@ class AddressBookTest {
     private static final Endpoint B = new Endpoint("b", 5671);
     private static final NodeId NODE = new NodeId("node");
 
-    private final AddressBook book = new AddressBook(new DialSchedule(3, 1_000, 60_000, new SplittableRandom(1)), 60_000);
+    private final AddressBook book =
+            new AddressBook(new DialSchedule(3, 1_000, 60_000, new SplittableRandom(1)), 60_000);
     private final Set<NodeId> linked = new HashSet<>();
 
     private List<Candidate> due(long nowMonoMs) {

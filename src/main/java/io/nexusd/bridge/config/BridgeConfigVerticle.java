@@ -64,7 +64,8 @@ public final class BridgeConfigVerticle extends VerticleBase {
 
     /** Reads the files again without waiting for the next scan. Called by any thread. */
     public void reload() {
-        context.runOnContext(now -> stores.retrieve().onSuccess(this::evaluate).onFailure(e -> LOG.error("config could not be read", e)));
+        context.runOnContext(now ->
+                stores.retrieve().onSuccess(this::evaluate).onFailure(e -> LOG.error("config could not be read", e)));
     }
 
     @Override

@@ -59,7 +59,9 @@ public final class ConfigStores {
 
     /** The content that was retrieved last; empty before the first scan. */
     public Optional<StoreContent> latest() {
-        return Optional.of(retriever.getCachedConfig()).filter(json -> !json.isEmpty()).map(StoreContent::of);
+        return Optional.of(retriever.getCachedConfig())
+                .filter(json -> !json.isEmpty())
+                .map(StoreContent::of);
     }
 
     public Future<Void> close() {

@@ -30,7 +30,12 @@ public record StoreContent(Map<String, String> environment, Snapshot files) {
     /** The YAML file, and the reasons why a location could not be read. */
     static JsonObject fileOf(Snapshot files) {
         return JsonObject.of("location", files.location(), "yaml", texts(files.yaml()))
-                .put("problems", array(files.problems(), problem -> JsonArray.of(problem.key(), problem.value(), problem.source(), problem.rule())));
+                .put(
+                        "problems",
+                        array(
+                                files.problems(),
+                                problem -> JsonArray.of(
+                                        problem.key(), problem.value(), problem.source(), problem.rule())));
     }
 
     /** The files of a directory that have one value each. */
@@ -41,7 +46,9 @@ public record StoreContent(Map<String, String> environment, Snapshot files) {
     /** The files that keys name. */
     static JsonObject credentialsOf(Snapshot files) {
         JsonObject named = new JsonObject();
-        files.named().forEach((path, file) -> named.put(path, JsonArray.of(file.text(), file.problem(), file.isReadableByOthers())));
+        files.named()
+                .forEach((path, file) ->
+                        named.put(path, JsonArray.of(file.text(), file.problem(), file.isReadableByOthers())));
         return named;
     }
 
@@ -52,7 +59,9 @@ public record StoreContent(Map<String, String> environment, Snapshot files) {
     /** Reads what a retriever has merged from the stores. */
     static StoreContent of(JsonObject retrieved) {
         Map<String, String> environment = new HashMap<>();
-        retrieved.getJsonObject(ENVIRONMENT).forEach(variable -> environment.put(variable.getKey(), (String) variable.getValue()));
+        retrieved
+                .getJsonObject(ENVIRONMENT)
+                .forEach(variable -> environment.put(variable.getKey(), (String) variable.getValue()));
         Map<String, NamedFile> named = new HashMap<>();
         JsonObject credentials = retrieved.getJsonObject(CREDENTIALS);
         for (String path : credentials.fieldNames()) {
@@ -66,7 +75,10 @@ public record StoreContent(Map<String, String> environment, Snapshot files) {
                         file.getString("location"),
                         textFiles(file.getJsonArray("yaml")),
                         textFiles(retrieved.getJsonObject(DIRECTORY).getJsonArray("values")),
-                        list(file.getJsonArray("problems"), row -> new Problem(row.getString(0), row.getString(1), row.getString(2), row.getString(3))),
+                        list(
+                                file.getJsonArray("problems"),
+                                row -> new Problem(
+                                        row.getString(0), row.getString(1), row.getString(2), row.getString(3))),
                         named));
     }
 

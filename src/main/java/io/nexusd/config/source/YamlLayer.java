@@ -67,7 +67,8 @@ final class YamlLayer {
             }
         } catch (YamlText.Invalid e) {
             String place = e.isLocated() ? source + " line " + e.line() : source;
-            problems.add(new Problem("configuration", "", place, "is not valid YAML: " + SafeValue.plain(e.getMessage())));
+            problems.add(
+                    new Problem("configuration", "", place, "is not valid YAML: " + SafeValue.plain(e.getMessage())));
         }
     }
 

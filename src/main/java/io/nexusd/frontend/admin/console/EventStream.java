@@ -83,8 +83,7 @@ final class EventStream {
         if (!begun) {
             begun = true;
             ServerSentEvents.begin(request);
-            response.closeHandler(v -> closed())
-                    .exceptionHandler(e -> closed());
+            response.closeHandler(v -> closed()).exceptionHandler(e -> closed());
         }
         response.write(bytes);
     }
