@@ -57,7 +57,7 @@ public final class ClientCall {
             request.response()
                     .onSuccess(call::respond)
                     .onFailure(e -> call.ended(GrpcStatus.UNAVAILABLE, String.valueOf(e.getMessage())));
-            request.sendHead();
+            request.writeHead();
             return call;
         });
     }
