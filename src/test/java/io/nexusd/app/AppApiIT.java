@@ -55,7 +55,11 @@ class AppApiIT {
 
     @BeforeAll
     static void start() {
-        daemon = TestDaemon.onLoopback("app-api").start().awaitReady();
+        // By default a full collection leaves up to 5% of the heap as dead space, which would count as a leak.
+        daemon = TestDaemon.onLoopback("app-api")
+                .javaOptions("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:MarkSweepDeadRatio=0")
+                .start()
+                .awaitReady();
         client = daemon.client();
     }
 
