@@ -67,7 +67,7 @@ export interface Disconnection {
   readonly reason: Error;
 }
 
-/** The events of a client. A first `disconnect` without a listener becomes a warning of the process. */
+/** The events of a client. Without a listener for `disconnect`, an outage that is not short causes one warning of the process. */
 export interface ClientEvents {
   connect: [string];
   disconnect: [Disconnection];
@@ -87,7 +87,6 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
   /** While it is closing, running handlers may still publish. */
   #closed: Promise<void> | undefined;
   #isClosed = false;
-  #isWarned = false;
 
   /** Creates a client of one daemon, or of several in a list. */
   constructor(target: string | ClientOptions) {
@@ -107,8 +106,8 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
       },
       this.#credentials,
       {
-        onConnected: (address) => this.#onConnected(address),
-        onDisconnected: (address, reason) => this.#onDisconnected(address, reason),
+        onConnected: (address) => this.emit('connect', address),
+        onDisconnected: (address, reason, isNotable) => this.#onDisconnected(address, reason, isNotable),
       },
     );
     this.#publisher = new Publisher(this.#connector, {
@@ -289,18 +288,12 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
     });
   }
 
-  #onConnected(address: string): void {
-    this.#isWarned = false;
-    this.emit('connect', address);
-  }
-
-  #onDisconnected(address: string, reason: Error): void {
-    const text = `no connection to the daemon at ${address}, trying again: ${reason.message}`;
-    if (this.#isWarned) {
-      this.emit('disconnect', { address, reason });
-    } else {
-      this.#isWarned = true;
+  #onDisconnected(address: string, reason: Error, isNotable: boolean): void {
+    if (isNotable) {
+      const text = `no connection to the daemon at ${address}, trying again: ${reason.message}`;
       emitOrWarn(this, 'disconnect', { address, reason }, text);
+    } else {
+      this.emit('disconnect', { address, reason });
     }
   }
 }

@@ -7,8 +7,12 @@ import { Link } from './link.js';
 /** Is notified of connections. */
 export interface ConnectionListener {
   onConnected(address: string): void;
-  onDisconnected(address: string, reason: Error): void;
+  /** `isNotable` is true at most once for each outage. */
+  onDisconnected(address: string, reason: Error, isNotable: boolean): void;
 }
+
+/** A shorter outage is the ordinary effect of a rollout. */
+const QUIET_OUTAGE_MS = 2000;
 
 export interface ConnectorOptions {
   readonly addresses: readonly string[];
@@ -27,10 +31,12 @@ export class Connector {
   #lastFailure = '';
   #failures = 0;
   #firstFailureMs = 0;
+  #wasServed = false;
+  #isNoted = false;
 
   constructor(
     private readonly options: ConnectorOptions,
-    private readonly credentials: Credentials,
+    readonly credentials: Credentials,
     private readonly listener: ConnectionListener,
   ) {}
 
@@ -58,6 +64,8 @@ export class Connector {
   confirm(link: Link): void {
     if (link === this.#established) {
       this.#failures = 0;
+      this.#wasServed = true;
+      this.#isNoted = false;
     }
   }
 
@@ -122,7 +130,9 @@ export class Connector {
       this.#firstFailureMs = performance.now();
     }
     if (!this.#aborted.signal.aborted) {
-      this.listener.onDisconnected(address, reason);
+      const isNotable = !this.#isNoted && (!this.#wasServed || performance.now() - this.#firstFailureMs >= QUIET_OUTAGE_MS);
+      this.#isNoted ||= isNotable;
+      this.listener.onDisconnected(address, reason, isNotable);
     }
   }
 }

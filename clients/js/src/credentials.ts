@@ -50,10 +50,15 @@ export class Credentials {
     return grpcCredentials.createSsl(joined(ca), joined(key), joined(chain));
   }
 
-  /** Returns the metadata of a new call. A token file is small, and calls are few, so it is read each time. */
+  /** A token file is small, and calls are few, so it is read each time. */
+  async token(): Promise<string | undefined> {
+    return (this.#tokenFile === undefined ? this.#token : await readText('tokenFile', this.#tokenFile))?.trim();
+  }
+
+  /** Returns the metadata of a new call. */
   async ofCall(): Promise<Metadata> {
     const metadata = new Metadata();
-    const token = (this.#tokenFile === undefined ? this.#token : await readText('tokenFile', this.#tokenFile))?.trim();
+    const token = await this.token();
     if (token !== undefined) {
       // The error of the gRPC library would quote the token.
       const position = token.search(/[^ -~]/);

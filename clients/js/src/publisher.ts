@@ -15,6 +15,7 @@ import { type Exchange, publish as publishOne, publishBatches, sidecar } from '.
 const WINDOW = 4;
 
 const EXPIRY_CHECK_MS = 100;
+const TOKEN_CHECK_MS = 1000;
 
 type BatchStream = Exchange<sidecar.IPublishBatch, sidecar.PublishBatchResponse>;
 
@@ -32,6 +33,8 @@ export class Publisher {
   #stream: BatchStream | undefined;
   /** Whether the daemon has answered on the stream, so it did not refuse it as a whole. */
   #isConfirmed = false;
+  /** The token of the stream, and whether its file has another one by now. */
+  #token = { value: undefined as string | undefined, checkedMs: 0, isReplaced: false };
   #isOpening = false;
   #isScheduled = false;
   #isClosed = false;
@@ -122,8 +125,26 @@ export class Publisher {
     }
   }
 
+  /** Ends the stream in order before the daemon revokes its token, and cuts it off. */
+  #watchToken(): void {
+    const { credentials } = this.connector;
+    const token = this.#token;
+    if (token.isReplaced && this.#sent.length === 0) {
+      this.#stream?.end();
+      this.#stream = undefined;
+    } else if (credentials.canChange && performance.now() - token.checkedMs > TOKEN_CHECK_MS) {
+      token.checkedMs = performance.now();
+      // A file that cannot be read is reported by the next call.
+      credentials.token().then(
+        (value) => (token.isReplaced ||= value !== token.value),
+        () => {},
+      );
+    }
+  }
+
   #send(): void {
     this.#watchExpiry();
+    this.#watchToken();
     const link = this.#link;
     if (this.#stream === undefined || link === undefined) {
       if (this.#outbox.hasWaiting && !this.#isOpening) {
@@ -132,7 +153,7 @@ export class Publisher {
       }
       return;
     }
-    while (this.#outbox.hasWaiting && this.#mayBeSent()) {
+    while (this.#outbox.hasWaiting && this.#mayBeSent() && !this.#token.isReplaced) {
       const taken = this.#outbox.take();
       const batch = taken.filter((publish) => !awaitsDelivery(publish));
       taken.filter(awaitsDelivery).forEach((publish) => void this.#sendAlone(link, publish));
@@ -181,12 +202,14 @@ export class Publisher {
   }
 
   async #openOn(link: Link): Promise<void> {
+    const token = await this.connector.credentials.token();
     const stream = await link.call(publishBatches);
     if (this.#isClosed) {
       stream.end();
       return;
     }
     this.#isConfirmed = false;
+    this.#token = { value: token, checkedMs: performance.now(), isReplaced: false };
     stream.on('data', (response: sidecar.PublishBatchResponse) => this.#onAnswered(link, response));
     stream.on('status', (ended: StatusObject) => this.#onEnded(link, stream, ended));
     this.#stream = stream;

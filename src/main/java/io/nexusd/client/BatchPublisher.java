@@ -8,6 +8,7 @@ import io.nexusd.transport.grpc.StatusTexts;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -47,6 +48,10 @@ final class BatchPublisher implements Link.CallHandler {
     private Link link;
     /** Null while there is no stream. */
     private ClientCall stream;
+
+    private Optional<String> streamToken = Optional.empty();
+    /** Whether the daemon has answered on the stream, so that it did not refuse it as a whole. */
+    private boolean served;
 
     BatchPublisher(ClientLoop loop, Connections connections, Outbox outbox, ClientCounters counters, boolean resends) {
         this.loop = loop;
@@ -103,8 +108,9 @@ final class BatchPublisher implements Link.CallHandler {
             open();
             return;
         }
-        if (link.isLeaving()) {
-            // The next connection begins when this one has answered everything, which keeps the order.
+        // A daemon that revokes the previous token would cut the stream off.
+        if (link.isLeaving() || !link.token().equals(streamToken)) {
+            // The next stream begins when this one has answered everything, which keeps the order.
             if (unanswered.isEmpty() && calls == 0) {
                 stream.cancel();
             }
@@ -166,6 +172,8 @@ final class BatchPublisher implements Link.CallHandler {
             opening = true;
             connections.whenConnected(connected -> {
                 link = connected;
+                streamToken = link.token();
+                served = false;
                 link.open("PublishBatchStream", this);
             });
         }
@@ -182,6 +190,7 @@ final class BatchPublisher implements Link.CallHandler {
 
     @Override
     public void onMessages(List<MessageSlice> messages) {
+        served = true;
         for (MessageSlice message : messages) {
             OutgoingBatch batch = unanswered.poll();
             if (batch != null) {
@@ -205,7 +214,8 @@ final class BatchPublisher implements Link.CallHandler {
         unanswered.clear();
         unansweredMessages = 0;
         unansweredBytes = 0;
-        settle(sent, status, text);
+        // Whatever ends a stream that was served, its unanswered messages may be published.
+        settle(sent, served ? GrpcStatus.UNAVAILABLE : status, text);
         wake();
     }
 

@@ -32,6 +32,9 @@ final class Connections implements Link.Owner {
 
     private static final long CLOSE_WITHIN_MS = 1000;
 
+    /** A shorter outage is the ordinary effect of a rollout, and causes no warning. */
+    private static final long QUIET_OUTAGE_MS = 2000;
+
     private final ClientLoop loop;
     private final ClientSettings settings;
     private final ClientCounters counters;
@@ -204,8 +207,7 @@ final class Connections implements Link.Owner {
         counters.connected();
         link.windowBytes(windowBytes);
         if (lossLogged) {
-            LOG.info("connected to the daemon address={}", link.daemon());
-            lossLogged = false;
+            loop.runAfter(Link.MIN_USEFUL_MS, () -> logRecovery(link));
         }
         change(new ConnectionState(Phase.CONNECTED, link.daemon().toString(), ""));
         for (int i = waiting.size(); i > 0 && current != null; i--) {
@@ -213,8 +215,16 @@ final class Connections implements Link.Owner {
         }
     }
 
+    /** Not at once, since a draining daemon accepts connections too. */
+    private void logRecovery(Link link) {
+        if (link == current && lossLogged) {
+            LOG.info("connected to the daemon address={}", link.daemon());
+            lossLogged = false;
+        }
+    }
+
     private void disconnected(Endpoint daemon, String reason) {
-        if (!closed && !lossLogged) {
+        if (!closed && !lossLogged && (!isUsed || MonotonicClock.nowMs() - lostMs >= QUIET_OUTAGE_MS)) {
             LOG.warn("no connection to the daemon, trying again address={} reason={}", daemon, reason);
             lossLogged = true;
         }

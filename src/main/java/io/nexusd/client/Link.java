@@ -18,8 +18,9 @@ import java.util.function.Consumer;
 
 /** An open connection to a daemon, with its calls. Lives on the event loop of its client. */
 final class Link {
+    static final long MIN_USEFUL_MS = 1000;
+
     private static final int MAX_MESSAGE_BYTES = 512 * 1024 * 1024;
-    private static final long MIN_USEFUL_MS = 1000;
     private static final Buffer PING = Buffer.buffer(new byte[Long.BYTES]);
 
     /** The receiver of the results of one call. */
@@ -54,6 +55,7 @@ final class Link {
     /** Whether the daemon has answered a call or a check. */
     private boolean heard;
 
+    private Optional<String> token = Optional.empty();
     private boolean leaving;
     private boolean closed;
     private String reason = "the connection was closed";
@@ -98,8 +100,13 @@ final class Link {
     }
 
     /** Sets the token of later calls. */
-    void token(Optional<String> token) {
-        Connector.identify(connection, token);
+    void token(Optional<String> fresh) {
+        token = fresh;
+        Connector.identify(connection, fresh);
+    }
+
+    Optional<String> token() {
+        return token;
     }
 
     /** Sets the flow control window of the whole connection. */
