@@ -1,0 +1,221 @@
+"""The client for asyncio. Its connection runs on threads, so leases and pings do not depend on the event loop."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import inspect
+import math
+from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Sequence
+from time import monotonic
+from typing import TYPE_CHECKING
+
+from . import _checks as checks
+from ._consumer import Consumer
+from ._core import Core
+from ._errors import ClosedError, NexusdError
+from ._message import Message, Payload, Receipt, encode
+from ._options import ClientOptions, PublishOptions, RequestOptions, SubscribeOptions
+from ._outbox import Place
+from ._requests import REPLY_TO, send_reply
+from ._waiting import run_async
+
+if TYPE_CHECKING:
+    from typing_extensions import Self, Unpack
+
+# The number of messages after which a task that never had to wait lets the others run.
+_TURN = 512
+
+
+class AsyncClient:
+    """As `Client`, for asyncio. If a call is cancelled, a message that was not sent yet is withdrawn."""
+
+    def __init__(self, addresses: str | Sequence[str] | None = None, **options: Unpack[ClientOptions]) -> None:
+        self._core = Core(addresses, options)
+        self._outbox = self._core.outbox
+        self._enqueued = 0
+
+    async def publish(self, topic: str, payload: Payload, **options: Unpack[PublishOptions]) -> Receipt:
+        """Publishes a message, and returns when the daemon has accepted it."""
+        return await run_async(self._outbox.publish(encode(topic, payload, options)))
+
+    async def enqueue(self, topic: str, payload: Payload, **options: Unpack[PublishOptions]) -> AsyncPendingPublish:
+        """As `publish`, but waits only for room in the outbox. This is the fast way."""
+        element = encode(topic, payload, options)
+        self._enqueued += 1
+        if self._enqueued % _TURN == 0:
+            await asyncio.sleep(0)
+        return AsyncPendingPublish(self._outbox.offer(element) or await run_async(self._outbox.add(element)))
+
+    async def flush(self) -> None:
+        """Waits for the enqueued messages, and raises the first failure among them since the last call."""
+        await run_async(self._outbox.flush())
+
+    async def subscribe(
+        self,
+        filters: str | Sequence[str],
+        handler: Callable[[Message], object] | None = None,
+        **options: Unpack[SubscribeOptions],
+    ) -> AsyncSubscription:
+        """Returns when the daemon knows the subscription. A handler runs in `concurrency` tasks, and is awaited."""
+        if handler is not None:
+            checks.function("the handler", handler)
+        consumer = await run_async(self._core.subscribe(filters, options, handler is not None))
+        if handler is not None:
+            _serve(consumer, handler)
+        return AsyncSubscription(self._core, consumer)
+
+    async def request(
+        self, topic: str, payload: Payload, *, timeout: float | None = None, **options: Unpack[RequestOptions]
+    ) -> Message:
+        """Publishes a request, and returns the first reply."""
+        return await run_async(self._core.request(topic, payload, timeout, options))
+
+    async def respond(
+        self,
+        filters: str | Sequence[str],
+        responder: Callable[[Message], Awaitable[Payload | None] | Payload | None],
+        **options: Unpack[SubscribeOptions],
+    ) -> AsyncSubscription:
+        """Answers requests with what the responder returns. Its exception fails the request."""
+        checks.function("the responder", responder)
+
+        async def answer(request: Message) -> None:
+            if REPLY_TO in request.headers:
+                outcome: Payload | Exception | None
+                try:
+                    result = responder(request)
+                    outcome = await result if isinstance(result, Awaitable) else result
+                except Exception as error:
+                    outcome = error
+                await run_async(send_reply(self._outbox, request, outcome))
+
+        consumer = await run_async(self._core.subscribe(filters, options, True))
+        consumer.drains = True
+        _serve(consumer, answer)
+        return AsyncSubscription(self._core, consumer)
+
+    async def close(self, timeout: float | None = None) -> None:
+        """As `Client.close`. Handlers that exceed the time are cancelled."""
+        await run_async(self._core.close(timeout, always_waits=False))
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *exception: object) -> None:
+        await run_async(self._core.close(None, always_waits=True))
+
+
+class AsyncPendingPublish:
+    """An enqueued message. Awaiting it returns or raises the outcome."""
+
+    __slots__ = ("_place",)
+
+    def __init__(self, place: Place) -> None:
+        self._place = place
+
+    def done(self) -> bool:
+        return self._place[0].is_done
+
+    def __await__(self) -> Generator[object, None, Receipt]:
+        batch, index = self._place
+        yield from run_async(batch.wait(math.inf)).__await__()
+        return batch.receipt(index)
+
+
+class AsyncSubscription:
+    """As `Subscription`, for `async for`."""
+
+    def __init__(self, core: Core, consumer: Consumer) -> None:
+        self._core = core
+        self._consumer = consumer
+
+    @property
+    def id(self) -> str:
+        return self._consumer.feed.id
+
+    async def __aiter__(self) -> AsyncIterator[Message]:
+        """Ends when the subscription is closed. The next step acknowledges a delivery; leaving the loop rejects it."""
+        consumer, inbox = self._consumer, self._consumer.inbox
+        consumer.check_readable()
+        with contextlib.suppress(ClosedError):
+            while message := inbox.poll() or await run_async(inbox.take()):
+                if not consumer.is_acknowledged:
+                    yield message
+                    continue
+                is_done = False
+                consumer.hold(message)
+                try:
+                    yield message
+                    is_done = True
+                finally:
+                    consumer.finish(message, is_done)
+
+    async def receive(self, timeout: float | None = None) -> Message:
+        """Returns the next message, or raises TimeoutError. A delivery needs `ack` or `reject`."""
+        self._consumer.check_readable()
+        checks.options({"timeout": timeout}, {"timeout": checks.limit})
+        message = await run_async(self._consumer.inbox.take(math.inf if timeout is None else monotonic() + timeout))
+        if message is None:
+            raise TimeoutError(f"no message for {self._consumer.inbox.name} within {timeout} s")
+        return message
+
+    async def wait(self) -> None:
+        """Returns when the subscription is closed. Raises the reason if the daemon has ended it."""
+        await run_async(self._consumer.wait())
+
+    async def close(self, timeout: float | None = None) -> None:
+        """Ends the subscription as `AsyncClient.close` does."""
+        await run_async(self._consumer.close(self._core.close_timeout_s(timeout), always_waits=False))
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *exception: object) -> None:
+        await run_async(self._consumer.close(self._core.close_timeout_s(None), always_waits=True))
+
+
+def _serve(consumer: Consumer, handler: Callable[[Message], object]) -> None:
+    loop = asyncio.get_running_loop()
+    consumer.expect_workers()
+    tasks = [loop.create_task(_work(consumer, handler), name="nexusd-handler") for _ in range(consumer.concurrency)]
+    for task in tasks:
+        # Also for a task that is cancelled before its first step.
+        task.add_done_callback(lambda _: consumer.leave_worker())
+
+    def cancel() -> None:
+        # The loop may be closed.
+        with contextlib.suppress(RuntimeError):
+            for task in tasks:
+                loop.call_soon_threadsafe(task.cancel)
+
+    consumer.on_overdue = cancel
+
+
+async def _work(consumer: Consumer, handler: Callable[[Message], object]) -> None:
+    consumer.enter_worker()
+    inbox = consumer.inbox
+    # A failure of the subscription was reported as the event Ended.
+    with contextlib.suppress(NexusdError):
+        while message := inbox.poll() or await run_async(inbox.take()):
+            is_done = False
+            consumer.hold(message)
+            try:
+                result = handler(message)
+                if inspect.iscoroutine(result) or (result is not None and inspect.isawaitable(result)):
+                    await result
+                is_done = True
+            except Exception:
+                consumer.log_failure(message)
+            except asyncio.CancelledError:
+                if _is_cancelled():
+                    raise
+                # The handler has awaited something else that was cancelled.
+                consumer.log_failure(message)
+            finally:
+                consumer.finish(message, is_done)
+
+
+def _is_cancelled() -> bool:
+    """Whether the current task is being cancelled. Python 3.10 cannot tell, so there it is assumed."""
+    return bool(getattr(asyncio.current_task(), "cancelling", lambda: True)())

@@ -1,0 +1,76 @@
+"""Messages that are sent and answered together."""
+
+import bisect
+import threading
+from collections.abc import Sequence
+
+from ._errors import NexusdError, RefusedError, fresh
+from ._message import Receipt
+from ._waiting import Signal, Steps, Wait
+from .generated import sidecar_pb2 as pb
+
+MAX_MESSAGES = 1000
+
+# Every daemon takes a batch of this size. A larger message has a batch of its own.
+MAX_BYTES = 1024 * 1024
+
+# The messages of a batch share its deadline, so it takes them only for this part of the time limit.
+# With a much shorter time, batches would stay too small to keep up with a daemon that answers slowly.
+_OPEN_SHARE = 0.1
+
+
+class Batch:
+    """Guarded by the lock of its outbox."""
+
+    def __init__(self, lock: "threading.RLock", now: float, timeout_s: float) -> None:
+        self.elements: list[bytes] = []
+        self.size = 0
+        self.open_until = now + timeout_s * _OPEN_SHARE
+        self.deadline = now + timeout_s
+        self.is_sent = False
+        self.is_done = False
+        self.awaited: set[int] = set()
+        self._lock = lock
+        self._done = Signal(lock)
+        self._withdrawn: list[int] = []
+        self._outcome: Sequence[pb.PublishResponse] | NexusdError = ()
+
+    def withdraw(self, index: int) -> bool:
+        """Takes a message out if it was not sent. Returns whether that is so."""
+        with self._lock:
+            if self.is_sent:
+                return False
+            if not self.is_done and self.elements[index]:
+                self.elements[index] = b""
+                bisect.insort(self._withdrawn, index)
+            return True
+
+    def settle(self, outcome: Sequence[pb.PublishResponse] | NexusdError) -> list[NexusdError]:
+        """Sets the outcome, and returns the failures for which no caller waits."""
+        count = len(self.elements)
+        self.elements = []
+        self._outcome = outcome
+        self.is_done = True
+        self._done.wake_all()
+        if not isinstance(outcome, NexusdError) and all([response.success for response in outcome]):
+            return []
+        answers = (self._answer(index) for index in range(count) if index not in self.awaited)
+        return [answer for answer in answers if isinstance(answer, NexusdError)]
+
+    def wait(self, deadline: float) -> Steps[bool]:
+        return (yield Wait(self._done, lambda: self.is_done, deadline))
+
+    def receipt(self, index: int) -> Receipt:
+        """Returns or raises the outcome of a message."""
+        answer = self._answer(index)
+        if isinstance(answer, NexusdError):
+            raise fresh(answer)
+        return Receipt(
+            answer.message_id, answer.subscriber_count, answer.subscribers_waiting, answer.subscribers_dropped
+        )
+
+    def _answer(self, index: int) -> pb.PublishResponse | NexusdError:
+        if isinstance(self._outcome, NexusdError):
+            return self._outcome
+        response = self._outcome[index - bisect.bisect_left(self._withdrawn, index)]
+        return response if response.success else RefusedError(response.error_message)

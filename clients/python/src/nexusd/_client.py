@@ -1,0 +1,207 @@
+"""The client whose methods block."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Iterator, Sequence
+from time import monotonic
+from typing import TYPE_CHECKING
+
+from . import _checks as checks
+from ._consumer import Consumer
+from ._core import Core
+from ._errors import ClosedError, NexusdError
+from ._message import Message, Payload, Receipt, encode
+from ._options import ClientOptions, PublishOptions, RequestOptions, SubscribeOptions
+from ._outbox import Place
+from ._requests import REPLY_TO, send_reply
+from ._waiting import run, start_thread
+
+if TYPE_CHECKING:
+    from typing_extensions import Self, Unpack
+
+
+class Client:
+    """The connection of an application to its daemon, for any number of threads.
+
+    It connects when it is first used, and again whenever the connection is lost. An address is `host:port` or
+    `unix:/path`. The default is the variable NEXUSD_ADDRESS, or else `localhost:5672`.
+    """
+
+    def __init__(self, addresses: str | Sequence[str] | None = None, **options: Unpack[ClientOptions]) -> None:
+        self._core = Core(addresses, options)
+        self._outbox = self._core.outbox
+
+    def publish(self, topic: str, payload: Payload, **options: Unpack[PublishOptions]) -> Receipt:
+        """Publishes a message, and returns when the daemon has accepted it."""
+        return run(self._outbox.publish(encode(topic, payload, options)))
+
+    def enqueue(self, topic: str, payload: Payload, **options: Unpack[PublishOptions]) -> PendingPublish:
+        """As `publish`, but waits only for room in the outbox. This is the fast way."""
+        element = encode(topic, payload, options)
+        return PendingPublish(self._outbox.offer(element) or run(self._outbox.add(element)))
+
+    def flush(self) -> None:
+        """Waits for the enqueued messages, and raises the first failure among them since the last call."""
+        run(self._outbox.flush())
+
+    def subscribe(
+        self,
+        filters: str | Sequence[str],
+        handler: Callable[[Message], object] | None = None,
+        **options: Unpack[SubscribeOptions],
+    ) -> Subscription:
+        """Returns when the daemon knows the subscription. A handler runs on `concurrency` threads of its own."""
+        if handler is not None:
+            checks.plain_function("the handler", handler)
+        consumer = run(self._core.subscribe(filters, options, handler is not None))
+        if handler is not None:
+            _serve(consumer, handler)
+        return Subscription(self._core, consumer)
+
+    def request(
+        self, topic: str, payload: Payload, *, timeout: float | None = None, **options: Unpack[RequestOptions]
+    ) -> Message:
+        """Publishes a request, and returns the first reply."""
+        return run(self._core.request(topic, payload, timeout, options))
+
+    def respond(
+        self,
+        filters: str | Sequence[str],
+        responder: Callable[[Message], Payload | None],
+        **options: Unpack[SubscribeOptions],
+    ) -> Subscription:
+        """Answers requests with what the responder returns. Its exception fails the request."""
+        checks.plain_function("the responder", responder)
+
+        def answer(request: Message) -> None:
+            if REPLY_TO in request.headers:
+                outcome: Payload | Exception | None
+                try:
+                    outcome = responder(request)
+                except Exception as error:
+                    outcome = error
+                run(send_reply(self._outbox, request, outcome))
+
+        consumer = run(self._core.subscribe(filters, options, True))
+        consumer.drains = True
+        _serve(consumer, answer)
+        return Subscription(self._core, consumer)
+
+    def close(self, timeout: float | None = None) -> None:
+        """Ends all subscriptions, lets running handlers finish, sends the outbox, and disconnects.
+
+        Called by a handler, or by a loop that has a delivery, it returns at once and completes after that work.
+        """
+        run(self._core.close(timeout, always_waits=False))
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *exception: object) -> None:
+        run(self._core.close(None, always_waits=True))
+
+
+class PendingPublish:
+    """An enqueued message."""
+
+    __slots__ = ("_place",)
+
+    def __init__(self, place: Place) -> None:
+        self._place = place
+
+    def done(self) -> bool:
+        return self._place[0].is_done
+
+    def result(self) -> Receipt:
+        """Waits for the outcome, which comes within the `timeout` of the client, and returns or raises it."""
+        batch, index = self._place
+        run(batch.wait(math.inf))
+        return batch.receipt(index)
+
+
+class Subscription:
+    """Messages for a loop or for `receive`. What the application does not take waits in the daemon."""
+
+    def __init__(self, core: Core, consumer: Consumer) -> None:
+        self._core = core
+        self._consumer = consumer
+
+    @property
+    def id(self) -> str:
+        return self._consumer.feed.id
+
+    def __iter__(self) -> Iterator[Message]:
+        """Ends when the subscription is closed. The next step acknowledges a delivery; leaving the loop rejects it."""
+        consumer = self._consumer
+        consumer.check_readable()
+        for message in _messages(consumer):
+            if not consumer.is_acknowledged:
+                yield message
+                continue
+            is_done = False
+            consumer.hold(message)
+            try:
+                yield message
+                is_done = True
+            finally:
+                consumer.finish(message, is_done)
+
+    def receive(self, timeout: float | None = None) -> Message:
+        """Returns the next message, or raises TimeoutError. A delivery needs `ack` or `reject`."""
+        self._consumer.check_readable()
+        checks.options({"timeout": timeout}, {"timeout": checks.limit})
+        message = run(self._consumer.inbox.take(math.inf if timeout is None else monotonic() + timeout))
+        if message is None:
+            raise TimeoutError(f"no message for {self._consumer.inbox.name} within {timeout} s")
+        return message
+
+    def wait(self) -> None:
+        """Returns when the subscription is closed. Raises the reason if the daemon has ended it."""
+        run(self._consumer.wait())
+
+    def close(self, timeout: float | None = None) -> None:
+        """Ends the subscription as `Client.close` does."""
+        run(self._consumer.close(self._core.close_timeout_s(timeout), always_waits=False))
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *exception: object) -> None:
+        run(self._consumer.close(self._core.close_timeout_s(None), always_waits=True))
+
+
+def _messages(consumer: Consumer) -> Iterator[Message]:
+    inbox = consumer.inbox
+    try:
+        while message := inbox.poll() or run(inbox.take()):
+            yield message
+    except ClosedError:
+        return
+
+
+def _serve(consumer: Consumer, handler: Callable[[Message], object]) -> None:
+    consumer.expect_workers()
+    for _ in range(consumer.concurrency):
+        start_thread("handler", lambda: _work(consumer, handler))
+
+
+def _work(consumer: Consumer, handler: Callable[[Message], object]) -> None:
+    consumer.enter_worker()
+    try:
+        for message in _messages(consumer):
+            is_done = False
+            consumer.hold(message)
+            try:
+                handler(message)
+                is_done = True
+            except BaseException:
+                # Also SystemExit, which would end only this thread.
+                consumer.log_failure(message)
+            finally:
+                consumer.finish(message, is_done)
+    except NexusdError:
+        # It was reported as the event Ended.
+        pass
+    finally:
+        consumer.leave_worker()

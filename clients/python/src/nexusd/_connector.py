@@ -1,0 +1,156 @@
+"""The choice of a daemon."""
+
+import logging
+import os
+import random
+import re
+import threading
+from collections.abc import Callable
+from time import monotonic
+
+from grpc import StatusCode
+
+from . import _checks as checks
+from ._credentials import Credentials
+from ._link import CALL_ERRORS, Link, Status
+from ._waiting import Latch, Signal, start_thread
+
+log = logging.getLogger("nexusd")
+
+_FIRST_BACKOFF_S = 0.1
+_MAX_BACKOFF_S = 5.0
+_OUTAGE_PER_WAIT = 8
+_CHECK_NEED_S = 0.1
+
+# A shorter outage is the ordinary effect of a rollout, and causes no warning.
+_QUIET_OUTAGE_S = 2.0
+
+
+def parse_addresses(given: object) -> list[str]:
+    name = "NEXUSD_ADDRESS" if given is None else "the address"
+    if given is None:
+        given = os.environ.get("NEXUSD_ADDRESS", "").strip() or "localhost:5672"
+    addresses = [part.strip() for item in checks.texts(name, given) for part in item.split(",")]
+    for address in addresses:
+        match = re.fullmatch(r"unix:.+|(?:[^\s:/@\[\]]+|\[[^\s\]]+\]):([0-9]{1,5})", address)
+        if match is None or not 0 < int(match[1] or 1) < 65536:
+            raise ValueError(f"{name} has {address!r}; write host:port or unix:/path, with commas between several")
+    return addresses
+
+
+class Connector:
+    """The connection of a client. While somebody needs one, it dials the addresses in turn."""
+
+    def __init__(self, addresses: list[str], credentials: Credentials, timeout_s: float) -> None:
+        self.credentials = credentials
+        self.is_used = False
+        self._addresses = addresses
+        self._timeout_s = timeout_s
+        self._lock = threading.RLock()
+        self._changed = Signal(self._lock)
+        self._closed = Latch()
+        self._current: Link | None = None
+        self._links: list[Link] = []
+        self._is_dialing = False
+        self._next = 0
+        self._failures = 0
+        self._outage_start = 0.0
+        self._last_failure = ""
+        self._was_served = False
+        self._has_warned = False
+
+    @property
+    def is_connected(self) -> bool:
+        return self._current is not None
+
+    def explain(self) -> str:
+        """Returns why calls make no progress."""
+        with self._lock:
+            if self._current is None and self._failures:
+                return self._last_failure
+            return f"the daemon at {self._addresses[self._next]} does not answer"
+
+    def acquire(self, is_needed: Callable[[], object]) -> Link | None:
+        """Waits for the connection, which the caller has to release. None if it is closed or no longer needed."""
+        self.is_used = True
+        while is_needed() and not self._closed.is_set:
+            with self._lock:
+                if self._current is not None:
+                    return self._current.acquire()
+                if not self._is_dialing:
+                    self._is_dialing = True
+                    start_thread("dial", self._dial)
+            self._changed.block(lambda: not self._is_dialing, monotonic() + _CHECK_NEED_S)
+        return None
+
+    def confirm(self, link: Link) -> None:
+        """Notes that a daemon serves calls. Only this ends the backoff: a stopping one accepts connections too."""
+        with self._lock:
+            if link is self._current:
+                self._failures = 0
+                self._was_served = True
+                if self._has_warned:
+                    self._has_warned = False
+                    log.info("connected to the daemon at %s", link.address)
+
+    def retire(self, link: Link, reason: Status) -> None:
+        """Replaces a connection for new calls. Open ones are not disturbed."""
+        with self._lock:
+            if link is not self._current:
+                return
+            self._current = None
+            self._note_failure(link.address, reason)
+        link.release()
+
+    def close(self) -> None:
+        with self._lock:
+            self._closed.set()
+            self._current = None
+            links, self._links = self._links, []
+        for link in links:
+            link.close()
+
+    def _dial(self) -> None:
+        address = self._addresses[self._next]
+        link = None
+        try:
+            if self._closed.sleep(self._backoff_s()):
+                return
+            link = Link(address, self.credentials)
+            with self._lock:
+                if self._closed.is_set:
+                    return
+                self._links = [*(other for other in self._links if not other.is_closed), link]
+            link.connect(self._timeout_s)
+            with self._lock:
+                if not self._closed.is_set:
+                    self._current, link = link, None
+        except CALL_ERRORS as error:
+            with self._lock:
+                self._note_failure(address, Status.of(error))
+        finally:
+            if link is not None:
+                link.close()
+            with self._lock:
+                self._is_dialing = False
+                self._changed.wake_all()
+
+    def _backoff_s(self) -> float:
+        """Waits only between rounds, and briefly in a short outage: a balancer may have led to a stopping daemon."""
+        rounds, rest = divmod(self._failures, len(self._addresses))
+        if rest or not rounds:
+            return 0
+        by_outage = max(_FIRST_BACKOFF_S, (monotonic() - self._outage_start) / _OUTAGE_PER_WAIT)
+        return random.uniform(0, min(_MAX_BACKOFF_S, by_outage, _FIRST_BACKOFF_S * 2 ** min(rounds - 1, 30)))
+
+    def _note_failure(self, address: str, reason: Status) -> None:
+        text = "the daemon does not answer" if reason.code is StatusCode.DEADLINE_EXCEEDED else reason.text
+        self._last_failure = f"no connection to {address}: {text}"
+        self._next = (self._next + 1) % len(self._addresses)
+        self._failures += 1
+        if self._failures == 1:
+            self._outage_start = monotonic()
+        is_notable = not self._was_served or monotonic() - self._outage_start >= _QUIET_OUTAGE_S
+        if is_notable and not self._has_warned and not self._closed.is_set:
+            self._has_warned = True
+            log.warning("%s; trying again", self._last_failure)

@@ -1,0 +1,154 @@
+"""The life of a subscription in the application: its start, its handlers and its end."""
+
+import logging
+from collections.abc import Callable
+from contextvars import ContextVar
+from time import monotonic
+
+from ._connector import Connector
+from ._deliveries import Deliveries
+from ._errors import ClosedError, UnavailableError, fresh
+from ._feed import Feed
+from ._inbox import Inbox
+from ._message import Message
+from ._options import SubscribeOptions
+from ._waiting import Latch, Signal, Steps, run, start_thread
+from .generated import sidecar_pb2 as pb
+
+log = logging.getLogger("nexusd")
+
+_UNSUBSCRIBE_S = 2.0
+
+# The time for the last calls when handlers have used up the limit.
+LAST_CALL_S = 0.2
+
+# The subscription whose handler is the caller, and the delivery whose loop it is.
+_handling: "ContextVar[Consumer | None]" = ContextVar("nexusd_handling", default=None)
+_stepping: ContextVar[Message | None] = ContextVar("nexusd_stepping", default=None)
+
+
+class Consumer:
+    """What the subscriptions of both clients have in common."""
+
+    def __init__(
+        self,
+        connector: Connector,
+        request: pb.SubscribeRequest,
+        options: SubscribeOptions,
+        on_closed: "Callable[[Consumer], None]",
+    ) -> None:
+        self.filters = tuple(request.topics)
+        self.concurrency = options.get("concurrency") or 1
+        name, on_event = ", ".join(self.filters), options.get("on_event")
+        self._deliveries = Deliveries(name, on_event, request) if options.get("acknowledge") else None
+        self.is_acknowledged = self._deliveries is not None
+        self.inbox = self._deliveries or Inbox(name, on_event)
+        # Whether messages that were received are still handled when it closes. Nobody else would answer requests.
+        self.drains = False
+        self.has_handler = False
+        self.on_overdue: Callable[[], object] = lambda: None
+        self.closed = Latch()
+        self._connector = connector
+        self._interest_s = request.await_interest_ms / 1000
+        self._on_closed = on_closed
+        self._workers = 0
+        self._idle = Signal(self.inbox.lock)
+        self._closing = Latch()
+        self.feed = Feed(connector, request, self.inbox)
+
+    def begin(self, timeout_s: float) -> Steps[None]:
+        """Waits until the daemon knows the subscription. Otherwise, also after a cancellation, it is closed."""
+        has_begun = False
+        try:
+            limit_s = timeout_s + self._interest_s
+            if not (yield from self.feed.begun.wait(monotonic() + limit_s)):
+                reason = self._connector.explain()
+                raise UnavailableError(f"the subscription did not begin within {limit_s:g} s; {reason}")
+            if not self.feed.id:
+                raise fresh(self.feed.failure or ClosedError("the client is closed"))
+            has_begun = True
+        finally:
+            if not has_begun:
+                self.begin_closing(monotonic() + _UNSUBSCRIBE_S)
+
+    def check_readable(self) -> None:
+        if self.has_handler:
+            raise RuntimeError("the handler gets the messages of this subscription; subscribe without one to read them")
+
+    def expect_workers(self) -> None:
+        self.has_handler = True
+        self._workers = self.concurrency
+
+    def enter_worker(self) -> None:
+        _handling.set(self)
+
+    def leave_worker(self) -> None:
+        with self.inbox.lock:
+            self._workers -= 1
+            self._idle.wake_all()
+            is_last = self._workers == 0
+        if is_last:
+            self.begin_closing(monotonic() + _UNSUBSCRIBE_S)
+
+    def hold(self, message: Message) -> None:
+        if self._deliveries is not None:
+            self._deliveries.hold(message)
+            _stepping.set(message)
+
+    def finish(self, message: Message, is_done: bool) -> None:
+        if self._deliveries is not None:
+            self._deliveries.finish(message, is_done)
+
+    def log_failure(self, message: Message) -> None:
+        log.exception("the handler of %r has failed for message %s", message.topic, message.id)
+
+    def waits_for_caller(self) -> bool:
+        """Whether closing waits for the calling code, which therefore cannot wait for it."""
+        if _handling.get() is self:
+            return self._workers > 0
+        step = _stepping.get()
+        return step is not None and self._deliveries is not None and self._deliveries.is_held(step)
+
+    def close(self, timeout_s: float, always_waits: bool) -> Steps[None]:
+        deadline = monotonic() + timeout_s
+        self.begin_closing(deadline)
+        if always_waits or not self.waits_for_caller():
+            yield from self.closed.wait(deadline + 2 * LAST_CALL_S)
+
+    def wait(self) -> Steps[None]:
+        yield from self.feed.ended.wait()
+        if self.has_handler or self._closing.is_set:
+            yield from self.closed.wait()
+        if self.feed.failure is not None:
+            raise fresh(self.feed.failure)
+
+    def begin_closing(self, deadline: float) -> None:
+        if self._closing.set():
+            if self.is_acknowledged or not self.drains:
+                self.inbox.stop(self.feed.failure or ClosedError("the subscription is closed"))
+            start_thread("close", lambda: self._close(deadline))
+
+    def _close(self, deadline: float) -> None:
+        deliveries = self._deliveries
+        if deliveries is None:
+            self.feed.close(self._call_deadline(deadline))
+        is_idle = self._idle.block(lambda: self._workers == 0, deadline)
+        if not is_idle or not (deliveries is None or deliveries.await_held(deadline)):
+            log.warning("a handler for %s was still running at the time limit of close", self.inbox.name)
+            self.on_overdue()
+        self.inbox.stop(ClosedError("the subscription is closed"))
+        if deliveries is not None:
+            # The daemon gives what is not acknowledged at the end of the subscription to others.
+            last_deadline = self._call_deadline(deadline)
+            deliveries.close_reports(last_deadline)
+            self.feed.close(last_deadline)
+        self._on_closed(self)
+        self.closed.set()
+
+    def await_closed(self, deadline: float) -> None:
+        run(self.closed.wait(deadline + 2 * LAST_CALL_S))
+
+    @staticmethod
+    def _call_deadline(deadline: float) -> float:
+        now = monotonic()
+        return min(now + _UNSUBSCRIBE_S, max(deadline, now + LAST_CALL_S))

@@ -1,0 +1,137 @@
+"""The parts of a client, which are the same for threads and for asyncio."""
+
+import atexit
+import os
+import threading
+from time import monotonic
+
+from . import _checks as checks
+from ._connector import Connector, parse_addresses
+from ._consumer import LAST_CALL_S, Consumer
+from ._credentials import Credentials
+from ._errors import ClosedError, fresh
+from ._message import Message, Payload
+from ._options import CLIENT_RULES, ClientOptions, RequestOptions, SubscribeOptions, subscribe_request
+from ._publisher import Publisher
+from ._requests import Requests
+from ._waiting import Latch, Steps, run, start_thread
+
+_FLUSH_S = 5.0
+
+# The longest wait of the first request until all nodes know where its reply goes.
+_REPLY_INTEREST_S = 2.0
+
+_open: "set[Core]" = set()
+
+
+class Core:
+    def __init__(self, addresses: object, options: ClientOptions) -> None:
+        checks.options(options, CLIENT_RULES)
+        self._timeout_s = options.get("timeout") or 30.0
+        close_timeout_s = options.get("close_timeout")
+        self._close_timeout_s = 20.0 if close_timeout_s is None else close_timeout_s
+        self._client_id = options.get("client_id") or ""
+        self._connector = Connector(
+            parse_addresses(addresses), Credentials(options), options.get("connect_timeout") or 5
+        )
+        self._publisher = Publisher(self._connector, options, self._timeout_s)
+        self.outbox = self._publisher.outbox
+        reply_topic = options.get("reply_topic") or "replies"
+        self._requests = Requests(self._connector, self.outbox, reply_topic, self._subscribe_to_replies)
+        self._lock = threading.RLock()
+        self._consumers: set[Consumer] = set()
+        self._closing = Latch()
+        self._closed = Latch()
+        _open.add(self)
+
+    def subscribe(self, filters: object, options: SubscribeOptions, has_handler: bool) -> Steps[Consumer]:
+        request = subscribe_request(filters, options, self._client_id)
+        if (options.get("concurrency") or 1) > 1 and not has_handler and not options.get("acknowledge"):
+            raise ValueError("concurrency has no effect on a loop without acknowledgements; pass a handler")
+        self._check_open()
+        with self._lock:
+            if self._closing.is_set:
+                raise ClosedError("the client is closed")
+            consumer = Consumer(self._connector, request, options, self._forget)
+            self._consumers.add(consumer)
+        yield from consumer.begin(self._timeout_s)
+        return consumer
+
+    def request(self, topic: str, payload: Payload, timeout_s: float | None, options: RequestOptions) -> Steps[Message]:
+        self._check_open()
+        return self._requests.send(topic, payload, self._timeout_s if timeout_s is None else timeout_s, options)
+
+    def close_timeout_s(self, given: float | None) -> float:
+        checks.options({"timeout": given}, {"timeout": checks.limit})
+        return self._close_timeout_s if given is None else given
+
+    def close(self, timeout_s: float | None, always_waits: bool) -> Steps[None]:
+        deadline = monotonic() + self.close_timeout_s(timeout_s)
+        with self._lock:
+            consumers = list(self._consumers)
+            is_first = self._closing.set()
+        if is_first:
+            for consumer in consumers:
+                consumer.begin_closing(deadline)
+            start_thread("close", lambda: self._close(consumers, deadline))
+        waits = always_waits or not any(consumer.waits_for_caller() for consumer in consumers)
+        # The limit of a later call may be shorter than that of the first.
+        if waits and not (yield from self._closed.wait(deadline + 4 * LAST_CALL_S)):
+            self._disconnect()
+
+    def at_exit(self) -> None:
+        """Sends what was enqueued. No thread can be started any more, and the daemon ends the subscriptions."""
+        if self._closing.is_set:
+            self._closed.sleep(self._close_timeout_s)
+        run(self.outbox.answered(monotonic() + _FLUSH_S))
+        self._disconnect()
+
+    def after_fork(self) -> None:
+        if self._connector.is_used or self.outbox.has_waiting:
+            self.outbox.lock = threading.RLock()
+            self.outbox.refusal = ClosedError("the client was in use before a fork; create one in each process")
+            self._closing.is_set = self._closed.is_set = True
+            _open.discard(self)
+
+    def _check_open(self) -> None:
+        if self.outbox.refusal is not None:
+            raise fresh(self.outbox.refusal)
+
+    def _subscribe_to_replies(self, topic: str) -> Consumer:
+        # Not among the others, since handlers still make requests while those are closing.
+        options: SubscribeOptions = {"await_interest": _REPLY_INTEREST_S, "on_event": lambda _: None}
+        return Consumer(self._connector, subscribe_request(topic, options, self._client_id), options, self._forget)
+
+    def _forget(self, consumer: Consumer) -> None:
+        with self._lock:
+            self._consumers.discard(consumer)
+
+    def _close(self, consumers: list[Consumer], deadline: float) -> None:
+        for consumer in consumers:
+            consumer.await_closed(deadline)
+        self.outbox.refusal = ClosedError("the client is closed")
+        self._requests.close(deadline)
+        now = monotonic()
+        run(self.outbox.answered(min(now + _FLUSH_S, max(deadline, now + LAST_CALL_S))))
+        self._disconnect()
+
+    def _disconnect(self) -> None:
+        self._publisher.close()
+        self._connector.close()
+        _open.discard(self)
+        self._closed.set()
+
+
+@atexit.register
+def _at_exit() -> None:
+    for core in list(_open):
+        core.at_exit()
+
+
+def _after_fork() -> None:
+    for core in list(_open):
+        core.after_fork()
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_after_fork)

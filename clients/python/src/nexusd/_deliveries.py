@@ -1,0 +1,264 @@
+"""The inbox of an acknowledged subscription."""
+
+import random
+from collections import OrderedDict
+from collections.abc import Callable, Sequence
+from time import monotonic, sleep
+from typing import cast
+
+from . import _checks as checks
+from ._errors import NexusdError
+from ._events import Event
+from ._inbox import Inbox
+from ._message import Message
+from ._prefetch import Prefetch
+from ._reports import Reports
+from ._waiting import Signal, start_thread
+from .generated import sidecar_pb2 as pb
+
+# The wait after which another member of the group would probably start a delivery earlier.
+_STALE_S = 0.1
+
+# The work after which outcomes are written before the next handler starts, which may keep the interpreter's lock.
+_MAX_UNWRITTEN_S = 0.0005
+
+_REMEMBERED_IDS = 16_384
+
+
+def retry_delay_s(deliveries: int) -> float:
+    """The four waits between five deliveries take at least 1.5 s."""
+    return min(30.0, 0.2 * 2.0 ** min(max(deliveries - 1, 0), 10)) * random.uniform(0.5, 1)
+
+
+class Delivery:
+    """The lease of one message. Its reports go to the stream that has delivered it."""
+
+    __slots__ = ("_owner", "is_held", "is_reported", "raw", "reports", "since")
+
+    def __init__(self, owner: "Deliveries", raw: pb.Message, reports: Reports, now: float) -> None:
+        self._owner = owner
+        self.raw = raw
+        self.reports = reports
+        # Its arrival, and later its start.
+        self.since = now
+        self.is_reported = False
+        # Whether a handler or the step of a loop has it. Otherwise its work ends with its report.
+        self.is_held = False
+
+    def acknowledge(self) -> None:
+        self._owner.report(self, None)
+
+    def reject(self, delay_s: float | None) -> None:
+        self._owner.report(self, retry_delay_s(self.raw.delivery_count) if delay_s is None else delay_s)
+
+    def extend(self, limit_s: float | None) -> None:
+        with self._owner.lock:
+            if not self.is_reported:
+                limit_ms = checks.milliseconds(limit_s)
+                self.reports.send(pb.AckRequest(extended=[self.raw.delivery_id], extension_ms=limit_ms))
+
+
+def _delivery(message: Message) -> Delivery:
+    return cast(Delivery, message._lease)
+
+
+class Deliveries(Inbox):
+    """Decides which deliveries start, which go back to the daemon, and how many it may send."""
+
+    def __init__(self, name: str, on_event: Callable[[Event], object] | None, request: pb.SubscribeRequest) -> None:
+        super().__init__(name, on_event)
+        self._concurrency = request.concurrency
+        self._is_in_group = bool(request.group)
+        self._prefetch = Prefetch()
+        self._running: set[Delivery] = set()
+        self._acknowledged: OrderedDict[str, None] = OrderedDict()
+        self._reports: Reports | None = None
+        # Those of the current stream, and of draining daemons, which still take the outcomes of running handlers.
+        self._open_reports: list[Reports] = []
+        self._has_leases = False
+        self._stated = 0
+        self._unwritten_s = 0.0
+        self._is_stopped = False
+        self._arrived = Signal(self.lock)
+        self._finished = Signal(self.lock)
+        start_thread("leases", self._watch)
+
+    def attach(self, info: pb.SubscriptionInfo) -> Reports:
+        """A stream has begun."""
+        with self.lock:
+            reports = self._reports = Reports(self.lock, info.subscription_id, self._on_written)
+            self._open_reports = [*(other for other in self._open_reports if not other.is_over), reports]
+            self._has_leases = info.leases
+            self._prefetch.restart_at(0)
+            self._state(self._concurrency)
+            return reports
+
+    def detach(self, is_draining: bool) -> None:
+        """The stream has ended. Unstarted deliveries of a daemon without leases stay: they may be the only copy."""
+        with self.lock:
+            if self._reports is not None:
+                if self._has_leases:
+                    self._release(self._waiting(), 0)
+                if not is_draining:
+                    self._reports.close()
+                self._reports = None
+                self._has_leases = False
+
+    def add(self, messages: Sequence[pb.Message], size: int) -> None:
+        """Does not block: the daemon limits the deliveries, and those that are not read cannot be released."""
+        now = monotonic()
+        with self.lock:
+            if (reports := self._reports) is None:
+                return
+            if self._is_stopped:
+                self._state(0, [raw.delivery_id for raw in messages])
+            else:
+                self._items.extend([Message(raw, Delivery(self, raw, reports, now)) for raw in messages])
+                self._available.wake_one()
+                self._arrived.wake_all()
+
+    def poll(self) -> Message | None:
+        while True:
+            with self.lock:
+                if not self._items:
+                    self._on_empty()
+                    return None
+                if self._awaits_write():
+                    return None
+                item = self._items.popleft()
+                if isinstance(item, Message):
+                    if self._start(_delivery(item)):
+                        return item
+                    continue
+            self._pass_on(item)
+
+    def hold(self, message: Message) -> None:
+        """A handler or the step of a loop begins. Closing waits for `finish`."""
+        _delivery(message).is_held = True
+
+    def is_held(self, message: Message) -> bool:
+        return message._lease in self._running and _delivery(message).is_held
+
+    def finish(self, message: Message, is_done: bool) -> None:
+        """Reports the outcome, unless the application has done so."""
+        delivery = _delivery(message)
+        with self.lock:
+            delivery.is_held = False
+            if delivery.is_reported:
+                self._on_finished(delivery)
+            elif is_done:
+                delivery.acknowledge()
+            else:
+                delivery.reject(None)
+
+    def report(self, delivery: Delivery, retry_after_s: float | None) -> None:
+        with self.lock:
+            if delivery.is_reported:
+                return
+            delivery.is_reported = True
+            raw = delivery.raw
+            if retry_after_s is None:
+                delivery.reports.acknowledge(raw.delivery_id)
+                self._acknowledged[raw.message_id] = None
+                if len(self._acknowledged) > _REMEMBERED_IDS:
+                    self._acknowledged.popitem(last=False)
+            else:
+                delay_ms = checks.milliseconds(retry_after_s)
+                delivery.reports.send(pb.AckRequest(rejected=[raw.delivery_id], redelivery_delay_ms=delay_ms))
+            if not delivery.is_held:
+                self._on_finished(delivery)
+
+    def end(self, reason: NexusdError) -> None:
+        """Starts no further delivery."""
+        with self.lock:
+            if not self._is_stopped:
+                self._is_stopped = True
+                self._release(self._waiting(), 0)
+                self._arrived.wake_all()
+            super().end(reason)
+
+    def stop(self, reason: NexusdError) -> None:
+        with self.lock:
+            self.end(reason)
+            super().stop(reason)
+
+    def await_held(self, deadline: float) -> bool:
+        return self._finished.block(lambda: not any(delivery.is_held for delivery in self._running), deadline)
+
+    def close_reports(self, deadline: float) -> None:
+        for reports in self._open_reports:
+            reports.await_answers(deadline)
+            with self.lock:
+                reports.close()
+
+    def _is_ready(self) -> bool:
+        return not self._awaits_write() if self._items else self._end is not None
+
+    def _awaits_write(self) -> bool:
+        return self._unwritten_s >= _MAX_UNWRITTEN_S and self._reports is not None and not self._reports.is_written
+
+    def _on_written(self) -> None:
+        self._unwritten_s = 0
+        if self._items:
+            self._available.wake_one()
+
+    def _start(self, delivery: Delivery) -> bool:
+        if delivery.raw.message_id in self._acknowledged:
+            # The acknowledgement was lost or late.
+            delivery.reports.acknowledge(delivery.raw.delivery_id)
+            return False
+        delivery.since = monotonic()
+        self._running.add(delivery)
+        return True
+
+    def _on_finished(self, delivery: Delivery) -> None:
+        self._running.discard(delivery)
+        if self._is_stopped:
+            self._finished.wake_all()
+            return
+        duration_s = monotonic() - delivery.since
+        self._unwritten_s += duration_s
+        before = self._prefetch.messages
+        self._prefetch.measure(duration_s, len(delivery.raw.payload), self._concurrency)
+        slots = self._stated if self._stated == self._concurrency else self._slots()
+        if slots != self._stated or self._prefetch.messages != before:
+            self._state(slots)
+
+    def _watch(self) -> None:
+        while self._arrived.block(lambda: self._items or self._is_stopped) and not self._is_stopped:
+            sleep(_STALE_S / 4)
+            with self.lock:
+                self._release_stale()
+
+    def _release_stale(self) -> None:
+        if not self._has_leases or not self._items:
+            return
+        # Without a group nobody else can start them, but their time must not run while they wait.
+        if self._is_in_group or (self._prefetch.messages == 0 and self._slots() < self._stated):
+            surplus = self._waiting()[max(0, self._concurrency - len(self._running)) :]
+            if surplus and monotonic() - _delivery(surplus[0]).since >= _STALE_S:
+                self._release(surplus, self._slots())
+
+    def _slots(self) -> int:
+        """The concurrency without the work that the daemon does not see: of an earlier stream, or reported early."""
+        unseen = sum(delivery.is_reported or delivery.reports is not self._reports for delivery in self._running)
+        return max(0, self._concurrency - unseen)
+
+    def _waiting(self) -> list[Message]:
+        return [item for item in self._items if isinstance(item, Message)]
+
+    def _release(self, messages: list[Message], slots: int) -> None:
+        released = {id(message) for message in messages}
+        kept = [item for item in self._items if id(item) not in released]
+        self._items.clear()
+        self._items.extend(kept)
+        self._prefetch.restart_at(0)
+        own = (delivery for delivery in map(_delivery, messages) if delivery.reports is self._reports)
+        self._state(slots, [delivery.raw.delivery_id for delivery in own])
+
+    def _state(self, slots: int, released: Sequence[int] = ()) -> None:
+        """States the limits with the released deliveries in one request, so that these do not come back."""
+        self._stated = 0 if self._is_stopped else slots
+        if self._reports is not None and self._has_leases:
+            prefetch = self._prefetch.messages
+            self._reports.send(pb.AckRequest(concurrency=self._stated, prefetch=prefetch, released=released))

@@ -1,0 +1,48 @@
+"""The reasons for which calls fail. Wrong arguments raise TypeError or ValueError instead."""
+
+import copy
+
+
+class NexusdError(Exception):
+    """A call has failed."""
+
+
+class RefusedError(NexusdError):
+    """The daemon has refused the call. The text names the rule."""
+
+
+class DeniedError(RefusedError):
+    """The daemon does not accept the credentials, or its access rules do not allow the call."""
+
+
+class UnavailableError(NexusdError):
+    """No daemon took the call in time. A message was not sent."""
+
+
+class UnconfirmedError(NexusdError):
+    """The message was sent, and no answer came. It may or may not be published."""
+
+
+class OutboxFullError(NexusdError):
+    """Too many messages wait for an answer. This one was not sent."""
+
+
+class ClosedError(NexusdError):
+    """The client or the subscription is closed. A message was not sent."""
+
+
+class NoRespondersError(NexusdError):
+    """Nobody receives requests on the topic."""
+
+
+class ResponderFailedError(NexusdError):
+    """The responder has raised an exception, or its reply was refused."""
+
+
+class NoReplyError(NexusdError, TimeoutError):
+    """The request was sent, and no reply came in time."""
+
+
+def fresh(error: NexusdError) -> NexusdError:
+    """Returns a copy to raise. A stored exception would collect the frames, and so the payloads, of all its callers."""
+    return copy.copy(error)

@@ -1,0 +1,139 @@
+"""One connection to a daemon, and the ways in which its calls end."""
+
+import threading
+from collections.abc import Iterator
+from typing import NamedTuple, Protocol, cast
+
+import grpc
+from grpc import StatusCode
+
+from ._credentials import Credentials, Metadata
+from ._errors import DeniedError, NexusdError, RefusedError, UnavailableError
+
+_SERVICE = "/nexusd.sidecar.SidecarService/"
+
+_CHANNEL_OPTIONS: list[tuple[str, int | str]] = [
+    # A new connection does not wait for the backoff of an earlier one, and the daemon is not behind a proxy.
+    ("grpc.use_local_subchannel_pool", 1),
+    ("grpc.enable_http_proxy", 0),
+    ("grpc.enable_retries", 0),
+    ("grpc.keepalive_time_ms", 10_000),
+    ("grpc.keepalive_timeout_ms", 10_000),
+    ("grpc.http2.ping_timeout_ms", 10_000),
+    ("grpc.http2.max_pings_without_data", 0),
+    # The daemon limits the size of messages.
+    ("grpc.max_receive_message_length", -1),
+]
+
+_PASSING = (
+    StatusCode.UNAVAILABLE,
+    StatusCode.DEADLINE_EXCEEDED,
+    StatusCode.CANCELLED,
+    StatusCode.INTERNAL,
+    StatusCode.UNKNOWN,
+)
+
+# gRPC raises ValueError for a call on a closed channel, and so do credentials that cannot be read.
+CALL_ERRORS = (grpc.RpcError, ValueError)
+
+
+class Status(NamedTuple):
+    """The end of a call."""
+
+    code: StatusCode
+    text: str = ""
+
+    @staticmethod
+    def of(error: Exception) -> "Status":
+        if isinstance(error, grpc.Call):
+            return Status(error.code(), error.details() or "")
+        return Status(StatusCode.UNAVAILABLE, str(error))
+
+    @property
+    def is_passing(self) -> bool:
+        """Whether the cause is the connection or the state of the daemon, not the request."""
+        return self.code in _PASSING
+
+    @property
+    def is_draining(self) -> bool:
+        return self.code is StatusCode.UNAVAILABLE and "draining" in self.text
+
+    def error(self) -> NexusdError:
+        if self.code in (StatusCode.UNAUTHENTICATED, StatusCode.PERMISSION_DENIED):
+            return DeniedError(str(self))
+        return UnavailableError(str(self)) if self.is_passing else RefusedError(str(self))
+
+    def __str__(self) -> str:
+        return f"{self.text or 'the call has ended'} ({self.code.name})"
+
+
+OK = Status(StatusCode.OK)
+
+
+class Stream(Protocol):
+    """The encoded responses of a call."""
+
+    def __iter__(self) -> Iterator[bytes]: ...
+
+    def cancel(self) -> object: ...
+
+
+class Link:
+    """A connection, which is closed when its last user has released it: a draining daemon still serves open calls."""
+
+    def __init__(self, address: str, credentials: Credentials) -> None:
+        self.address = address
+        self.is_closed = False
+        self._credentials = credentials
+        self._lock = threading.Lock()
+        self._users = 1
+        options = list(_CHANNEL_OPTIONS)
+        if credentials.server_name:
+            options.append(("grpc.ssl_target_name_override", credentials.server_name))
+        if address.startswith("unix:"):
+            options.append(("grpc.default_authority", credentials.server_name or "localhost"))
+        tls = credentials.of_channel()
+        self._channel = (
+            grpc.insecure_channel(address, options) if tls is None else grpc.secure_channel(address, tls, options)
+        )
+
+    def connect(self, timeout_s: float) -> None:
+        """Raises the reason unless the daemon answers. Only a call learns why a channel cannot connect."""
+        try:
+            self._call("/grpc.health.v1.Health/Check", b"", timeout_s)
+        except grpc.RpcError as error:
+            if Status.of(error).is_passing:
+                raise
+
+    def call(self, method: str, request: bytes, timeout_s: float) -> None:
+        self._call(_SERVICE + method, request, timeout_s)
+
+    def read(self, method: str, request: bytes) -> Stream:
+        begin: grpc.UnaryStreamMultiCallable[bytes, bytes] = self._channel.unary_stream(_SERVICE + method)
+        return cast(Stream, begin(request, metadata=self._credentials.of_call()))
+
+    def exchange(self, method: str, requests: Iterator[bytes], metadata: Metadata | None = None) -> Stream:
+        """Begins a call whose requests a thread of gRPC takes from the iterator."""
+        begin: grpc.StreamStreamMultiCallable[bytes, bytes] = self._channel.stream_stream(_SERVICE + method)
+        return cast(Stream, begin(requests, metadata=metadata or self._credentials.of_call()))
+
+    def acquire(self) -> "Link":
+        with self._lock:
+            self._users += 1
+        return self
+
+    def release(self) -> None:
+        with self._lock:
+            self._users -= 1
+            is_unused = self._users == 0
+        if is_unused:
+            self.close()
+
+    def close(self) -> None:
+        """Ends all calls."""
+        self.is_closed = True
+        self._channel.close()
+
+    def _call(self, path: str, request: bytes, timeout_s: float) -> None:
+        call: grpc.UnaryUnaryMultiCallable[bytes, bytes] = self._channel.unary_unary(path)
+        call(request, timeout=timeout_s, metadata=self._credentials.of_call())

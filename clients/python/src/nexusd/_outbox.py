@@ -1,0 +1,199 @@
+"""The messages of a client from their publishing to their outcome."""
+
+import logging
+import math
+import threading
+from collections import deque
+from collections.abc import Callable, Sequence
+from time import monotonic
+
+from ._batch import MAX_BYTES, MAX_MESSAGES, Batch
+from ._errors import ClosedError, NexusdError, OutboxFullError, UnconfirmedError, fresh
+from ._message import Receipt
+from ._options import ClientOptions
+from ._waiting import Signal, Steps, Wait
+from .generated import sidecar_pb2 as pb
+
+log = logging.getLogger("nexusd")
+
+# The number of unanswered batches at which messages wait, and so form larger batches.
+_WINDOW = 4
+
+Place = tuple[Batch, int]
+
+
+class Outbox:
+    """Keeps the order and the limits. Each message gets exactly one outcome."""
+
+    def __init__(self, options: ClientOptions, timeout_s: float, on_first_use: Callable[[], None]) -> None:
+        self.lock = threading.RLock()
+        self.sendable = Signal(self.lock)
+        self.refusal: NexusdError | None = None
+        self.timeout_s = timeout_s
+        self._max_messages = options.get("max_outbox_messages") or 10_000
+        self._max_bytes = options.get("max_outbox_bytes") or 32 * 1024 * 1024
+        self._waits = options.get("when_outbox_full") != "fail"
+        self._on_first_use: Callable[[], None] | None = on_first_use
+        self._room = Signal(self.lock)
+        self._waiting: deque[Batch] = deque()
+        self._sent: deque[Batch] = deque()
+        self._messages = 0
+        self._bytes = 0
+        self._unreported: NexusdError | None = None
+
+    @property
+    def has_waiting(self) -> bool:
+        return bool(self._waiting)
+
+    def offer(self, element: bytes, is_awaited: bool = False) -> Place | None:
+        """Adds an encoded message if there is room."""
+        size = len(element)
+        now = monotonic()
+        with self.lock:
+            if self.refusal is not None:
+                raise fresh(self.refusal)
+            if self._is_full_for(size):
+                return None
+            batch = self._waiting[-1] if self._waiting else None
+            if (
+                batch is None
+                or now > batch.open_until
+                or len(batch.elements) == MAX_MESSAGES
+                or batch.size + size > MAX_BYTES
+            ):
+                batch = self._begin_batch(now)
+            index = len(batch.elements)
+            batch.elements.append(element)
+            batch.size += size
+            if is_awaited:
+                batch.awaited.add(index)
+            self._messages += 1
+            self._bytes += size
+            return batch, index
+
+    def add(self, element: bytes, is_awaited: bool = False, deadline: float = math.inf) -> Steps[Place]:
+        """Adds an encoded message as soon as there is room."""
+        deadline = min(deadline, monotonic() + self.timeout_s)
+        room = Wait(self._room, lambda: self.refusal or not self._is_full_for(len(element)), deadline)
+        while (place := self.offer(element, is_awaited)) is None:
+            if not self._waits or not (yield room):
+                raise OutboxFullError(
+                    f"{self._messages} messages with {self._bytes} bytes wait for an answer; publish more slowly, or"
+                    f" raise max_outbox_messages ({self._max_messages}) or max_outbox_bytes ({self._max_bytes})"
+                )
+        return place
+
+    def publish(self, element: bytes) -> Steps[Receipt]:
+        batch, index = yield from self.add(element, is_awaited=True)
+        try:
+            yield from batch.wait(math.inf)
+        finally:
+            batch.withdraw(index)
+        return batch.receipt(index)
+
+    def answered(self, deadline: float) -> Steps[None]:
+        """Waits for the outcomes of the messages so far."""
+        with self.lock:
+            batches = [*self._sent, *self._waiting]
+        for batch in batches:
+            yield from batch.wait(deadline)
+
+    def flush(self) -> Steps[None]:
+        yield from self.answered(math.inf)
+        with self.lock:
+            failure, self._unreported = self._unreported, None
+        if failure is not None:
+            raise fresh(failure)
+
+    def may_send(self) -> bool:
+        """A large message travels alone, so that it fails alone if the daemon ends the stream because of it."""
+        if not self._waiting or not self._sent:
+            return bool(self._waiting)
+        return len(self._sent) < _WINDOW and max(self._sent[0].size, self._waiting[0].size) <= MAX_BYTES
+
+    def is_large_sent(self) -> bool:
+        return bool(self._sent) and self._sent[0].size > MAX_BYTES
+
+    def take(self) -> bytes:
+        """Returns the next batch, which counts as sent. The caller holds the lock."""
+        batch = self._waiting.popleft()
+        batch.is_sent = True
+        self._sent.append(batch)
+        return b"".join(batch.elements)
+
+    def answer(self, responses: Sequence[pb.PublishResponse]) -> None:
+        with self.lock:
+            if self._sent:
+                self._settle(self._sent.popleft(), responses)
+                if self._waiting:
+                    self.sendable.wake_all()
+
+    def put_back(self, may_be_published: bool) -> None:
+        """Has the sent batches sent again, before the others."""
+        with self.lock:
+            while self._sent:
+                if not (batch := self._sent.pop()).is_done:
+                    batch.is_sent = may_be_published
+                    batch.open_until = -math.inf
+                    self._waiting.appendleft(batch)
+
+    def fail_sent(self, error: NexusdError) -> None:
+        with self.lock:
+            while self._sent:
+                self._settle(self._sent.popleft(), error)
+
+    def fail_waiting(self, error: NexusdError, due_by: float = math.inf) -> None:
+        with self.lock:
+            while self._waiting and self._waiting[0].deadline <= due_by:
+                batch = self._waiting.popleft()
+                self._settle(batch, _unconfirmed(error) if batch.is_sent else error)
+
+    def expire(self, reason: NexusdError) -> float:
+        """Gives up what is overdue, and returns the time until the next message can be."""
+        now = monotonic()
+        with self.lock:
+            # They stay in line for their answers, which come in order.
+            for batch in self._sent:
+                if batch.deadline <= now:
+                    self._settle(batch, UnconfirmedError(f"no answer within {self.timeout_s:g} s; {_MAYBE}"))
+            self.fail_waiting(reason, now)
+            deadlines = (batch.deadline for batch in (*self._sent, *self._waiting) if not batch.is_done)
+            return next(deadlines, now + self.timeout_s) - now
+
+    def close(self) -> None:
+        with self.lock:
+            self.refusal = ClosedError("the client is closed")
+            self.fail_sent(_unconfirmed("the client was closed before the daemon answered"))
+            self.fail_waiting(ClosedError("the client was closed before the message was sent"))
+            self._room.wake_all()
+            self.sendable.wake_all()
+
+    def _is_full_for(self, size: int) -> bool:
+        # A message that is larger than the limit is accepted alone.
+        return self._messages >= self._max_messages or (self._bytes + size > self._max_bytes and self._messages > 0)
+
+    def _begin_batch(self, now: float) -> Batch:
+        if self._on_first_use is not None:
+            self._on_first_use()
+            self._on_first_use = None
+        batch = Batch(self.lock, now, self.timeout_s)
+        self._waiting.append(batch)
+        self.sendable.wake_all()
+        return batch
+
+    def _settle(self, batch: Batch, outcome: Sequence[pb.PublishResponse] | NexusdError) -> None:
+        if batch.is_done:
+            return
+        self._messages -= len(batch.elements)
+        self._bytes -= batch.size
+        self._room.wake_all()
+        if failures := batch.settle(outcome):
+            self._unreported = self._unreported or failures[0]
+            log.warning("%d enqueued messages have failed: %s", len(failures), failures[0])
+
+
+_MAYBE = "the message may have been published"
+
+
+def _unconfirmed(reason: object) -> UnconfirmedError:
+    return UnconfirmedError(f"{reason}; {_MAYBE}")

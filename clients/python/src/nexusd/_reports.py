@@ -1,0 +1,94 @@
+"""The stream on which a worker reports about its deliveries."""
+
+import threading
+from collections.abc import Callable, Iterator
+
+from ._link import CALL_ERRORS, OK, Link, Status
+from ._waiting import Signal, start_thread
+from .generated import sidecar_pb2 as pb
+
+
+class Reports:
+    """The reports about the deliveries of one stream. Callers hold the lock, except for `await_answers`."""
+
+    def __init__(self, lock: "threading.RLock", subscription_id: str, on_written: Callable[[], None]) -> None:
+        self.is_closed = False
+        self.is_over = False
+        self._lock = lock
+        self._subscription_id = subscription_id
+        self._on_written = on_written
+        self._changed = Signal(lock)
+        self._answered = Signal(lock)
+        self._acknowledged: list[int] = []
+        self._requests: list[pb.AckRequest] = []
+        self._is_writing = False
+        self._unanswered = 0
+
+    @property
+    def is_written(self) -> bool:
+        return self.is_closed or not (self._acknowledged or self._requests or self._is_writing)
+
+    def start(self, link: Link, on_broken: Callable[[Status], None]) -> None:
+        """Opens the call at once, since a draining daemon takes no new one when the first report is due."""
+        link.acquire()
+        start_thread("reports", lambda: self._run(link, on_broken))
+
+    def acknowledge(self, delivery_id: int) -> None:
+        if not self.is_closed:
+            self._acknowledged.append(delivery_id)
+            self._changed.wake_all()
+
+    def send(self, request: pb.AckRequest) -> None:
+        if not self.is_closed:
+            self._requests.append(request)
+            self._changed.wake_all()
+
+    def close(self) -> None:
+        """Ends the call after the reports so far."""
+        self.is_closed = True
+        self._changed.wake_all()
+        self._on_written()
+
+    def await_answers(self, deadline: float) -> None:
+        def is_answered() -> bool:
+            return self.is_over or not (self._acknowledged or self._requests or self._unanswered)
+
+        self._answered.block(is_answered, deadline)
+
+    def _run(self, link: Link, on_broken: Callable[[Status], None]) -> None:
+        status = OK
+        try:
+            for _ in link.exchange("AcknowledgeStream", self._encoded()):
+                with self._lock:
+                    self._unanswered -= 1
+                    self._answered.wake_all()
+        except CALL_ERRORS as error:
+            status = Status.of(error)
+        with self._lock:
+            is_broken = not self.is_closed
+            self.is_over = True
+            self.close()
+            self._answered.wake_all()
+        link.release()
+        if is_broken:
+            on_broken(status)
+
+    def _encoded(self) -> Iterator[bytes]:
+        while self._changed.block(lambda: self._acknowledged or self._requests or self.is_closed):
+            with self._lock:
+                requests, self._requests = self._requests, []
+                if self._acknowledged:
+                    # With the next request, so that the daemon does not fill the places of a worker that is stopping.
+                    requests = requests or [pb.AckRequest()]
+                    requests[0].delivery_ids.extend(self._acknowledged)
+                    self._acknowledged = []
+                if self.is_over or not requests:
+                    return
+                self._unanswered += len(requests)
+                self._is_writing = True
+            for request in requests:
+                request.subscription_id = self._subscription_id
+                yield request.SerializeToString()
+            with self._lock:
+                self._is_writing = False
+                self._on_written()

@@ -1,0 +1,174 @@
+"""Requests and their replies."""
+
+import logging
+import threading
+import uuid
+from collections.abc import Callable
+from time import monotonic
+
+from . import _checks as checks
+from ._connector import Connector
+from ._consumer import Consumer
+from ._errors import (
+    ClosedError,
+    NexusdError,
+    NoReplyError,
+    NoRespondersError,
+    RefusedError,
+    ResponderFailedError,
+    UnavailableError,
+    UnconfirmedError,
+    fresh,
+)
+from ._message import Message, Payload, encode
+from ._options import REQUEST_RULES, PublishOptions, RequestOptions
+from ._outbox import Outbox
+from ._waiting import Latch, Steps, run, start_thread
+
+log = logging.getLogger("nexusd")
+
+REPLY_TO = "reply-to"
+_REPLY_ERROR = "reply-error"
+
+# Keeps the reason within the limit for headers.
+_MAX_ERROR_BYTES = 1000
+
+
+class _Call:
+    def __init__(self) -> None:
+        self.outcome: Message | NexusdError | None = None
+        self.ended = Latch()
+
+    def end(self, outcome: Message | NexusdError) -> None:
+        self.outcome = outcome
+        self.ended.set()
+
+
+class Requests:
+    """The requests of a client. All replies come to one topic, to which the first request subscribes."""
+
+    def __init__(
+        self, connector: Connector, outbox: Outbox, reply_topic: str, subscribe: Callable[[str], Consumer]
+    ) -> None:
+        self._connector = connector
+        self._outbox = outbox
+        self._reply_topic = reply_topic
+        self._subscribe = subscribe
+        self._lock = threading.RLock()
+        self._calls: dict[str, _Call] = {}
+        self._topic = ""
+        self._replies: Consumer | None = None
+        self._is_closed = False
+
+    def send(self, topic: str, payload: Payload, timeout_s: float, options: RequestOptions) -> Steps[Message]:
+        checks.limit("timeout", timeout_s)
+        checks.options(options, REQUEST_RULES)
+        deadline = monotonic() + timeout_s
+        call_id, call = str(uuid.uuid4()), _Call()
+        with self._lock:
+            # Not before the first request: an unused client may be copied by a fork.
+            self._topic = self._topic or f"{self._reply_topic}/{uuid.uuid4()}"
+        addressed = PublishOptions(
+            content_type=options.get("content_type"),
+            ttl=options.get("ttl"),
+            headers={**(options.get("headers") or {}), REPLY_TO: self._topic},
+            correlation_id=call_id,
+        )
+        element = encode(topic, payload, addressed)
+        try:
+            replies = self._register(call_id, call)
+            if not (yield from replies.feed.begun.wait(deadline)):
+                raise self._unsent(timeout_s)
+            if not replies.feed.id:
+                raise fresh(replies.feed.failure or ClosedError("the client is closed"))
+            yield from self._publish(topic, element, call, deadline, timeout_s)
+            yield from call.ended.wait(deadline)
+        finally:
+            with self._lock:
+                self._calls.pop(call_id, None)
+        if call.outcome is None:
+            suffix = "" if self._connector.is_connected else f"; {self._connector.explain()}"
+            raise NoReplyError(f"no reply on {topic!r} within {timeout_s:g} s{suffix}")
+        if isinstance(call.outcome, NexusdError):
+            raise fresh(call.outcome)
+        return call.outcome
+
+    def close(self, deadline: float) -> None:
+        with self._lock:
+            self._is_closed = True
+            replies = self._replies
+            self._fail_all(ClosedError("the client was closed before the reply"))
+        if replies is not None:
+            replies.begin_closing(deadline)
+            replies.await_closed(deadline)
+
+    def _register(self, call_id: str, call: _Call) -> Consumer:
+        with self._lock:
+            if self._is_closed:
+                raise ClosedError("the client is closed")
+            if self._replies is None:
+                replies = self._replies = self._subscribe(self._topic)
+                start_thread("replies", lambda: self._listen(replies))
+            self._calls[call_id] = call
+            return self._replies
+
+    def _publish(self, topic: str, element: bytes, call: _Call, deadline: float, timeout_s: float) -> Steps[None]:
+        batch, index = yield from self._outbox.add(element, is_awaited=True, deadline=deadline)
+        try:
+            is_answered = yield from batch.wait(deadline)
+        finally:
+            is_unsent = batch.withdraw(index)
+        if not is_answered and is_unsent:
+            raise self._unsent(timeout_s)
+        if is_answered and not isinstance(call.outcome, Message):
+            try:
+                receipt = batch.receipt(index)
+            except UnconfirmedError:
+                # The reply may still come.
+                return
+            if receipt.receivers + receipt.waiting == 0:
+                raise NoRespondersError(f"nobody receives requests on {topic!r}")
+
+    def _unsent(self, timeout_s: float) -> UnavailableError:
+        return UnavailableError(f"the request was not sent within {timeout_s:g} s; {self._connector.explain()}")
+
+    def _listen(self, replies: Consumer) -> None:
+        try:
+            while reply := run(replies.inbox.take()):
+                with self._lock:
+                    call = self._calls.pop(reply.correlation_id, None)
+                # Without a call, it is late, or the second reply of a topic with several responders.
+                if call is not None:
+                    error = reply.headers.get(_REPLY_ERROR)
+                    call.end(reply if error is None else ResponderFailedError(f"the responder has failed: {error}"))
+        except NexusdError as error:
+            with self._lock:
+                self._replies = None
+                self._fail_all(error)
+
+    def _fail_all(self, error: NexusdError) -> None:
+        while self._calls:
+            self._calls.popitem()[1].end(error)
+
+
+def send_reply(outbox: Outbox, request: Message, outcome: Payload | Exception | None) -> Steps[None]:
+    """Publishes what a responder has returned, or the reason why there is no reply."""
+    topic = request.headers[REPLY_TO]
+    if isinstance(outcome, Exception):
+        log.error("the responder of %r has failed", request.topic, exc_info=outcome)
+        reason = str(outcome) or type(outcome).__name__
+    else:
+        try:
+            payload = b"" if outcome is None else outcome
+            yield from outbox.publish(encode(topic, payload, {"correlation_id": request.correlation_id}))
+            return
+        except (TypeError, ValueError, NexusdError) as error:
+            log.warning("the reply to a request on %r has failed: %s", request.topic, error)
+            if isinstance(error, NexusdError) and not isinstance(error, RefusedError):
+                return
+            reason = f"the reply was refused: {error}"
+    headers = {_REPLY_ERROR: reason.encode(errors="replace")[:_MAX_ERROR_BYTES].decode(errors="ignore")}
+    try:
+        yield from outbox.publish(encode(topic, b"", {"correlation_id": request.correlation_id, "headers": headers}))
+    except NexusdError as error:
+        log.warning("the failure of a request on %r was not published: %s", request.topic, error)

@@ -1,0 +1,164 @@
+"""Waiting for other threads, in a thread or in a coroutine.
+
+An operation that waits is written once, as a generator that yields each `Wait` and is sent whether the condition holds.
+`run` executes it for the blocking client, and `run_async` for asyncio.
+"""
+
+import asyncio
+import contextlib
+import math
+import threading
+from _thread import LockType
+from collections.abc import Callable, Generator, Iterable
+from time import monotonic
+from typing import NamedTuple, TypeVar
+
+T = TypeVar("T")
+
+# Timeouts of the platform have a limit, so a longer wait is repeated.
+_LONGEST_WAIT_S = 3600.0
+
+
+class Signal:
+    """A condition variable for threads and coroutines. Callers of `wake_one` and `wake_all` hold the lock."""
+
+    __slots__ = ("_lock", "_waiters")
+
+    def __init__(self, lock: "threading.RLock") -> None:
+        self._lock = lock
+        self._waiters: dict[LockType | asyncio.Future[None], None] = {}
+
+    def wake_one(self) -> None:
+        if self._waiters:
+            _wake([self._waiters.popitem()[0]])
+
+    def wake_all(self) -> None:
+        if self._waiters:
+            waiters, self._waiters = self._waiters, {}
+            _wake(waiters)
+
+    def block(self, condition: Callable[[], object], deadline: float = math.inf) -> bool:
+        """Returns whether the condition holds by the deadline, which is a time of `monotonic`."""
+        while True:
+            with self._lock:
+                if condition():
+                    return True
+                if (left_s := deadline - monotonic()) <= 0:
+                    return False
+                waiter = threading.Lock()
+                waiter.acquire()
+                self._waiters[waiter] = None
+            is_interrupted = True
+            try:
+                waiter.acquire(timeout=min(left_s, _LONGEST_WAIT_S))
+                is_interrupted = False
+            finally:
+                self._leave(waiter, is_interrupted)
+
+    async def suspend(self, condition: Callable[[], object], deadline: float) -> bool:
+        """As `block`, in a coroutine."""
+        loop = asyncio.get_running_loop()
+        while True:
+            with self._lock:
+                if condition():
+                    return True
+                if (left_s := deadline - monotonic()) <= 0:
+                    return False
+                waiter: asyncio.Future[None] = loop.create_future()
+                self._waiters[waiter] = None
+            timer = None if left_s == math.inf else loop.call_later(left_s, _resolve, [waiter])
+            is_interrupted = True
+            try:
+                await waiter
+                is_interrupted = False
+            finally:
+                if timer is not None:
+                    timer.cancel()
+                self._leave(waiter, is_interrupted)
+
+    def _leave(self, waiter: "LockType | asyncio.Future[None]", is_interrupted: bool) -> None:
+        with self._lock:
+            if waiter in self._waiters:
+                del self._waiters[waiter]
+            elif is_interrupted:
+                # It was woken for something that it will not take.
+                self.wake_one()
+
+
+def _wake(waiters: "Iterable[LockType | asyncio.Future[None]]") -> None:
+    by_loop: dict[asyncio.AbstractEventLoop, list[asyncio.Future[None]]] = {}
+    for waiter in waiters:
+        if isinstance(waiter, LockType):
+            waiter.release()
+        else:
+            by_loop.setdefault(waiter.get_loop(), []).append(waiter)
+    for loop, futures in by_loop.items():
+        # The loop may be closed.
+        with contextlib.suppress(RuntimeError):
+            loop.call_soon_threadsafe(_resolve, futures)
+
+
+def _resolve(futures: "list[asyncio.Future[None]]") -> None:
+    for future in futures:
+        if not future.done():
+            future.set_result(None)
+
+
+class Wait(NamedTuple):
+    signal: Signal
+    condition: Callable[[], object]
+    deadline: float = math.inf
+
+
+Steps = Generator[Wait, bool, T]
+
+
+def run(steps: Steps[T]) -> T:
+    try:
+        wait = next(steps)
+        while True:
+            wait = steps.send(wait.signal.block(wait.condition, wait.deadline))
+    except StopIteration as end:
+        result: T = end.value
+        return result
+    finally:
+        steps.close()
+
+
+async def run_async(steps: Steps[T]) -> T:
+    try:
+        wait = next(steps)
+        while True:
+            wait = steps.send(await wait.signal.suspend(wait.condition, wait.deadline))
+    except StopIteration as end:
+        result: T = end.value
+        return result
+    finally:
+        steps.close()
+
+
+class Latch:
+    """Something that happens once."""
+
+    def __init__(self) -> None:
+        self._lock = threading.RLock()
+        self._signal = Signal(self._lock)
+        self.is_set = False
+
+    def set(self) -> bool:
+        """Returns whether this was the first call."""
+        with self._lock:
+            was_set, self.is_set = self.is_set, True
+            self._signal.wake_all()
+            return not was_set
+
+    def wait(self, deadline: float = math.inf) -> Steps[bool]:
+        return (yield Wait(self._signal, lambda: self.is_set, deadline))
+
+    def sleep(self, seconds: float) -> bool:
+        """Blocks for this time unless it is set. Returns whether it is."""
+        return run(self.wait(monotonic() + seconds))
+
+
+def start_thread(name: str, work: Callable[[], object]) -> None:
+    threading.Thread(target=work, name=f"nexusd-{name}", daemon=True).start()

@@ -1,0 +1,442 @@
+from google.protobuf.internal import containers as _containers
+from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
+from google.protobuf import descriptor as _descriptor
+from google.protobuf import message as _message
+from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Mapping, Optional as _Optional, Union as _Union
+
+ACK_EXPLICIT: AckMode
+ACK_NONE: AckMode
+BACKPRESSURE_BLOCK: Backpressure
+BACKPRESSURE_DEFAULT: Backpressure
+BACKPRESSURE_DROP_NEWEST: Backpressure
+BACKPRESSURE_DROP_OLDEST: Backpressure
+DESCRIPTOR: _descriptor.FileDescriptor
+GAP_RECOVERY_NONE: GapRecoveryMode
+GAP_RECOVERY_REPLAY_BUFFER: GapRecoveryMode
+GAP_RECOVERY_RETAINED_ONLY: GapRecoveryMode
+RECEIPT_DELIVERED: ReceiptOutcome
+RECEIPT_DROPPED: ReceiptOutcome
+RECEIPT_TIMED_OUT: ReceiptOutcome
+RECEIPT_UNREACHABLE: ReceiptOutcome
+WAIT_ACCEPTED: WaitFor
+WAIT_DELIVERED: WaitFor
+
+class AckRequest(_message.Message):
+    __slots__ = ["concurrency", "delivery_ids", "extended", "extension_ms", "prefetch", "redelivery_delay_ms", "rejected", "released", "subscription_id", "up_to"]
+    CONCURRENCY_FIELD_NUMBER: _ClassVar[int]
+    DELIVERY_IDS_FIELD_NUMBER: _ClassVar[int]
+    EXTENDED_FIELD_NUMBER: _ClassVar[int]
+    EXTENSION_MS_FIELD_NUMBER: _ClassVar[int]
+    PREFETCH_FIELD_NUMBER: _ClassVar[int]
+    REDELIVERY_DELAY_MS_FIELD_NUMBER: _ClassVar[int]
+    REJECTED_FIELD_NUMBER: _ClassVar[int]
+    RELEASED_FIELD_NUMBER: _ClassVar[int]
+    SUBSCRIPTION_ID_FIELD_NUMBER: _ClassVar[int]
+    UP_TO_FIELD_NUMBER: _ClassVar[int]
+    concurrency: int
+    delivery_ids: _containers.RepeatedScalarFieldContainer[int]
+    extended: _containers.RepeatedScalarFieldContainer[int]
+    extension_ms: int
+    prefetch: int
+    redelivery_delay_ms: int
+    rejected: _containers.RepeatedScalarFieldContainer[int]
+    released: _containers.RepeatedScalarFieldContainer[int]
+    subscription_id: str
+    up_to: int
+    def __init__(self, subscription_id: _Optional[str] = ..., delivery_ids: _Optional[_Iterable[int]] = ..., up_to: _Optional[int] = ..., rejected: _Optional[_Iterable[int]] = ..., redelivery_delay_ms: _Optional[int] = ..., released: _Optional[_Iterable[int]] = ..., extended: _Optional[_Iterable[int]] = ..., extension_ms: _Optional[int] = ..., concurrency: _Optional[int] = ..., prefetch: _Optional[int] = ...) -> None: ...
+
+class AckResponse(_message.Message):
+    __slots__ = ["accepted", "unknown"]
+    ACCEPTED_FIELD_NUMBER: _ClassVar[int]
+    UNKNOWN_FIELD_NUMBER: _ClassVar[int]
+    accepted: int
+    unknown: int
+    def __init__(self, accepted: _Optional[int] = ..., unknown: _Optional[int] = ...) -> None: ...
+
+class BackpressureWarning(_message.Message):
+    __slots__ = ["messages_dropped", "messages_expired", "oldest_message_age_ms", "queue_depth", "queue_limit", "reason"]
+    MESSAGES_DROPPED_FIELD_NUMBER: _ClassVar[int]
+    MESSAGES_EXPIRED_FIELD_NUMBER: _ClassVar[int]
+    OLDEST_MESSAGE_AGE_MS_FIELD_NUMBER: _ClassVar[int]
+    QUEUE_DEPTH_FIELD_NUMBER: _ClassVar[int]
+    QUEUE_LIMIT_FIELD_NUMBER: _ClassVar[int]
+    REASON_FIELD_NUMBER: _ClassVar[int]
+    messages_dropped: int
+    messages_expired: int
+    oldest_message_age_ms: int
+    queue_depth: int
+    queue_limit: int
+    reason: str
+    def __init__(self, messages_dropped: _Optional[int] = ..., queue_depth: _Optional[int] = ..., queue_limit: _Optional[int] = ..., reason: _Optional[str] = ..., messages_expired: _Optional[int] = ..., oldest_message_age_ms: _Optional[int] = ...) -> None: ...
+
+class Gap(_message.Message):
+    __slots__ = ["reason"]
+    REASON_FIELD_NUMBER: _ClassVar[int]
+    reason: str
+    def __init__(self, reason: _Optional[str] = ...) -> None: ...
+
+class GetPeersRequest(_message.Message):
+    __slots__ = ["include_state"]
+    INCLUDE_STATE_FIELD_NUMBER: _ClassVar[int]
+    include_state: bool
+    def __init__(self, include_state: bool = ...) -> None: ...
+
+class GetPeersResponse(_message.Message):
+    __slots__ = ["omitted", "peers"]
+    OMITTED_FIELD_NUMBER: _ClassVar[int]
+    PEERS_FIELD_NUMBER: _ClassVar[int]
+    omitted: int
+    peers: _containers.RepeatedCompositeFieldContainer[PeerInfo]
+    def __init__(self, peers: _Optional[_Iterable[_Union[PeerInfo, _Mapping]]] = ..., omitted: _Optional[int] = ...) -> None: ...
+
+class GetTopicsRequest(_message.Message):
+    __slots__ = ["include_counts"]
+    INCLUDE_COUNTS_FIELD_NUMBER: _ClassVar[int]
+    include_counts: bool
+    def __init__(self, include_counts: bool = ...) -> None: ...
+
+class GetTopicsResponse(_message.Message):
+    __slots__ = ["omitted", "topics"]
+    class TopicsEntry(_message.Message):
+        __slots__ = ["key", "value"]
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: int
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[int] = ...) -> None: ...
+    OMITTED_FIELD_NUMBER: _ClassVar[int]
+    TOPICS_FIELD_NUMBER: _ClassVar[int]
+    omitted: int
+    topics: _containers.ScalarMap[str, int]
+    def __init__(self, topics: _Optional[_Mapping[str, int]] = ..., omitted: _Optional[int] = ...) -> None: ...
+
+class Heartbeat(_message.Message):
+    __slots__ = ["position", "timestamp_ms"]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    TIMESTAMP_MS_FIELD_NUMBER: _ClassVar[int]
+    position: str
+    timestamp_ms: int
+    def __init__(self, timestamp_ms: _Optional[int] = ..., position: _Optional[str] = ...) -> None: ...
+
+class Message(_message.Message):
+    __slots__ = ["content_type", "correlation_id", "delivery_count", "delivery_id", "headers", "message_id", "payload", "retained", "sequence_number", "source_node_id", "source_sequence", "timestamp_ms", "topic", "ttl_ms"]
+    class HeadersEntry(_message.Message):
+        __slots__ = ["key", "value"]
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
+    CONTENT_TYPE_FIELD_NUMBER: _ClassVar[int]
+    CORRELATION_ID_FIELD_NUMBER: _ClassVar[int]
+    DELIVERY_COUNT_FIELD_NUMBER: _ClassVar[int]
+    DELIVERY_ID_FIELD_NUMBER: _ClassVar[int]
+    HEADERS_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
+    PAYLOAD_FIELD_NUMBER: _ClassVar[int]
+    RETAINED_FIELD_NUMBER: _ClassVar[int]
+    SEQUENCE_NUMBER_FIELD_NUMBER: _ClassVar[int]
+    SOURCE_NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    SOURCE_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
+    TIMESTAMP_MS_FIELD_NUMBER: _ClassVar[int]
+    TOPIC_FIELD_NUMBER: _ClassVar[int]
+    TTL_MS_FIELD_NUMBER: _ClassVar[int]
+    content_type: str
+    correlation_id: str
+    delivery_count: int
+    delivery_id: int
+    headers: _containers.ScalarMap[str, str]
+    message_id: str
+    payload: bytes
+    retained: bool
+    sequence_number: int
+    source_node_id: str
+    source_sequence: int
+    timestamp_ms: int
+    topic: str
+    ttl_ms: int
+    def __init__(self, message_id: _Optional[str] = ..., topic: _Optional[str] = ..., payload: _Optional[bytes] = ..., content_type: _Optional[str] = ..., timestamp_ms: _Optional[int] = ..., source_node_id: _Optional[str] = ..., correlation_id: _Optional[str] = ..., sequence_number: _Optional[int] = ..., headers: _Optional[_Mapping[str, str]] = ..., delivery_id: _Optional[int] = ..., delivery_count: _Optional[int] = ..., retained: bool = ..., ttl_ms: _Optional[int] = ..., source_sequence: _Optional[int] = ...) -> None: ...
+
+class MessageBatch(_message.Message):
+    __slots__ = ["messages"]
+    MESSAGES_FIELD_NUMBER: _ClassVar[int]
+    messages: _containers.RepeatedCompositeFieldContainer[Message]
+    def __init__(self, messages: _Optional[_Iterable[_Union[Message, _Mapping]]] = ...) -> None: ...
+
+class MessageEvent(_message.Message):
+    __slots__ = ["backpressure_warning", "gap", "heartbeat", "message", "message_batch", "replay_complete", "replay_message", "retained_message", "subscription_info"]
+    BACKPRESSURE_WARNING_FIELD_NUMBER: _ClassVar[int]
+    GAP_FIELD_NUMBER: _ClassVar[int]
+    HEARTBEAT_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_BATCH_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    REPLAY_COMPLETE_FIELD_NUMBER: _ClassVar[int]
+    REPLAY_MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    RETAINED_MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    SUBSCRIPTION_INFO_FIELD_NUMBER: _ClassVar[int]
+    backpressure_warning: BackpressureWarning
+    gap: Gap
+    heartbeat: Heartbeat
+    message: Message
+    message_batch: MessageBatch
+    replay_complete: ReplayComplete
+    replay_message: Message
+    retained_message: Message
+    subscription_info: SubscriptionInfo
+    def __init__(self, subscription_info: _Optional[_Union[SubscriptionInfo, _Mapping]] = ..., message: _Optional[_Union[Message, _Mapping]] = ..., retained_message: _Optional[_Union[Message, _Mapping]] = ..., heartbeat: _Optional[_Union[Heartbeat, _Mapping]] = ..., replay_message: _Optional[_Union[Message, _Mapping]] = ..., replay_complete: _Optional[_Union[ReplayComplete, _Mapping]] = ..., backpressure_warning: _Optional[_Union[BackpressureWarning, _Mapping]] = ..., message_batch: _Optional[_Union[MessageBatch, _Mapping]] = ..., gap: _Optional[_Union[Gap, _Mapping]] = ...) -> None: ...
+
+class NodeReceipt(_message.Message):
+    __slots__ = ["dropped", "node_id", "node_name", "outcome", "subscribers"]
+    DROPPED_FIELD_NUMBER: _ClassVar[int]
+    NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    NODE_NAME_FIELD_NUMBER: _ClassVar[int]
+    OUTCOME_FIELD_NUMBER: _ClassVar[int]
+    SUBSCRIBERS_FIELD_NUMBER: _ClassVar[int]
+    dropped: int
+    node_id: str
+    node_name: str
+    outcome: ReceiptOutcome
+    subscribers: int
+    def __init__(self, node_id: _Optional[str] = ..., node_name: _Optional[str] = ..., outcome: _Optional[_Union[ReceiptOutcome, str]] = ..., subscribers: _Optional[int] = ..., dropped: _Optional[int] = ...) -> None: ...
+
+class PeerInfo(_message.Message):
+    __slots__ = ["cluster_id", "endpoint", "instance_uuid", "last_seen_ms", "status", "topic_state_hash", "topics"]
+    CLUSTER_ID_FIELD_NUMBER: _ClassVar[int]
+    ENDPOINT_FIELD_NUMBER: _ClassVar[int]
+    INSTANCE_UUID_FIELD_NUMBER: _ClassVar[int]
+    LAST_SEEN_MS_FIELD_NUMBER: _ClassVar[int]
+    STATUS_FIELD_NUMBER: _ClassVar[int]
+    TOPICS_FIELD_NUMBER: _ClassVar[int]
+    TOPIC_STATE_HASH_FIELD_NUMBER: _ClassVar[int]
+    cluster_id: str
+    endpoint: str
+    instance_uuid: str
+    last_seen_ms: int
+    status: str
+    topic_state_hash: int
+    topics: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, instance_uuid: _Optional[str] = ..., endpoint: _Optional[str] = ..., last_seen_ms: _Optional[int] = ..., cluster_id: _Optional[str] = ..., topic_state_hash: _Optional[int] = ..., topics: _Optional[_Iterable[str]] = ..., status: _Optional[str] = ...) -> None: ...
+
+class PublishBatch(_message.Message):
+    __slots__ = ["requests"]
+    REQUESTS_FIELD_NUMBER: _ClassVar[int]
+    requests: _containers.RepeatedCompositeFieldContainer[PublishRequest]
+    def __init__(self, requests: _Optional[_Iterable[_Union[PublishRequest, _Mapping]]] = ...) -> None: ...
+
+class PublishBatchResponse(_message.Message):
+    __slots__ = ["responses"]
+    RESPONSES_FIELD_NUMBER: _ClassVar[int]
+    responses: _containers.RepeatedCompositeFieldContainer[PublishResponse]
+    def __init__(self, responses: _Optional[_Iterable[_Union[PublishResponse, _Mapping]]] = ...) -> None: ...
+
+class PublishRequest(_message.Message):
+    __slots__ = ["content_type", "correlation_id", "headers", "payload", "retain", "topic", "ttl_ms", "wait_for", "wait_timeout_ms"]
+    class HeadersEntry(_message.Message):
+        __slots__ = ["key", "value"]
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
+    CONTENT_TYPE_FIELD_NUMBER: _ClassVar[int]
+    CORRELATION_ID_FIELD_NUMBER: _ClassVar[int]
+    HEADERS_FIELD_NUMBER: _ClassVar[int]
+    PAYLOAD_FIELD_NUMBER: _ClassVar[int]
+    RETAIN_FIELD_NUMBER: _ClassVar[int]
+    TOPIC_FIELD_NUMBER: _ClassVar[int]
+    TTL_MS_FIELD_NUMBER: _ClassVar[int]
+    WAIT_FOR_FIELD_NUMBER: _ClassVar[int]
+    WAIT_TIMEOUT_MS_FIELD_NUMBER: _ClassVar[int]
+    content_type: str
+    correlation_id: str
+    headers: _containers.ScalarMap[str, str]
+    payload: bytes
+    retain: bool
+    topic: str
+    ttl_ms: int
+    wait_for: WaitFor
+    wait_timeout_ms: int
+    def __init__(self, topic: _Optional[str] = ..., payload: _Optional[bytes] = ..., content_type: _Optional[str] = ..., retain: bool = ..., correlation_id: _Optional[str] = ..., ttl_ms: _Optional[int] = ..., headers: _Optional[_Mapping[str, str]] = ..., wait_for: _Optional[_Union[WaitFor, str]] = ..., wait_timeout_ms: _Optional[int] = ...) -> None: ...
+
+class PublishResponse(_message.Message):
+    __slots__ = ["error_message", "message_id", "receipts", "subscriber_count", "subscribers_blocked", "subscribers_dropped", "subscribers_waiting", "success"]
+    ERROR_MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
+    RECEIPTS_FIELD_NUMBER: _ClassVar[int]
+    SUBSCRIBERS_BLOCKED_FIELD_NUMBER: _ClassVar[int]
+    SUBSCRIBERS_DROPPED_FIELD_NUMBER: _ClassVar[int]
+    SUBSCRIBERS_WAITING_FIELD_NUMBER: _ClassVar[int]
+    SUBSCRIBER_COUNT_FIELD_NUMBER: _ClassVar[int]
+    SUCCESS_FIELD_NUMBER: _ClassVar[int]
+    error_message: str
+    message_id: str
+    receipts: _containers.RepeatedCompositeFieldContainer[NodeReceipt]
+    subscriber_count: int
+    subscribers_blocked: int
+    subscribers_dropped: int
+    subscribers_waiting: int
+    success: bool
+    def __init__(self, success: bool = ..., message_id: _Optional[str] = ..., subscriber_count: _Optional[int] = ..., error_message: _Optional[str] = ..., subscribers_dropped: _Optional[int] = ..., subscribers_blocked: _Optional[int] = ..., receipts: _Optional[_Iterable[_Union[NodeReceipt, _Mapping]]] = ..., subscribers_waiting: _Optional[int] = ...) -> None: ...
+
+class ReplayComplete(_message.Message):
+    __slots__ = ["latest_sequence", "replayed_count", "topic"]
+    LATEST_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
+    REPLAYED_COUNT_FIELD_NUMBER: _ClassVar[int]
+    TOPIC_FIELD_NUMBER: _ClassVar[int]
+    latest_sequence: int
+    replayed_count: int
+    topic: str
+    def __init__(self, topic: _Optional[str] = ..., replayed_count: _Optional[int] = ..., latest_sequence: _Optional[int] = ...) -> None: ...
+
+class RestoreRequest(_message.Message):
+    __slots__ = ["messages"]
+    MESSAGES_FIELD_NUMBER: _ClassVar[int]
+    messages: _containers.RepeatedCompositeFieldContainer[Message]
+    def __init__(self, messages: _Optional[_Iterable[_Union[Message, _Mapping]]] = ...) -> None: ...
+
+class RestoreResponse(_message.Message):
+    __slots__ = ["versions"]
+    VERSIONS_FIELD_NUMBER: _ClassVar[int]
+    versions: _containers.RepeatedCompositeFieldContainer[RetainedVersion]
+    def __init__(self, versions: _Optional[_Iterable[_Union[RetainedVersion, _Mapping]]] = ...) -> None: ...
+
+class ResumeSubscribeRequest(_message.Message):
+    __slots__ = ["gap_recovery_mode", "last_message_id", "last_sequence_per_source", "last_sequence_per_topic", "options", "position", "receive_retained", "subscription_id", "topics"]
+    class LastSequencePerSourceEntry(_message.Message):
+        __slots__ = ["key", "value"]
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: int
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[int] = ...) -> None: ...
+    class LastSequencePerTopicEntry(_message.Message):
+        __slots__ = ["key", "value"]
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: int
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[int] = ...) -> None: ...
+    GAP_RECOVERY_MODE_FIELD_NUMBER: _ClassVar[int]
+    LAST_MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
+    LAST_SEQUENCE_PER_SOURCE_FIELD_NUMBER: _ClassVar[int]
+    LAST_SEQUENCE_PER_TOPIC_FIELD_NUMBER: _ClassVar[int]
+    OPTIONS_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    RECEIVE_RETAINED_FIELD_NUMBER: _ClassVar[int]
+    SUBSCRIPTION_ID_FIELD_NUMBER: _ClassVar[int]
+    TOPICS_FIELD_NUMBER: _ClassVar[int]
+    gap_recovery_mode: GapRecoveryMode
+    last_message_id: str
+    last_sequence_per_source: _containers.ScalarMap[str, int]
+    last_sequence_per_topic: _containers.ScalarMap[str, int]
+    options: SubscribeRequest
+    position: str
+    receive_retained: bool
+    subscription_id: str
+    topics: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, subscription_id: _Optional[str] = ..., topics: _Optional[_Iterable[str]] = ..., last_message_id: _Optional[str] = ..., last_sequence_per_topic: _Optional[_Mapping[str, int]] = ..., gap_recovery_mode: _Optional[_Union[GapRecoveryMode, str]] = ..., receive_retained: bool = ..., options: _Optional[_Union[SubscribeRequest, _Mapping]] = ..., position: _Optional[str] = ..., last_sequence_per_source: _Optional[_Mapping[str, int]] = ...) -> None: ...
+
+class RetainedVersion(_message.Message):
+    __slots__ = ["cleared", "message_id", "source_node_id", "timestamp_ms"]
+    CLEARED_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
+    SOURCE_NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    TIMESTAMP_MS_FIELD_NUMBER: _ClassVar[int]
+    cleared: bool
+    message_id: str
+    source_node_id: str
+    timestamp_ms: int
+    def __init__(self, timestamp_ms: _Optional[int] = ..., source_node_id: _Optional[str] = ..., message_id: _Optional[str] = ..., cleared: bool = ...) -> None: ...
+
+class SubscribeRequest(_message.Message):
+    __slots__ = ["accept_batches", "accept_positions", "ack_mode", "ack_timeout_ms", "await_interest_ms", "backpressure", "client_id", "concurrency", "dead_letter_topic", "group", "max_buffer_size", "max_deliveries", "max_in_flight", "receive_retained", "topics"]
+    ACCEPT_BATCHES_FIELD_NUMBER: _ClassVar[int]
+    ACCEPT_POSITIONS_FIELD_NUMBER: _ClassVar[int]
+    ACK_MODE_FIELD_NUMBER: _ClassVar[int]
+    ACK_TIMEOUT_MS_FIELD_NUMBER: _ClassVar[int]
+    AWAIT_INTEREST_MS_FIELD_NUMBER: _ClassVar[int]
+    BACKPRESSURE_FIELD_NUMBER: _ClassVar[int]
+    CLIENT_ID_FIELD_NUMBER: _ClassVar[int]
+    CONCURRENCY_FIELD_NUMBER: _ClassVar[int]
+    DEAD_LETTER_TOPIC_FIELD_NUMBER: _ClassVar[int]
+    GROUP_FIELD_NUMBER: _ClassVar[int]
+    MAX_BUFFER_SIZE_FIELD_NUMBER: _ClassVar[int]
+    MAX_DELIVERIES_FIELD_NUMBER: _ClassVar[int]
+    MAX_IN_FLIGHT_FIELD_NUMBER: _ClassVar[int]
+    RECEIVE_RETAINED_FIELD_NUMBER: _ClassVar[int]
+    TOPICS_FIELD_NUMBER: _ClassVar[int]
+    accept_batches: bool
+    accept_positions: bool
+    ack_mode: AckMode
+    ack_timeout_ms: int
+    await_interest_ms: int
+    backpressure: Backpressure
+    client_id: str
+    concurrency: int
+    dead_letter_topic: str
+    group: str
+    max_buffer_size: int
+    max_deliveries: int
+    max_in_flight: int
+    receive_retained: bool
+    topics: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, topics: _Optional[_Iterable[str]] = ..., client_id: _Optional[str] = ..., receive_retained: bool = ..., max_buffer_size: _Optional[int] = ..., group: _Optional[str] = ..., accept_batches: bool = ..., ack_mode: _Optional[_Union[AckMode, str]] = ..., max_in_flight: _Optional[int] = ..., ack_timeout_ms: _Optional[int] = ..., max_deliveries: _Optional[int] = ..., dead_letter_topic: _Optional[str] = ..., await_interest_ms: _Optional[int] = ..., backpressure: _Optional[_Union[Backpressure, str]] = ..., accept_positions: bool = ..., concurrency: _Optional[int] = ...) -> None: ...
+
+class SubscriptionInfo(_message.Message):
+    __slots__ = ["gap_detected", "leases", "members_informed", "members_total", "missed_message_count", "node_id", "position", "replay_started", "subscription_id", "timestamp_ms", "topics"]
+    GAP_DETECTED_FIELD_NUMBER: _ClassVar[int]
+    LEASES_FIELD_NUMBER: _ClassVar[int]
+    MEMBERS_INFORMED_FIELD_NUMBER: _ClassVar[int]
+    MEMBERS_TOTAL_FIELD_NUMBER: _ClassVar[int]
+    MISSED_MESSAGE_COUNT_FIELD_NUMBER: _ClassVar[int]
+    NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    REPLAY_STARTED_FIELD_NUMBER: _ClassVar[int]
+    SUBSCRIPTION_ID_FIELD_NUMBER: _ClassVar[int]
+    TIMESTAMP_MS_FIELD_NUMBER: _ClassVar[int]
+    TOPICS_FIELD_NUMBER: _ClassVar[int]
+    gap_detected: bool
+    leases: bool
+    members_informed: int
+    members_total: int
+    missed_message_count: int
+    node_id: str
+    position: str
+    replay_started: bool
+    subscription_id: str
+    timestamp_ms: int
+    topics: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, subscription_id: _Optional[str] = ..., topics: _Optional[_Iterable[str]] = ..., timestamp_ms: _Optional[int] = ..., gap_detected: bool = ..., missed_message_count: _Optional[int] = ..., replay_started: bool = ..., members_total: _Optional[int] = ..., members_informed: _Optional[int] = ..., position: _Optional[str] = ..., node_id: _Optional[str] = ..., leases: bool = ...) -> None: ...
+
+class UnsubscribeRequest(_message.Message):
+    __slots__ = ["pause", "subscription_id"]
+    PAUSE_FIELD_NUMBER: _ClassVar[int]
+    SUBSCRIPTION_ID_FIELD_NUMBER: _ClassVar[int]
+    pause: bool
+    subscription_id: str
+    def __init__(self, subscription_id: _Optional[str] = ..., pause: bool = ...) -> None: ...
+
+class UnsubscribeResponse(_message.Message):
+    __slots__ = ["error_message", "pause_ttl_ms", "success"]
+    ERROR_MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    PAUSE_TTL_MS_FIELD_NUMBER: _ClassVar[int]
+    SUCCESS_FIELD_NUMBER: _ClassVar[int]
+    error_message: str
+    pause_ttl_ms: int
+    success: bool
+    def __init__(self, success: bool = ..., error_message: _Optional[str] = ..., pause_ttl_ms: _Optional[int] = ...) -> None: ...
+
+class WaitFor(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = []
+
+class ReceiptOutcome(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = []
+
+class AckMode(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = []
+
+class Backpressure(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = []
+
+class GapRecoveryMode(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = []

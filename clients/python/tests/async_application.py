@@ -1,0 +1,89 @@
+"""The program of the shared scenarios for nexusd.AsyncClient."""
+
+import asyncio
+import itertools
+import os
+import sys
+import time
+
+from scenario import PUBLISH_INTERVAL_S, BaseRole
+
+import nexusd
+
+
+class Role(BaseRole):
+    def __init__(self, name: str, words: list[str]) -> None:
+        super().__init__(name, words)
+        self._client = nexusd.AsyncClient(self.options["at"], token_file=self.options.get("token"))
+        self._pending: asyncio.Queue[nexusd.AsyncPendingPublish | None] = asyncio.Queue()
+        self._publishing: list[asyncio.Task[None]] = []
+
+    async def run(self, command: str) -> None:
+        await getattr(self, command)()
+        self.print("did", command)
+
+    async def listen(self) -> None:
+        self._reading = asyncio.create_task(
+            self._read(await self._client.subscribe(self.topic, **self.subscribe_options()))
+        )
+
+    async def work(self) -> None:
+        await self._client.subscribe(self.topic, self._work, **self.subscribe_options())
+
+    async def respond(self) -> None:
+        await self._client.respond(self.topic, self._work, **self.subscribe_options())
+
+    async def request(self) -> None:
+        try:
+            self.print("reply", (await self._client.request(self.topic, f"0 {self.options['action']} 0")).text())
+        except nexusd.NexusdError as error:
+            self.on_failed_request(error)
+
+    async def publish(self) -> None:
+        self._publishing = [asyncio.create_task(self._publish()), asyncio.create_task(self._confirm())]
+
+    async def close(self) -> None:
+        self.is_closing = True
+        await asyncio.gather(*self._publishing)
+        await self._client.close()
+
+    async def _read(self, subscription: nexusd.AsyncSubscription) -> None:
+        async for message in subscription:
+            self.on_message(message)
+
+    async def _work(self, message: nexusd.Message) -> str:
+        job, time_s = self.begin_job(message)
+        await asyncio.sleep(time_s)
+        self.print("done", job)
+        return "reply"
+
+    async def _publish(self) -> None:
+        start, number = time.monotonic(), 0
+        while not self.is_closing:
+            self._pending.put_nowait(await self._client.enqueue(self.topic, f"{self.name} {number}"))
+            number += 1
+            await asyncio.sleep(start + number * PUBLISH_INTERVAL_S - time.monotonic())
+        self._pending.put_nowait(None)
+
+    async def _confirm(self) -> None:
+        numbers = itertools.count()
+        while pending := await self._pending.get():
+            try:
+                await pending
+                self.print("confirmed", next(numbers))
+            except nexusd.NexusdError as error:
+                self.print("problem", repr(error))
+
+
+async def main() -> None:
+    roles: dict[str, Role] = {}
+    commands = []
+    while line := await asyncio.to_thread(sys.stdin.readline):
+        name, command, *words = line.split()
+        roles[name] = roles.get(name) or Role(name, words)
+        commands.append(asyncio.create_task(roles[name].run(command)))
+    os._exit(0)
+
+
+if __name__ == "__main__":
+    asyncio.run(main())

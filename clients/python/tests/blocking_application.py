@@ -1,0 +1,91 @@
+"""The program of the shared scenarios for nexusd.Client."""
+
+import itertools
+import os
+import queue
+import sys
+import threading
+import time
+
+from scenario import PUBLISH_INTERVAL_S, BaseRole
+
+import nexusd
+
+
+class Role(BaseRole):
+    def __init__(self, name: str, words: list[str]) -> None:
+        super().__init__(name, words)
+        self._client = nexusd.Client(self.options["at"], token_file=self.options.get("token"))
+        self._pending: queue.SimpleQueue[nexusd.PendingPublish | None] = queue.SimpleQueue()
+        self._confirming: threading.Thread | None = None
+
+    def run(self, command: str) -> None:
+        getattr(self, command)()
+        self.print("did", command)
+
+    def listen(self) -> None:
+        subscription = self._client.subscribe(self.topic, **self.subscribe_options())
+        threading.Thread(target=self._read, args=[subscription]).start()
+
+    def work(self) -> None:
+        self._client.subscribe(self.topic, self._work, **self.subscribe_options())
+
+    def respond(self) -> None:
+        self._client.respond(self.topic, self._work, **self.subscribe_options())
+
+    def request(self) -> None:
+        try:
+            self.print("reply", self._client.request(self.topic, f"0 {self.options['action']} 0").text())
+        except nexusd.NexusdError as error:
+            self.on_failed_request(error)
+
+    def publish(self) -> None:
+        self._confirming = threading.Thread(target=self._confirm)
+        self._confirming.start()
+        threading.Thread(target=self._publish).start()
+
+    def close(self) -> None:
+        self.is_closing = True
+        if self._confirming is not None:
+            self._confirming.join()
+        self._client.close()
+
+    def _read(self, subscription: nexusd.Subscription) -> None:
+        for message in subscription:
+            self.on_message(message)
+
+    def _work(self, message: nexusd.Message) -> str:
+        job, time_s = self.begin_job(message)
+        time.sleep(time_s)
+        self.print("done", job)
+        return "reply"
+
+    def _publish(self) -> None:
+        start, number = time.monotonic(), 0
+        while not self.is_closing:
+            self._pending.put(self._client.enqueue(self.topic, f"{self.name} {number}"))
+            number += 1
+            time.sleep(max(0, start + number * PUBLISH_INTERVAL_S - time.monotonic()))
+        self._pending.put(None)
+
+    def _confirm(self) -> None:
+        numbers = itertools.count()
+        while pending := self._pending.get():
+            try:
+                pending.result()
+                self.print("confirmed", next(numbers))
+            except nexusd.NexusdError as error:
+                self.print("problem", repr(error))
+
+
+def main() -> None:
+    roles: dict[str, Role] = {}
+    for line in sys.stdin:
+        name, command, *words = line.split()
+        roles[name] = roles.get(name) or Role(name, words)
+        threading.Thread(target=roles[name].run, args=[command]).start()
+    os._exit(0)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,66 @@
+"""What the two programs for the shared scenarios have in common. docs/client-contract.md describes their commands."""
+
+import os
+import signal
+import time
+
+import nexusd
+
+PUBLISH_INTERVAL_S = 0.005
+
+
+class BaseRole:
+    def __init__(self, name: str, words: list[str]) -> None:
+        self.name = name
+        self.options = dict(word.split("=", 1) for word in words)
+        self.topic = self.options["topic"]
+        self.is_closing = False
+        self._fault_end: float | None = None
+
+    def print(self, event: str, value: object) -> None:
+        os.write(1, f"{self.name} {event} {value}\n".encode())
+
+    def subscribe_options(self) -> nexusd.SubscribeOptions:
+        limit_ms = self._number("limit")
+        return {
+            "group": self.options.get("group"),
+            "acknowledge": "ack" in self.options,
+            "concurrency": self._number("concurrency"),
+            "max_in_flight": self._number("window"),
+            "ack_timeout": limit_ms and limit_ms / 1000,
+            "max_deliveries": self._number("deliveries"),
+            "dead_letter_topic": self.options.get("dead"),
+            "await_interest": 60,
+            "on_event": lambda event: self.print("resumed" if isinstance(event, nexusd.Resumed) else "problem", event),
+        }
+
+    def on_message(self, message: nexusd.Message) -> None:
+        self.print("got", f"{message.text()} {time.time_ns() // 1_000_000}")
+
+    def on_failed_request(self, error: nexusd.NexusdError) -> None:
+        names = {nexusd.NoRespondersError: "NO_RESPONDERS", nexusd.ResponderFailedError: "RESPONDER_FAILED"}
+        self.print("reply", f"{names.get(type(error), repr(error))} {error}")
+
+    def begin_job(self, message: nexusd.Message) -> tuple[str, float]:
+        """Does all but the sleep of a job, and returns its id and that time."""
+        job, action, milliseconds = message.text().split()
+        time_s = int(milliseconds) / 1000
+        self.print("started", job)
+        match action:
+            case "crash":
+                os.kill(os.getpid(), signal.SIGKILL)
+            case "throw" | "fail":
+                self._fault_end = self._fault_end or time.monotonic() + time_s
+                if action == "throw" or time.monotonic() < self._fault_end:
+                    raise RuntimeError("a fault")
+                return job, 0
+            case "hang":
+                # It blocks an event loop, as a computation does.
+                time.sleep(time_s if message.delivery_count == 1 else 0)
+                return job, 0
+            case "extend":
+                message.extend(300)
+        return job, time_s
+
+    def _number(self, option: str) -> int | None:
+        return int(self.options[option]) if option in self.options else None
