@@ -1,0 +1,140 @@
+package nexusd
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	pb "nexusd.io/nexusd/internal/generated"
+)
+
+const (
+	maxBatchMessages = 1000
+	// Every daemon takes a batch of this size with its framing. A larger message has a batch of its own.
+	maxBatchBytes = 1000 << 10
+	// The messages of a batch share its deadline, so it takes them only for this part of the time limit.
+	// With a much shorter time, batches would stay too small to keep up with a daemon that answers slowly.
+	openTimesPerTimeout = 10
+)
+
+// batch has messages that are sent and answered together. The mutex of its outbox guards it until done is closed.
+type batch struct {
+	frame []byte
+	// What it counts for in the outbox, withdrawn messages included.
+	messages, bytes int
+	created         time.Time
+	// Whether a daemon may have it.
+	isSent bool
+	// Whether it was put back, so that an earlier stream may still read its frame.
+	isRepeated bool
+	// Indexes, in ascending order.
+	awaited, withdrawn []int
+
+	done      chan struct{}
+	responses []byte
+	err       error
+	// Where each response begins; built by the first caller that wants one.
+	offsets []int32
+}
+
+// withdraw takes a message out if it was not sent, and reports whether that is so.
+func (b *batch) withdraw(index int) bool {
+	if !b.isSent && !isClosed(b.done) {
+		f := fields{rest: b.frame}
+		for range b.placeOf(index) {
+			f.next()
+		}
+		before := b.frame[:len(b.frame)-len(f.rest)]
+		f.next()
+		b.frame = slices.Concat(before, f.rest)
+		b.withdrawn = slices.Insert(b.withdrawn, index-b.placeOf(index), index)
+	}
+	return !b.isSent
+}
+
+// placeOf returns the position of a message among those that were not withdrawn.
+func (b *batch) placeOf(index int) int {
+	before, _ := slices.BinarySearch(b.withdrawn, index)
+	return index - before
+}
+
+// unawaitedFailures returns the number of failures for which no caller waits, and the first.
+func (b *batch) unawaitedFailures() (count int, first error) {
+	if b.err == nil && areAllAccepted(b.responses) {
+		return 0, nil
+	}
+	for index := range b.messages {
+		if _, isAwaited := slices.BinarySearch(b.awaited, index); !isAwaited {
+			if _, err := b.receipt(index); err != nil {
+				if count++; first == nil {
+					first = err
+				}
+			}
+		}
+	}
+	return count, first
+}
+
+// areAllAccepted relies on the field success coming first. If it does not, each response is decoded.
+func areAllAccepted(responses []byte) bool {
+	f := fields{rest: responses}
+	for f.next() {
+		if len(f.bytes) < 2 || f.bytes[0] != 1<<3 || f.bytes[1] != 1 {
+			return false
+		}
+	}
+	return !f.isMalformed
+}
+
+func (b *batch) receipt(index int) (Receipt, error) {
+	if b.err != nil {
+		return Receipt{}, b.err
+	}
+	if b.offsets == nil {
+		for f, start := (fields{rest: b.responses}), 0; f.next(); start = len(b.responses) - len(f.rest) {
+			if f.number == 1 {
+				b.offsets = append(b.offsets, int32(start))
+			}
+		}
+	}
+	var response pb.PublishResponse
+	var f fields
+	if place := b.placeOf(index); place < len(b.offsets) {
+		f.rest = b.responses[b.offsets[place]:]
+	}
+	if !f.next() || proto.Unmarshal(f.bytes, &response) != nil {
+		return Receipt{}, fmt.Errorf("%w: %w", ErrUnconfirmed, errMalformed)
+	}
+	if !response.Success {
+		return Receipt{}, fmt.Errorf("%w: %s", ErrRefused, response.ErrorMessage)
+	}
+	return Receipt{
+		MessageID: response.MessageId,
+		Receivers: int(response.SubscriberCount),
+		Waiting:   int(response.SubscribersWaiting),
+		Dropped:   int(response.SubscribersDropped),
+	}, nil
+}
+
+// Pending is a message that [Client.Enqueue] has accepted.
+type Pending struct {
+	outbox *outbox
+	batch  *batch
+	index  int
+}
+
+// Wait returns the outcome, which comes within [Config.Timeout]. The context ends only the wait.
+func (p Pending) Wait(ctx context.Context) (Receipt, error) {
+	if p.batch == nil {
+		return Receipt{}, invalid("the message was not enqueued; check the error of Enqueue")
+	}
+	if !awaitClosed(ctx, p.batch.done) {
+		return Receipt{}, ctx.Err()
+	}
+	p.outbox.mu.Lock()
+	defer p.outbox.mu.Unlock()
+	return p.batch.receipt(p.index)
+}

@@ -1,0 +1,81 @@
+package nexusd
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+)
+
+// The reasons for which calls fail, for [errors.Is]. If a context has ended the call, the error is also that of the context.
+var (
+	// ErrInvalid means that an argument is wrong. Other calls are not affected.
+	ErrInvalid = errors.New("nexusd: invalid argument")
+	// ErrRefused means that the daemon has refused the call. The text names the rule.
+	ErrRefused = errors.New("nexusd: refused")
+	// ErrDenied is an ErrRefused because of the credentials or the access rules.
+	ErrDenied = fmt.Errorf("%w access", ErrRefused)
+	// ErrUnavailable means that no daemon took the call in time. A message was not sent.
+	ErrUnavailable = errors.New("nexusd: unavailable")
+	// ErrUnconfirmed means that a message was sent and no answer came. It may or may not be published.
+	ErrUnconfirmed = errors.New("nexusd: the message may have been published")
+	// ErrOutboxFull means that too many messages wait for an answer. This one was not sent.
+	ErrOutboxFull = errors.New("nexusd: the outbox is full")
+	// ErrClosed means that the client or the subscription is closed. A message was not sent.
+	ErrClosed = errors.New("nexusd: closed")
+	// ErrNoResponders means that nobody receives requests on the topic.
+	ErrNoResponders = errors.New("nexusd: no responders")
+	// ErrResponderFailed means that the responder has returned an error, or that its reply was refused.
+	ErrResponderFailed = errors.New("nexusd: the responder has failed")
+	// ErrNoReply means that a request was sent and no reply came in time.
+	ErrNoReply = errors.New("nexusd: no reply")
+)
+
+func invalid(format string, args ...any) error {
+	return fmt.Errorf("%w: %s", ErrInvalid, fmt.Sprintf(format, args...))
+}
+
+// ending is the status with which a call has ended.
+type ending struct {
+	code codes.Code
+	text string
+}
+
+// endingOf takes errors without a status, such as an unreadable token file, for a daemon that cannot be reached.
+func endingOf(err error) ending {
+	if err == nil || errors.Is(err, io.EOF) {
+		return ending{codes.OK, "the call has ended"}
+	}
+	if known, ok := status.FromError(err); ok {
+		return ending{known.Code(), known.Message()}
+	}
+	return ending{codes.Unavailable, err.Error()}
+}
+
+// isPassing reports whether the cause is the connection or the state of the daemon, not the request.
+func (e ending) isPassing() bool {
+	switch e.code {
+	case codes.Unavailable, codes.DeadlineExceeded, codes.Canceled, codes.Internal, codes.Unknown:
+		return true
+	default:
+		return false
+	}
+}
+
+func (e ending) isDraining() bool {
+	return e.code == codes.Unavailable && strings.Contains(e.text, "this node is draining")
+}
+
+func (e ending) err() error {
+	if e.code == codes.Unauthenticated || e.code == codes.PermissionDenied {
+		return fmt.Errorf("%w: %s", ErrDenied, e)
+	}
+	return fmt.Errorf("%w: %s", ErrRefused, e)
+}
+
+func (e ending) String() string {
+	return fmt.Sprintf("%s (%s)", e.text, e.code)
+}

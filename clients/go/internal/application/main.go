@@ -1,0 +1,192 @@
+// The program of the shared scenarios. docs/client-contract.md describes its commands.
+package main
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"log"
+	"os"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"nexusd.io/nexusd"
+)
+
+const publishInterval = 5 * time.Millisecond
+
+var errFault = errors.New("a fault")
+
+type role struct {
+	name       string
+	options    map[string]string
+	client     *nexusd.Client
+	faultEndMs atomic.Int64
+	isClosing  atomic.Bool
+	// Held while it publishes.
+	publishing sync.Mutex
+}
+
+func main() {
+	roles := map[string]*role{}
+	for input := bufio.NewScanner(os.Stdin); input.Scan(); {
+		words := strings.Fields(input.Text())
+		if roles[words[0]] == nil {
+			roles[words[0]] = newRole(words[0], words[2:])
+		}
+		go roles[words[0]].run(context.Background(), words[1])
+	}
+}
+
+func newRole(name string, words []string) *role {
+	options := map[string]string{}
+	for _, word := range words {
+		key, value, _ := strings.Cut(word, "=")
+		options[key] = value
+	}
+	client, err := nexusd.New(nexusd.Config{Address: options["at"], TokenFile: options["token"]})
+	if err != nil {
+		log.Fatal(err)
+	}
+	return &role{name: name, options: options, client: client}
+}
+
+func (r *role) run(ctx context.Context, command string) {
+	var err error
+	switch topic := r.options["topic"]; command {
+	case "listen":
+		_, err = r.client.Handle(ctx, topic, r.listen, r.subscribeOptions()...)
+	case "work":
+		_, err = r.client.Handle(ctx, topic, r.work, r.subscribeOptions()...)
+	case "respond":
+		_, err = r.client.Respond(ctx, topic, r.respond, r.subscribeOptions()...)
+	case "request":
+		r.print("reply", r.request(ctx, topic))
+	case "publish":
+		r.publishing.Lock()
+		go r.publish(ctx, topic)
+	case "close":
+		r.isClosing.Store(true)
+		r.publishing.Lock()
+		err = r.client.Close()
+	}
+	if err != nil {
+		r.print("problem", err)
+	}
+	r.print("did", command)
+}
+
+func (r *role) subscribeOptions() []nexusd.Option {
+	options := []nexusd.Option{nexusd.Group(r.options["group"]), nexusd.AwaitInterest(time.Minute), nexusd.OnEvent(r.onEvent)}
+	for key, value := range r.options {
+		switch number, _ := strconv.Atoi(value); key {
+		case "ack":
+			options = append(options, nexusd.Acknowledged())
+		case "concurrency":
+			options = append(options, nexusd.Concurrency(number))
+		case "window":
+			options = append(options, nexusd.MaxInFlight(number))
+		case "limit":
+			options = append(options, nexusd.AckTimeout(time.Duration(number)*time.Millisecond))
+		case "deliveries":
+			options = append(options, nexusd.GiveUpAfter(number, r.options["dead"]))
+		}
+	}
+	return options
+}
+
+func (r *role) onEvent(event nexusd.Event) {
+	if resumed, ok := event.(nexusd.Resumed); ok {
+		r.print("resumed", resumed.Address)
+	} else {
+		r.print("problem", fmt.Sprintf("%#v", event))
+	}
+}
+
+func (r *role) listen(_ context.Context, message *nexusd.Delivery) error {
+	r.print("got", fmt.Sprintf("%s %d", message.Payload, time.Now().UnixMilli()))
+	return nil
+}
+
+func (r *role) work(_ context.Context, message *nexusd.Delivery) error {
+	var id, action string
+	var ms int64
+	if _, err := fmt.Sscan(string(message.Payload), &id, &action, &ms); err != nil {
+		return err
+	}
+	r.print("started", id)
+	switch action {
+	case "crash":
+		os.Exit(1)
+	case "throw":
+		return errFault
+	case "fail":
+		r.faultEndMs.CompareAndSwap(0, time.Now().UnixMilli()+ms)
+		if time.Now().UnixMilli() < r.faultEndMs.Load() {
+			return errFault
+		}
+		ms = 0
+	case "hang":
+		if message.Count > 1 {
+			ms = 0
+		}
+	case "extend":
+		message.Extend(5 * time.Minute)
+	}
+	time.Sleep(time.Duration(ms) * time.Millisecond)
+	r.print("done", id)
+	return nil
+}
+
+func (r *role) respond(ctx context.Context, request *nexusd.Delivery) (nexusd.Message, error) {
+	return nexusd.Message{Payload: []byte("reply")}, r.work(ctx, request)
+}
+
+func (r *role) request(ctx context.Context, topic string) string {
+	reply, err := r.client.Request(ctx, nexusd.Message{Topic: topic, Payload: []byte("0 " + r.options["action"] + " 0")})
+	switch {
+	case errors.Is(err, nexusd.ErrNoResponders):
+		return "NO_RESPONDERS " + err.Error()
+	case errors.Is(err, nexusd.ErrResponderFailed):
+		return "RESPONDER_FAILED " + err.Error()
+	case err != nil:
+		return err.Error()
+	default:
+		return string(reply.Payload)
+	}
+}
+
+func (r *role) publish(ctx context.Context, topic string) {
+	enqueued := make(chan nexusd.Pending, 10_000)
+	defer close(enqueued)
+	go r.confirm(ctx, enqueued)
+	start := time.Now()
+	for number := 0; !r.isClosing.Load(); number++ {
+		time.Sleep(time.Until(start.Add(time.Duration(number) * publishInterval)))
+		pending, err := r.client.Enqueue(ctx, nexusd.Message{Topic: topic, Payload: fmt.Appendf(nil, "%s %d", r.name, number)})
+		if err != nil {
+			r.print("problem", err)
+			return
+		}
+		enqueued <- pending
+	}
+}
+
+func (r *role) confirm(ctx context.Context, enqueued <-chan nexusd.Pending) {
+	defer r.publishing.Unlock()
+	number := 0
+	for pending := range enqueued {
+		if _, err := pending.Wait(ctx); err != nil {
+			r.print("problem", err)
+		} else {
+			r.print("confirmed", number)
+		}
+		number++
+	}
+}
+
+func (r *role) print(event string, value any) { fmt.Println(r.name, event, value) }

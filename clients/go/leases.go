@@ -1,0 +1,266 @@
+package nexusd
+
+import (
+	"context"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	pb "nexusd.io/nexusd/internal/generated"
+)
+
+const (
+	// The wait after which another member of the group would probably start a delivery earlier.
+	staleTime     = 100 * time.Millisecond
+	rememberedIDs = 16_384
+)
+
+// retryDelay makes the four waits between five deliveries take at least 1.5 s.
+func retryDelay(deliveries int) time.Duration {
+	limit := min(30*time.Second, 200*time.Millisecond<<min(max(deliveries-1, 0), 10))
+	return limit/2 + rand.N(limit/2)
+}
+
+// lease is an outstanding delivery. Its reports go to the stream that has delivered it.
+type lease struct {
+	owner      *leases
+	reports    *reports
+	messageID  string
+	deliveryID int64
+	bytes      int
+	// Its arrival, and later its start.
+	since time.Time
+	// Whether a handler has it. Otherwise its work ends with its report.
+	isHeld     bool
+	isReported bool
+}
+
+// leases decides which deliveries start, which go back to the daemon, and how many it may send.
+// The mutex of the inbox guards it.
+type leases struct {
+	inbox       *inbox
+	concurrency int32
+	isInGroup   bool
+
+	prefetch          prefetch
+	running           map[*lease]bool
+	idle              broadcast
+	acknowledged      map[string]bool
+	acknowledgedOrder ring
+	// current is nil without a stream. Draining daemons still take the outcomes of running handlers on the other calls.
+	current    *reports
+	open       []*reports
+	isLeasing  bool
+	stated     int32
+	isWatching bool
+}
+
+func newLeases(b *inbox, request *pb.SubscribeRequest) *leases {
+	return &leases{
+		inbox:             b,
+		concurrency:       request.Concurrency,
+		isInGroup:         request.Group != "",
+		running:           map[*lease]bool{},
+		acknowledged:      map[string]bool{},
+		acknowledgedOrder: ring{limit: rememberedIDs},
+	}
+}
+
+// attach notes that a stream has begun.
+func (s *leases) attach(info *pb.SubscriptionInfo) *reports {
+	s.inbox.mu.Lock()
+	defer s.inbox.mu.Unlock()
+	s.current = &reports{subscriptionID: info.SubscriptionId}
+	s.open = append(slices.DeleteFunc(s.open, (*reports).hasEnded), s.current)
+	s.isLeasing = info.Leases
+	s.prefetch = prefetch{}
+	s.state(s.concurrency, nil)
+	return s.current
+}
+
+// detach notes that the stream has ended. Unstarted deliveries of a daemon without leases stay: they may be the only copy.
+func (s *leases) detach(isDraining bool) {
+	s.inbox.mu.Lock()
+	defer s.inbox.mu.Unlock()
+	if s.isLeasing {
+		s.release(0, 0)
+	}
+	if s.current != nil && !isDraining {
+		s.current.close()
+	}
+	s.current, s.isLeasing = nil, false
+}
+
+// add does not block: the daemon limits the deliveries, and those that are not read cannot be released.
+func (s *leases) add(messages []Delivery, all []numbers) {
+	now := time.Now()
+	created := make([]lease, len(messages))
+	s.inbox.mu.Lock()
+	defer s.inbox.mu.Unlock()
+	if s.current == nil {
+		return
+	}
+	for i := range messages {
+		m := &messages[i]
+		created[i] = lease{owner: s, reports: s.current, messageID: m.ID, deliveryID: all[i].deliveryID, bytes: len(m.Payload), since: now}
+		m.lease = &created[i]
+	}
+	s.inbox.push(chunk{messages: messages})
+	if s.inbox.end != nil {
+		s.release(0, 0)
+	}
+	s.watch()
+}
+
+// start reports whether the application gets the delivery: not if its earlier acknowledgement was lost or late.
+func (s *leases) start(l *lease, isHeld bool) bool {
+	if s.acknowledged[l.messageID] {
+		l.reports.acknowledge(l.deliveryID)
+		return false
+	}
+	l.since, l.isHeld = time.Now(), isHeld
+	s.running[l] = true
+	return true
+}
+
+func (s *leases) report(l *lease, isDone bool, delay time.Duration) {
+	s.inbox.mu.Lock()
+	defer s.inbox.mu.Unlock()
+	if l.isReported {
+		return
+	}
+	l.isReported = true
+	if isDone {
+		l.reports.acknowledge(l.deliveryID)
+		delete(s.acknowledged, s.acknowledgedOrder.add(l.messageID))
+		s.acknowledged[l.messageID] = true
+	} else {
+		l.reports.send(&pb.AckRequest{Rejected: []int64{l.deliveryID}, RedeliveryDelayMs: milliseconds(delay)})
+	}
+	if !l.isHeld {
+		s.onFinished(l)
+	}
+}
+
+func (s *leases) extend(l *lease, limit time.Duration) {
+	s.inbox.mu.Lock()
+	defer s.inbox.mu.Unlock()
+	if !l.isReported {
+		l.reports.send(&pb.AckRequest{Extended: []int64{l.deliveryID}, ExtensionMs: milliseconds(limit)})
+	}
+}
+
+// finish notes the end of a handler. A report that follows ends the work if it has made none.
+func (s *leases) finish(l *lease) {
+	s.inbox.mu.Lock()
+	defer s.inbox.mu.Unlock()
+	if l.isHeld = false; l.isReported {
+		s.onFinished(l)
+	}
+}
+
+// awaitIdle reports whether all started deliveries are finished before the context ends.
+func (s *leases) awaitIdle(ctx context.Context) bool {
+	s.inbox.mu.Lock()
+	defer s.inbox.mu.Unlock()
+	return s.idle.await(ctx, &s.inbox.mu, func() bool { return len(s.running) == 0 })
+}
+
+func (s *leases) closeReports(ctx context.Context) {
+	s.inbox.mu.Lock()
+	open := slices.Clone(s.open)
+	s.inbox.mu.Unlock()
+	for _, r := range open {
+		r.awaitAnswers(ctx)
+		r.close()
+	}
+}
+
+func (s *leases) onFinished(l *lease) {
+	delete(s.running, l)
+	if s.inbox.end != nil {
+		s.idle.wakeAll()
+		return
+	}
+	before, slots := s.prefetch.messages, s.stated
+	s.prefetch.measure(time.Since(l.since), l.bytes, s.concurrency)
+	if slots != s.concurrency {
+		slots = s.slots()
+	}
+	if slots != s.stated || s.prefetch.messages != before {
+		s.state(slots, nil)
+	}
+}
+
+// slots returns the concurrency without the work that the daemon does not see: of an earlier stream, or reported early.
+func (s *leases) slots() int32 {
+	slots := s.concurrency
+	for l := range s.running {
+		if l.isReported || l.reports != s.current {
+			slots--
+		}
+	}
+	return max(0, slots)
+}
+
+func (s *leases) watch() {
+	if !s.isWatching && s.isLeasing && len(s.inbox.chunks) > 0 && s.inbox.end == nil {
+		s.isWatching = true
+		time.AfterFunc(staleTime/4, s.releaseStale)
+	}
+}
+
+func (s *leases) releaseStale() {
+	s.inbox.mu.Lock()
+	defer s.inbox.mu.Unlock()
+	// Without a group nobody else can start them, but their time must not run while they wait.
+	if s.isLeasing && (s.isInGroup || (s.prefetch.messages == 0 && s.slots() < s.stated)) {
+		free := max(0, int(s.concurrency)-len(s.running))
+		if surplus := s.waitingAfter(free); surplus != nil && time.Since(surplus.since) >= staleTime {
+			s.release(free, s.slots())
+		}
+	}
+	s.isWatching = false
+	s.watch()
+}
+
+// waitingAfter returns the unstarted delivery that has this many before it.
+func (s *leases) waitingAfter(count int) *lease {
+	for _, c := range s.inbox.chunks {
+		if count < len(c.messages) {
+			return c.messages[count].lease
+		}
+		count -= len(c.messages)
+	}
+	return nil
+}
+
+// release returns the unstarted deliveries except the first ones.
+func (s *leases) release(kept int, slots int32) {
+	var released []int64
+	for i := range s.inbox.chunks {
+		c := &s.inbox.chunks[i]
+		count := min(kept, len(c.messages))
+		for _, m := range c.messages[count:] {
+			if m.lease.reports == s.current {
+				released = append(released, m.lease.deliveryID)
+			}
+		}
+		c.messages, kept = c.messages[:count], kept-count
+	}
+	s.inbox.chunks = slices.DeleteFunc(s.inbox.chunks, func(c chunk) bool { return c.event == nil && len(c.messages) == 0 })
+	s.prefetch = prefetch{}
+	s.state(slots, released)
+}
+
+// state sends the limits with the released deliveries in one request, so that these do not come back.
+func (s *leases) state(slots int32, released []int64) {
+	if s.stated = slots; s.inbox.end != nil {
+		s.stated = 0
+	}
+	if s.isLeasing {
+		s.current.send(&pb.AckRequest{Concurrency: proto.Int32(s.stated), Prefetch: proto.Int32(s.prefetch.messages), Released: released})
+	}
+}

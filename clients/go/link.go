@@ -1,0 +1,121 @@
+package nexusd
+
+import (
+	"context"
+	"crypto/tls"
+	"math"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/keepalive"
+	"google.golang.org/grpc/mem"
+	"google.golang.org/protobuf/proto"
+)
+
+const (
+	service = "/nexusd.sidecar.SidecarService/"
+
+	// A fixed window limits what a subscription holds while its handler stalls.
+	streamWindowBytes     = 4 << 20
+	connectionWindowBytes = 16 << 20
+	socketBufferBytes     = 256 << 10
+)
+
+// link is one connection. It is closed when its last user has released it: a draining daemon still serves open calls.
+type link struct {
+	address string
+	conn    *grpc.ClientConn
+	tokens  tokenSource
+	users   atomic.Int32
+}
+
+// dial returns a connection on which a daemon has answered.
+func dial(life context.Context, address string, encryption *tls.Config, tokens tokenSource, limit time.Duration) (*link, error) {
+	security := insecure.NewCredentials()
+	if encryption != nil {
+		security = credentials.NewTLS(encryption)
+	}
+	target := address
+	if !strings.HasPrefix(address, "unix:") {
+		target = "passthrough:///" + strings.ReplaceAll(address, "%", "%25")
+	}
+	conn, err := grpc.NewClient(target,
+		grpc.WithTransportCredentials(security),
+		grpc.WithNoProxy(),
+		grpc.WithDisableRetry(),
+		grpc.WithIdleTimeout(0),
+		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 10 * time.Second}),
+		grpc.WithInitialWindowSize(streamWindowBytes),
+		grpc.WithInitialConnWindowSize(connectionWindowBytes),
+		grpc.WithReadBufferSize(socketBufferBytes),
+		grpc.WithWriteBufferSize(socketBufferBytes),
+		// The daemon limits the size of messages.
+		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(math.MaxInt32), grpc.ForceCodecV2(codec{})))
+	if err != nil {
+		return nil, err
+	}
+	l := &link{address: address, conn: conn, tokens: tokens}
+	l.users.Store(1)
+	ctx, cancel := context.WithTimeout(life, limit)
+	defer cancel()
+	// Only a call learns why there is no connection.
+	if err := l.call(ctx, "/grpc.health.v1.Health/Check", encoded(nil)); endingOf(err).isPassing() {
+		l.release()
+		return nil, err
+	}
+	return l, nil
+}
+
+func (l *link) acquire() *link {
+	l.users.Add(1)
+	return l
+}
+
+func (l *link) release() {
+	if l.users.Add(-1) == 0 {
+		_ = l.conn.Close()
+	}
+}
+
+func (l *link) call(ctx context.Context, path string, request any) error {
+	ctx, _, err := l.tokens.authorize(ctx)
+	if err != nil {
+		return err
+	}
+	return l.conn.Invoke(ctx, path, request, new(encoded))
+}
+
+// open begins a streaming call, and returns it with its token.
+func (l *link) open(ctx context.Context, method string) (grpc.ClientStream, string, error) {
+	ctx, token, err := l.tokens.authorize(ctx)
+	if err != nil {
+		return nil, "", err
+	}
+	stream, err := l.conn.NewStream(ctx, &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, service+method)
+	return stream, token, err
+}
+
+// encoded is a message of the protocol in its wire format.
+type encoded []byte
+
+// codec sends encoded or generated messages, and receives encoded ones.
+type codec struct{}
+
+func (codec) Name() string { return "proto" }
+
+func (codec) Marshal(value any) (mem.BufferSlice, error) {
+	if ready, ok := value.(encoded); ok {
+		return mem.BufferSlice{mem.SliceBuffer(ready)}, nil
+	}
+	data, err := proto.Marshal(value.(proto.Message))
+	return mem.BufferSlice{mem.SliceBuffer(data)}, err
+}
+
+func (codec) Unmarshal(data mem.BufferSlice, value any) error {
+	*value.(*encoded) = data.Materialize()
+	return nil
+}

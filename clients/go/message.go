@@ -1,0 +1,121 @@
+package nexusd
+
+import (
+	"time"
+	"unicode/utf8"
+)
+
+// Message is what an application publishes.
+type Message struct {
+	// Topic has levels with slashes between them, and no wildcards.
+	Topic         string
+	Payload       []byte
+	ContentType   string
+	CorrelationID string
+	Headers       map[string]string
+	// Retain keeps the message for later subscriptions. An empty payload removes the kept one.
+	Retain bool
+	// TTL is the time after which the message is not delivered any more. 0 stands for the default of the daemon.
+	TTL time.Duration
+}
+
+// check refuses what would make the daemon refuse a whole batch.
+func (m *Message) check() error {
+	if !utf8.ValidString(m.Topic) || !utf8.ValidString(m.ContentType) || !utf8.ValidString(m.CorrelationID) {
+		return invalid("Topic %q, ContentType %q and CorrelationID %q must be UTF-8", m.Topic, m.ContentType, m.CorrelationID)
+	}
+	if len(m.Headers) > 0 {
+		for name, value := range m.Headers {
+			if !utf8.ValidString(name) || !utf8.ValidString(value) {
+				return invalid("the header %q is not UTF-8; encode other bytes, for example in Base64", name)
+			}
+		}
+	}
+	return checkDuration("TTL", m.TTL)
+}
+
+// Receipt is the answer of a daemon that has accepted a message.
+type Receipt struct {
+	MessageID string
+	// Receivers counts the connected subscribers on this node, and the other nodes with subscribers.
+	Receivers int
+	// Waiting counts the subscribers on this node that get the message when they resume.
+	Waiting int
+	// Dropped counts the receivers whose full queue lost a message.
+	Dropped int
+}
+
+// Delivery is a message that was received. It shares memory with those that came with it, so an application that keeps
+// few of many messages for long should copy them.
+type Delivery struct {
+	Message
+	ID string
+	// Count says how often an acknowledged subscription has had the message, this time included. Otherwise it is 0.
+	Count int
+
+	timestampMs int64
+	// lease is nil without acknowledgements.
+	lease *lease
+}
+
+// Time returns when the message was published.
+func (d *Delivery) Time() time.Time { return time.UnixMilli(d.timestampMs) }
+
+// Ack acknowledges the message. Only the first outcome counts, and only in an [Acknowledged] subscription.
+func (d *Delivery) Ack() {
+	if d.lease != nil {
+		d.lease.owner.report(d.lease, true, 0)
+	}
+}
+
+// Reject has the message delivered again, after a random time that doubles with each delivery.
+func (d *Delivery) Reject() { d.RejectAfter(retryDelay(d.Count)) }
+
+// RejectAfter has the message delivered again after the delay.
+func (d *Delivery) RejectAfter(delay time.Duration) {
+	if d.lease != nil {
+		d.lease.owner.report(d.lease, false, delay)
+	}
+}
+
+// Extend restarts the time for the acknowledgement: the limit from now, or for 0 the [AckTimeout].
+func (d *Delivery) Extend(limit time.Duration) {
+	if d.lease != nil {
+		d.lease.owner.extend(d.lease, limit)
+	}
+}
+
+// Event is what happens to a subscription besides messages: a [Gap], [Dropped], [Resumed] or [Ended].
+type Event interface{ isEvent() }
+
+// Gap reports messages that are missing and will not come.
+type Gap struct {
+	// Missed is their number, or -1 if no daemon can know it.
+	Missed int
+	Reason string
+}
+
+// Dropped reports messages that the daemon has dropped, because its queue was full or they had expired.
+type Dropped struct {
+	Dropped, Expired uint64
+	Reason           string
+}
+
+// Resumed reports that the subscription continues after an interruption.
+type Resumed struct{ Address string }
+
+// Ended reports that the subscription cannot continue.
+type Ended struct{ Err error }
+
+func (Gap) isEvent()     {}
+func (Dropped) isEvent() {}
+func (Resumed) isEvent() {}
+func (Ended) isEvent()   {}
+
+func milliseconds(duration time.Duration) int64 {
+	ms := max(0, duration).Milliseconds()
+	if duration%time.Millisecond > 0 {
+		ms++
+	}
+	return ms
+}

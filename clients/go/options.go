@@ -1,0 +1,162 @@
+package nexusd
+
+import (
+	"math"
+	"slices"
+	"time"
+	"unicode/utf8"
+
+	"google.golang.org/protobuf/proto"
+
+	pb "nexusd.io/nexusd/internal/generated"
+)
+
+// An Option is a setting of a subscription.
+type Option func(*subscribeOptions) error
+
+type subscribeOptions struct {
+	request     *pb.SubscribeRequest
+	concurrency int32
+	onEvent     func(Event)
+	// The name of an option that has no effect without acknowledgements.
+	needsAck string
+}
+
+// Policy says what the daemon does with a message for a full queue.
+type Policy int32
+
+// With Block, publishers wait for a limited time, and then the oldest message is dropped.
+const (
+	DaemonDefault Policy = iota
+	DropOldest
+	DropNewest
+	Block
+)
+
+// Also adds further filters.
+func Also(filters ...string) Option {
+	return func(o *subscribeOptions) error {
+		o.request.Topics = append(o.request.Topics, filters...)
+		return nil
+	}
+}
+
+// Group has each message go to one of the subscriptions with the same group and filter.
+func Group(name string) Option {
+	return func(o *subscribeOptions) error {
+		o.request.Group = name
+		return nil
+	}
+}
+
+// Retained has the retained message of each topic come first.
+func Retained() Option {
+	return func(o *subscribeOptions) error {
+		o.request.ReceiveRetained = true
+		return nil
+	}
+}
+
+// Concurrency sets the number of messages that are processed at a time. The default of 1 keeps their order.
+func Concurrency(messages int) Option {
+	return func(o *subscribeOptions) error { return setCount(&o.concurrency, "Concurrency", messages, 1, 10_000) }
+}
+
+// AwaitInterest waits for at most this time until all nodes know the subscription.
+func AwaitInterest(limit time.Duration) Option {
+	return func(o *subscribeOptions) error {
+		if limit > time.Minute {
+			return invalid("AwaitInterest is %s; it must be at most 1m", limit)
+		}
+		o.request.AwaitInterestMs = int32(milliseconds(limit))
+		return checkDuration("AwaitInterest", limit)
+	}
+}
+
+// Queue sets the limit of the queue in the daemon, 0 for its default, and what happens when it is full.
+func Queue(messages int, whenFull Policy) Option {
+	return func(o *subscribeOptions) error {
+		if whenFull < DaemonDefault || whenFull > Block {
+			return invalid("the policy is %d; it must be DaemonDefault, DropOldest, DropNewest or Block", whenFull)
+		}
+		o.request.Backpressure = pb.Backpressure(whenFull)
+		return setCount(&o.request.MaxBufferSize, "Queue", messages, 0, math.MaxInt32)
+	}
+}
+
+// OnEvent passes events to the function, in order with the messages. Without it, losses are logged.
+func OnEvent(receiver func(Event)) Option {
+	return func(o *subscribeOptions) error {
+		o.onEvent = receiver
+		return nil
+	}
+}
+
+// Acknowledged has each message delivered until it is acknowledged.
+func Acknowledged() Option {
+	return func(o *subscribeOptions) error {
+		o.request.AckMode = pb.AckMode_ACK_EXPLICIT
+		return nil
+	}
+}
+
+// AckTimeout sets the time from the start of a handler after which its message is delivered again, 0 for never.
+// The default is 30 s.
+func AckTimeout(limit time.Duration) Option {
+	return func(o *subscribeOptions) error {
+		o.needsAck = "AckTimeout"
+		o.request.AckTimeoutMs = proto.Int64(milliseconds(limit))
+		return checkDuration("AckTimeout", limit)
+	}
+}
+
+// MaxInFlight limits the messages that are delivered and not acknowledged.
+func MaxInFlight(messages int) Option {
+	return func(o *subscribeOptions) error {
+		o.needsAck = "MaxInFlight"
+		return setCount(&o.request.MaxInFlight, "MaxInFlight", messages, 1, 10_000)
+	}
+}
+
+// GiveUpAfter limits the deliveries of a message. It is then published on the topic, or dropped if that is empty.
+func GiveUpAfter(deliveries int, deadLetterTopic string) Option {
+	return func(o *subscribeOptions) error {
+		o.needsAck = "GiveUpAfter"
+		o.request.DeadLetterTopic = deadLetterTopic
+		return setCount(&o.request.MaxDeliveries, "GiveUpAfter", deliveries, 1, math.MaxInt32)
+	}
+}
+
+func setCount(field *int32, name string, value, low, high int) error {
+	if value < low || value > high {
+		return invalid("%s is %d; it must be from %d to %d", name, value, low, high)
+	}
+	*field = int32(value)
+	return nil
+}
+
+func applyOptions(filter, clientID string, options []Option) (*subscribeOptions, error) {
+	request := &pb.SubscribeRequest{Topics: []string{filter}, ClientId: clientID, AcceptBatches: true, AcceptPositions: true}
+	o := &subscribeOptions{request: request, concurrency: 1}
+	for _, option := range options {
+		if option == nil {
+			return nil, invalid("an option is nil; leave it out")
+		}
+		if err := option(o); err != nil {
+			return nil, err
+		}
+	}
+	for _, text := range slices.Concat(request.Topics, []string{request.Group, request.DeadLetterTopic}) {
+		if !utf8.ValidString(text) {
+			return nil, invalid("%q is not UTF-8, which filters, groups and topics must be", text)
+		}
+	}
+	if o.isAcknowledged() {
+		request.Concurrency = o.concurrency
+	} else if o.needsAck != "" {
+		return nil, invalid("%s has no effect without acknowledgements; add Acknowledged()", o.needsAck)
+	}
+	return o, nil
+}
+
+func (o *subscribeOptions) isAcknowledged() bool { return o.request.AckMode == pb.AckMode_ACK_EXPLICIT }

@@ -1,0 +1,217 @@
+package nexusd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime/debug"
+	"sync"
+	"time"
+)
+
+const unsubscribeTime = 2 * time.Second
+
+// Handler processes a message. In an [Acknowledged] subscription, nil acknowledges it, and an error or a panic rejects it.
+// The context ends when closing has waited long enough.
+type Handler func(ctx context.Context, message *Delivery) error
+
+// Subscription is a subscription that continues after every interruption. What the application does not take waits in the daemon.
+type Subscription struct {
+	client *Client
+	inbox  *inbox
+	feed   *feed
+	// The context of handlers.
+	work     context.Context
+	stopWork context.CancelFunc
+	// Whether messages that were received are still handled when it closes. Nobody else would answer requests.
+	drains bool
+	// Closed when the handlers have returned; nil without a handler.
+	idle chan struct{}
+
+	closing sync.Once
+	closed  chan struct{}
+	// Whether work was cut off; valid when closed is closed.
+	isOverdue bool
+}
+
+func newSubscription(c *Client, options *subscribeOptions, handler Handler, drains bool) *Subscription {
+	logger := c.config.Logger.With("filters", options.request.Topics)
+	b := &inbox{logger: logger, onEvent: options.onEvent, available: newNudge()}
+	if options.isAcknowledged() {
+		b.leases = newLeases(b, options.request)
+	}
+	s := &Subscription{client: c, inbox: b, drains: drains && b.leases == nil, closed: make(chan struct{})}
+	s.work, s.stopWork = context.WithCancel(c.connector.life)
+	s.feed = startFeed(c.connector, options.request, b)
+	if handler != nil {
+		s.idle = make(chan struct{})
+		go s.serve(handler, options.concurrency)
+	} else {
+		go s.closeAfterFailure()
+	}
+	return s
+}
+
+// ID identifies the subscription in the daemon.
+func (s *Subscription) ID() string { return s.feed.subscriptionID() }
+
+// Next returns the next message. In an [Acknowledged] subscription it needs Ack or Reject. After closing the error is
+// [ErrClosed]. Several goroutines may call it.
+func (s *Subscription) Next(ctx context.Context) (*Delivery, error) {
+	if s.idle != nil {
+		return nil, invalid("the handler gets the messages of this subscription; use Subscribe to read them")
+	}
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	return s.inbox.take(ctx, false)
+}
+
+// Wait returns nil when the subscription is closed, the reason if the daemon has ended it, or the error of the context.
+func (s *Subscription) Wait(ctx context.Context) error {
+	if !awaitClosed(ctx, s.closed) || !awaitClosed(ctx, s.feed.ended) {
+		return ctx.Err()
+	}
+	return s.feed.failure
+}
+
+// Close is [Subscription.Shutdown] within [Config.CloseTimeout].
+func (s *Subscription) Close() error {
+	ctx, cancel := context.WithTimeout(context.Background(), s.client.config.CloseTimeout)
+	defer cancel()
+	return s.Shutdown(ctx)
+}
+
+// Shutdown ends the subscription. Unstarted jobs go back to the daemon. It waits for running handlers, and for the
+// outcomes of deliveries that Next has returned, and returns an error if the context ends before them.
+// A handler must therefore call it in a goroutine of its own.
+func (s *Subscription) Shutdown(ctx context.Context) error {
+	s.beginClosing(true)
+	if !awaitClosed(ctx, s.closed) {
+		s.stopWork()
+		<-s.closed
+	}
+	if s.isOverdue {
+		return errors.Join(fmt.Errorf("nexusd: work on %v was still running when it was closed", s.feed.request.Topics), ctx.Err())
+	}
+	return nil
+}
+
+// awaitBegin waits until the daemon knows the subscription.
+func (s *Subscription) awaitBegin(ctx context.Context) error {
+	select {
+	case <-s.feed.begun:
+	case <-s.feed.ended:
+	case <-ctx.Done():
+	}
+	switch {
+	case isClosed(s.feed.begun):
+		return nil
+	case !isClosed(s.feed.ended):
+		return fmt.Errorf("%w: %w before the subscription began; %s", ErrUnavailable, ctx.Err(), s.client.connector.explain())
+	case s.feed.failure != nil:
+		return s.feed.failure
+	default:
+		return ErrClosed
+	}
+}
+
+func (s *Subscription) beginClosing(discards bool) {
+	s.closing.Do(func() {
+		if discards && !s.drains {
+			s.inbox.close(ErrClosed, true)
+		}
+		go s.close(discards)
+	})
+}
+
+func (s *Subscription) close(discards bool) {
+	defer close(s.closed)
+	defer s.client.forget(s)
+	defer s.stopWork()
+	leases := s.inbox.leases
+	if leases == nil {
+		s.unsubscribe()
+	}
+	if (s.idle != nil && !awaitClosed(s.work, s.idle)) || (leases != nil && !leases.awaitIdle(s.work)) {
+		s.isOverdue = true
+	}
+	s.inbox.close(ErrClosed, discards)
+	if leases != nil {
+		// The daemon gives what is not acknowledged at this point to others.
+		s.unsubscribe()
+	}
+}
+
+func (s *Subscription) unsubscribe() {
+	ctx, cancel := forLastCalls(s.work, unsubscribeTime)
+	defer cancel()
+	if s.inbox.leases != nil {
+		s.inbox.leases.closeReports(ctx)
+	}
+	s.feed.close(ctx)
+}
+
+// closeAfterFailure frees a subscription that the daemon has ended. What it has received can still be taken.
+func (s *Subscription) closeAfterFailure() {
+	<-s.feed.ended
+	s.beginClosing(false)
+}
+
+func (s *Subscription) serve(handler Handler, concurrency int32) {
+	var workers sync.WaitGroup
+	for range concurrency {
+		workers.Add(1)
+		go func() {
+			defer workers.Done()
+			for s.work.Err() == nil {
+				// The end of the inbox ends the wait.
+				message, err := s.inbox.take(context.Background(), true)
+				if err != nil {
+					return
+				}
+				s.handle(handler, message)
+			}
+		}()
+	}
+	workers.Wait()
+	close(s.idle)
+	s.beginClosing(true)
+}
+
+func (s *Subscription) handle(handler Handler, message *Delivery) {
+	err := protected(func() error { return handler(s.work, message) })
+	if message.lease != nil {
+		s.inbox.leases.finish(message.lease)
+	}
+	if err == nil {
+		message.Ack()
+		return
+	}
+	message.Reject()
+	s.inbox.logger.Error("nexusd: a handler has failed", append(attributesOf(err), "topic", message.Topic, "id", message.ID)...)
+}
+
+// panicError is a panic in code of the application.
+type panicError struct {
+	value any
+	stack []byte
+}
+
+func (p *panicError) Error() string { return fmt.Sprint("panic: ", p.value) }
+
+func protected(code func() error) (err error) {
+	defer func() {
+		if value := recover(); value != nil {
+			err = &panicError{value, debug.Stack()}
+		}
+	}()
+	return code()
+}
+
+func attributesOf(err error) []any {
+	if p := (*panicError)(nil); errors.As(err, &p) {
+		return []any{"error", err, "stack", string(p.stack)}
+	}
+	return []any{"error", err}
+}
