@@ -6,13 +6,13 @@ const { createInterface } = require('node:readline');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { NexusdClient } = require('..');
 
-const PUBLISH_INTERVAL_MS = 2;
+const PUBLISH_INTERVAL_MS = 5;
 
 class Role {
   constructor(name, options) {
     this.name = name;
     this.options = options;
-    this.client = new NexusdClient({ addresses: options.at.split(',') });
+    this.client = new NexusdClient({ addresses: options.at.split(','), tokenFile: options.token });
     this.client.on('disconnect', ({ address, reason }) => this.#print('disconnected', `${address} ${reason.message}`));
   }
 
@@ -32,6 +32,15 @@ class Role {
   respond() {
     const responder = (request) => this.#work(request).then(() => 'reply');
     return this.client.respond(this.options.topic, responder, { awaitInterestMs: 60_000 });
+  }
+
+  async request() {
+    try {
+      const reply = await this.client.request(this.options.topic, `0 ${this.options.action} 0`);
+      this.#print('reply', reply.text());
+    } catch (error) {
+      this.#print('reply', `${error.code} ${error.message}`);
+    }
   }
 
   publish() {
@@ -71,6 +80,8 @@ class Role {
     this.#print('started', id);
     if (action === 'crash') {
       process.kill(process.pid, 'SIGKILL');
+    } else if (action === 'throw') {
+      throw new Error('a fault');
     } else if (action === 'fail') {
       this.faultEndMs ??= Date.now() + ms;
       if (Date.now() < this.faultEndMs) throw new Error('a fault');

@@ -36,6 +36,14 @@ public enum Needs {
             () -> succeeds(
                     System.getProperty("nexusd.python", "/usr/bin/python3"), "-c", "import grpc, google.protobuf")),
     NODE("Node.js with npm", () -> succeeds("node", "--version") && succeeds("npm", "--version")),
+    PIP(
+            "Python 3.10 or later with venv and pip, and git",
+            () -> succeeds("python3", "-c", "import sys, venv, ensurepip, pip; assert sys.version_info >= (3, 10)")
+                    && isInstalled("git")),
+    GO(
+            "Go 1.24 or later, and a C compiler for its race detector",
+            () -> output("go", "list", "-f", "{{context.CgoEnabled}} {{context.ReleaseTags}}", "runtime")
+                    .matches("(?s)true .*go1\\.24\\b.*")),
     CHROMIUM("Chromium, Debian's package chromium", () -> succeeds("chromium", "--version")),
     PROMETHEUS("prometheus and promtool, Debian's package prometheus", () -> succeeds("prometheus", "--version")),
     COMPOSE("docker-compose, Debian's package of that name", () -> succeeds("docker-compose", "--version")),

@@ -1,73 +1,70 @@
 package io.nexusd.client.scenario;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.nexusd.testkit.Needs;
-import io.nexusd.testkit.NodeProject;
-import io.nexusd.testkit.Program;
+import io.nexusd.testkit.ShellCommand;
 import io.nexusd.testkit.TestDaemon;
-import java.io.File;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /**
  * A process that uses one of the clients with its default settings. It reads lines {@code ROLE COMMAND key=value...}, and prints lines
- * {@code ROLE EVENT value}. Each role has a client of its own.
- *
- * <p>The commands are {@code publish} (500 numbers a second), {@code listen}, {@code work}, {@code respond} and {@code close}. A job is the text
- * {@code ID ACTION MILLISECONDS}. Its actions are {@code sleep}, {@code extend} (and then sleep), {@code hang} (in the first delivery only),
- * {@code fail} (for that long after the first try) and {@code crash}.
+ * {@code ROLE EVENT value}. Each role has a client of its own. docs/client-contract.md describes the commands.
  */
 final class Application implements AutoCloseable {
-    enum Language {
-        JAVA,
-        JAVASCRIPT
-    }
-
     static final Duration LIMIT = Duration.ofMinutes(3);
 
-    private static final AtomicInteger ROLES = new AtomicInteger();
-    private static Path script;
+    private static final AtomicInteger NAMES = new AtomicInteger();
 
     private final Language language;
-    private final Program program;
+    private final Process process;
+    private final PrintStream input;
+    private final Path errors;
+    private final Map<String, Role> roles = new ConcurrentHashMap<>();
+    private volatile boolean hasEnded;
 
     Application(Language language) {
         this.language = language;
-        program = new Program(
-                language == Language.JAVA
-                        ? Program.java(
-                                "-cp",
-                                TestDaemon.jar() + File.pathSeparator + Path.of("target", "test-classes"),
-                                JavaApplication.class.getName())
-                        : List.of("node", script().toString()));
+        try {
+            List<String> command = language.command();
+            errors = Files.createTempFile(TestDaemon.logDirectory(), "application-" + language, ".err");
+            ProcessBuilder builder = new ProcessBuilder(command).redirectError(errors.toFile());
+            builder.environment().put("GORACE", "halt_on_error=1");
+            process = builder.start();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        input = new PrintStream(process.getOutputStream(), true, UTF_8);
+        Thread reader = new Thread(this::readEvents, "application-" + language);
+        reader.setDaemon(true);
+        reader.start();
     }
 
-    private static synchronized Path script() {
-        if (script == null) {
-            Needs.NODE.require();
-            try {
-                NodeProject project =
-                        NodeProject.install("node-scenarios", Path.of("clients", "js"), Path.of("LICENSE"));
-                project.run("build", Map.of(), "npm", "run", "build");
-                script = project.home().resolve("tests/application.js");
-            } catch (IOException | InterruptedException e) {
-                throw new IllegalStateException("cannot build the client for Node.js", e);
-            }
-        }
-        return script;
+    /** Starts nothing unless all can be built. */
+    static List<Application> inEachLanguage() {
+        Stream.of(Language.values()).forEach(Language::command);
+        return Stream.of(Language.values()).map(Application::new).toList();
     }
 
     static void waitFor(String what, Callable<Boolean> condition) {
         await(what)
                 .atMost(LIMIT)
                 .dontCatchUncaughtExceptions()
-                .pollInterval(Duration.ofMillis(250))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(100))
                 .until(condition);
     }
 
@@ -77,8 +74,9 @@ final class Application implements AutoCloseable {
 
     /** Gives a command to a new role without waiting for it. */
     Role send(String command) {
-        Role role = new Role(language + "-" + ROLES.incrementAndGet());
-        program.send(role + " " + command);
+        Role role = new Role(language + "-" + NAMES.incrementAndGet(), this);
+        roles.put(role.toString(), role);
+        tell(role, command);
         return role;
     }
 
@@ -89,38 +87,57 @@ final class Application implements AutoCloseable {
         return role;
     }
 
+    void tell(Role role, String command) {
+        input.println(role + " " + command);
+    }
+
+    /** As {@link #waitFor}, and fails at once with the errors of the process if that has ended. */
+    void expect(String what, Callable<Boolean> condition) {
+        waitFor(what + ", see " + errors, () -> {
+            boolean wasOver = hasEnded;
+            boolean holds = condition.call();
+            assertThat(holds || !wasOver)
+                    .withFailMessage(() -> "the process has ended before " + what + ":\n" + errors())
+                    .isTrue();
+            return holds;
+        });
+    }
+
+    /** Returns what the process has written to standard error. */
+    String errors() {
+        try {
+            return new String(Files.readAllBytes(errors), UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    long residentBytes() {
+        return ShellCommand.attempt("", List.of("ps", "-o", "rss=", "-p", String.valueOf(process.pid())))
+                        .output()
+                        .transform(text -> Long.parseLong(text.strip()))
+                * 1024;
+    }
+
     /** Kills the process. */
     @Override
     public void close() {
-        program.close();
+        // Unlike that of the process, the method of its handle leaves the output to be read.
+        process.toHandle().destroyForcibly();
     }
 
-    /** One client in the process. */
-    final class Role {
-        private final String name;
-
-        private Role(String name) {
-            this.name = name;
-        }
-
-        List<String> events(String event) {
-            return program.lines(name + " " + event + " ");
-        }
-
-        void awaitEvents(String event, int count) {
-            waitFor(
-                    count + " events '" + name + " " + event + "'",
-                    () -> events(event).size() >= count);
-        }
-
-        void close() {
-            program.send(name + " close");
-            awaitEvents("did", 2);
-        }
-
-        @Override
-        public String toString() {
-            return name;
+    private void readEvents() {
+        try (BufferedReader output = process.inputReader(UTF_8)) {
+            for (String line = output.readLine(); line != null; line = output.readLine()) {
+                String[] words = line.split(" ", 3);
+                if (words.length == 3 && roles.containsKey(words[0])) {
+                    roles.get(words[0]).add(words[1], words[2]);
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            hasEnded = true;
         }
     }
 }

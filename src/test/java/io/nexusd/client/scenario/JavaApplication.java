@@ -1,14 +1,19 @@
 package io.nexusd.client.scenario;
 
+import io.nexusd.client.ClientBuilder;
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
+import io.nexusd.client.NexusdException;
+import io.nexusd.client.NoRespondersException;
 import io.nexusd.client.ReceivedMessage;
+import io.nexusd.client.ResponderFailedException;
 import io.nexusd.client.Subscribe;
 import io.nexusd.client.SubscriptionEvent;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,7 +29,7 @@ import java.util.stream.Stream;
 
 /** The program of {@link Application} for the Java client. */
 final class JavaApplication {
-    private static final long PUBLISH_INTERVAL_MS = 2;
+    private static final long PUBLISH_INTERVAL_MS = 5;
 
     private final String name;
     private final Map<String, String> options;
@@ -35,7 +40,8 @@ final class JavaApplication {
     private JavaApplication(String name, Map<String, String> options) {
         this.name = name;
         this.options = options;
-        client = NexusdClient.connect(options.get("at").split(",", -1));
+        ClientBuilder builder = NexusdClient.builder(options.get("at").split(",", -1));
+        client = (options.containsKey("token") ? builder.tokenFile(Path.of(options.get("token"))) : builder).connect();
     }
 
     public static void main(String[] args) throws IOException {
@@ -64,6 +70,7 @@ final class JavaApplication {
                     work(request);
                     return request.reply("reply");
                 });
+            case "request" -> print("reply", request());
             case "publish" -> publish();
             case "close" -> close();
             default -> throw new IllegalArgumentException(command);
@@ -96,6 +103,7 @@ final class JavaApplication {
         print("started", job[0]);
         switch (job[1]) {
             case "crash" -> Runtime.getRuntime().halt(1);
+            case "throw" -> throw new IllegalStateException("a fault");
             case "fail" -> {
                 faultEndMs.compareAndSet(0, System.currentTimeMillis() + ms);
                 if (System.currentTimeMillis() < faultEndMs.get()) {
@@ -110,6 +118,19 @@ final class JavaApplication {
             default -> Thread.sleep(ms);
         }
         print("done", job[0]);
+    }
+
+    private String request() {
+        Message request = Message.of(options.get("topic"), "0 " + options.get("action") + " 0");
+        try {
+            return client.request(request, Duration.ofSeconds(30)).text();
+        } catch (NoRespondersException e) {
+            return "NO_RESPONDERS " + e.getMessage();
+        } catch (ResponderFailedException e) {
+            return "RESPONDER_FAILED " + e.getMessage();
+        } catch (NexusdException e) {
+            return e.reason() + " " + e.getMessage();
+        }
     }
 
     private void publish() {

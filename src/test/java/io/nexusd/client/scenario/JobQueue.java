@@ -6,7 +6,6 @@ import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscribe;
-import io.nexusd.client.scenario.Application.Role;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.client.ReceivedMessage;
-import io.nexusd.client.scenario.Application.Language;
-import io.nexusd.client.scenario.Application.Role;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Pause;
 import io.nexusd.testkit.ShowLogs;
@@ -18,14 +16,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Workers of both clients with jobs that take time. The scenarios mostly wait, so they run at the same time. Jobs are published on node 0, and
+ * Workers of all clients with jobs that take time. The scenarios mostly wait, so they run at the same time. Jobs are published on node 0, and
  * only node 2 is ever stopped.
  */
 @LongRun
@@ -33,7 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class WorkersIT {
     private static final String FOR_EVER = "3600000";
 
-    private final ExecutorService threads = Executors.newFixedThreadPool(8);
+    private final ExecutorService threads = Executors.newFixedThreadPool(4 * Language.values().length);
     private final List<Application> applications = new ArrayList<>();
     private final List<DynamicTest> results = new ArrayList<>();
     private final RestartableMesh mesh = new RestartableMesh("workers");
@@ -51,7 +48,7 @@ class WorkersIT {
 
     @TestFactory
     List<DynamicTest> shouldFinishJobs() {
-        Stream.of(Language.values()).map(Application::new).forEach(applications::add);
+        applications.addAll(Application.inEachLanguage());
         mesh.complete();
         publisher = NexusdClient.connect(mesh.at(0));
         inEachClient("a backlog that outlasts the time limit", queue -> backlog(queue, "", 150, 500));
@@ -75,6 +72,7 @@ class WorkersIT {
         inEachClient("a late acknowledgement", queue -> backlog(queue, " limit=500", 2, 1500));
         inEachClient("a concurrency above the default window", this::concurrent);
         inEachClient("a connection breaks during a job", this::brokenConnection);
+        inEachClient("requests from all languages", this::requests);
         return results;
     }
 
@@ -224,6 +222,27 @@ class WorkersIT {
             queue.assertEachRanOnce();
             worker.close();
         }
+    }
+
+    private void requests(JobQueue queue) {
+        String topic = "requests/" + queue.topic();
+        assertThat(reply(queue.application(), topic, "sleep")).startsWith("NO_RESPONDERS");
+        Role responder = queue.application().start("respond topic=" + topic + " at=" + mesh.at(1));
+        Role failing = queue.application().start("respond topic=" + topic + "/failing at=" + mesh.at(1));
+        for (Application requester : applications) {
+            assertThat(reply(requester, topic, "sleep")).isEqualTo("reply");
+            assertThat(reply(requester, topic + "/failing", "throw"))
+                    .startsWith("RESPONDER_FAILED")
+                    .endsWith("a fault");
+        }
+        responder.close();
+        failing.close();
+    }
+
+    private String reply(Application application, String topic, String action) {
+        Role requester = application.start("request topic=" + topic + " action=" + action + " at=" + mesh.at(0));
+        requester.close();
+        return requester.events("reply").get(0);
     }
 
     private void stoppedNode() {
