@@ -1,0 +1,100 @@
+"""Runs each client beside the NATS client of its language, and prints a table in Markdown."""
+
+import argparse
+import contextlib
+import json
+import os
+import socket
+import statistics
+import subprocess
+import sys
+import time
+from collections.abc import Iterator
+
+WORK = "target/client-loads"
+JAVA_WARM_UP_S = 8
+PYTHON = f"{WORK}/venv/bin/python scripts/client-loads/load.py {{client}} {{address}} {{warm_up}} {{duration}}"
+NODE = f"node {WORK}/load.mjs {{client}} {{address}} {{warm_up}} {{duration}}"
+GO = f"{WORK}/load {{client}} {{address}} {{warm_up}} {{duration}}"
+JAVA_OPTIONS = f"--size 256 --warm-up {JAVA_WARM_UP_S} --duration {{duration}}"
+JAVA = f"java -Xmx768m -jar target/nexusd.jar bench --client java --json --quiet --target {{address}} {JAVA_OPTIONS}"
+JNATS = (
+    "java -Xmx768m -cp target/test-classes:target/nexusd-bridge.jar io.nexusd.bench.NatsLoad"
+    f" --target nats://{{address}} {JAVA_OPTIONS}"
+)
+
+# The command of each client, the name of its counterpart, and the command of that.
+CLIENTS = {
+    "go": (GO.replace("{client}", "nexusd"), "nats.go", GO),
+    "java": (JAVA, "jnats", JNATS),
+    "javascript": (NODE.replace("{client}", "nexusd"), "nats.js", NODE),
+    "python": (PYTHON.replace("{client}", "blocking"), "nats-py", PYTHON),
+    "asyncio": (PYTHON.replace("{client}", "asyncio"), "nats-py", PYTHON),
+}
+
+
+def free_port() -> int:
+    with socket.create_server(("127.0.0.1", 0)) as probe:
+        return int(probe.getsockname()[1])
+
+
+@contextlib.contextmanager
+def server(command: str) -> Iterator[str]:
+    port = free_port()
+    with subprocess.Popen(command.format(port=port).split(), stderr=subprocess.DEVNULL) as process:
+        try:
+            while process.poll() is None:
+                with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", port)):
+                    break
+                time.sleep(0.1)
+            else:
+                sys.exit(f"the server has ended: {command}")
+            yield f"127.0.0.1:{port}"
+        finally:
+            process.kill()
+
+
+def run(command: str, address: str, duration_s: float) -> tuple[float, float]:
+    """Returns messages per second, and the microseconds of CPU that the client takes for one."""
+    words = command.format(client="nats", address=address, warm_up=1.5, duration=duration_s).split()
+    output = subprocess.run(words, check=True, stdout=subprocess.PIPE, text=True).stdout
+    result = json.loads(output[output.index("{") :])
+    return result["received_per_second"], 1e6 * result["client_cpu_seconds"] / max(1, result["received"])
+
+
+def row(name: str, rounds: list[tuple[tuple[float, float], tuple[float, float]]]) -> str:
+    ratios = [own[0] / other[0] for own, other in rounds]
+    own_rate, other_rate, own_cpu, other_cpu = (
+        statistics.median(pair[side][figure] for pair in rounds) for figure in (0, 1) for side in (0, 1)
+    )
+    return (
+        f"| {name} | {own_rate:,.0f} | {CLIENTS[name][1]} | {other_rate:,.0f} | **{statistics.median(ratios):.2f}**"
+        f" ({min(ratios):.2f} to {max(ratios):.2f}) | {own_cpu:.2f} and {other_cpu:.2f} |"
+    )
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(prog="scripts/nexusd-compare-clients", description=__doc__)
+    parser.add_argument("--clients", nargs="+", choices=CLIENTS, default=list(CLIENTS))
+    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--duration", type=float, default=2.5, help="seconds of each measurement")
+    parser.add_argument("--settle", type=float, default=15, help="seconds of load for the daemon's compiler")
+    options = parser.parse_args()
+    daemon_command = (
+        "java -Xmx512m -jar target/nexusd.jar --bind 127.0.0.1 --advertise 127.0.0.1 --multicast false --admin-port 0"
+        f" --cluster bench-{os.getpid()} --log-level WARN --mesh-port {free_port()} --app-port {{port}}"
+    )
+    with server(daemon_command) as daemon, server("nats-server -a 127.0.0.1 -p {port}") as nats:
+        run(CLIENTS["go"][0], daemon, options.settle)
+        print("| client | messages/s | beside | messages/s | ratio | µs of the clients' CPU for a message |")
+        print("|---|---:|---|---:|---|---|")
+        for name in options.clients:
+            own, _, other = CLIENTS[name]
+            rounds = [
+                (run(own, daemon, options.duration), run(other, nats, options.duration)) for _ in range(options.rounds)
+            ]
+            print(row(name, rounds), flush=True)
+
+
+if __name__ == "__main__":
+    main()
