@@ -24,7 +24,9 @@ import io.vertx.grpc.common.GrpcStatus;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** One request and its response. Runs on the event loop of the connection. */
 final class HttpExchange implements Admission.Refuser {
@@ -84,6 +86,22 @@ final class HttpExchange implements Admission.Refuser {
     HttpExchange put(CharSequence name, String value) {
         response.putHeader(name, value);
         return this;
+    }
+
+    /** Names the parameters that have no effect in a header of the response. */
+    void reportIgnored(List<String> parameters) {
+        if (!parameters.isEmpty()) {
+            put("nexusd-ignored-parameters", latin1(SafeText.excerpt(String.join(", ", parameters))));
+        }
+    }
+
+    /** The same for a route without parameters. */
+    void reportIgnoredQuery() {
+        reportIgnored(Stream.ofNullable(request.query())
+                .flatMap(query -> Stream.of(query.split("&")))
+                .filter(pair -> !pair.isEmpty())
+                .map(pair -> pair.split("=", 2)[0])
+                .toList());
     }
 
     /** Closes an HTTP/1 connection after the response. Requests that follow on it are not served. */

@@ -99,11 +99,7 @@ final class HttpRoutes {
     /** Returns the headers of a request that publishes, with those for which its query stands. */
     private static List<Map.Entry<String, String>> stated(HttpExchange exchange) {
         PublishQuery query = PublishQuery.of(exchange.request().query());
-        if (!query.ignored().isEmpty()) {
-            exchange.put(
-                    "nexusd-ignored-parameters",
-                    HttpExchange.latin1(SafeText.excerpt(String.join(", ", query.ignored()))));
-        }
+        exchange.reportIgnored(query.ignored());
         List<Map.Entry<String, String>> stated = new ArrayList<>(query.headers());
         exchange.request().headers().forEach(header -> stated.add(header));
         return stated;
@@ -171,6 +167,7 @@ final class HttpRoutes {
     }
 
     private void retained(HttpExchange exchange, String topic) {
+        exchange.reportIgnoredQuery();
         exchange.respond(
                 calls.retained(exchange.caller(), topic),
                 found -> found.ifPresentOrElse(

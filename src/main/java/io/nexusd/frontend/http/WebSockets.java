@@ -49,6 +49,7 @@ final class WebSockets {
                     "this path serves WebSockets of version 13, which begin with HTTP/1.1"));
             return;
         }
+        exchange.reportIgnoredQuery();
         HttpConnection connection = request.connection();
         UnfinishedRequests memory = GuardedConnections.unfinished(connection);
         request.toWebSocket().onSuccess(socket -> {

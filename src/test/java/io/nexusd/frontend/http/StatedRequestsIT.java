@@ -105,6 +105,8 @@ class StatedRequestsIT {
                 BODY, "Ce-Id", "7", "Ce-Subject", "a%20b", "Nexusd-Header-Tag", "a", "Nexusd-Header-Tag", "b");
 
         assertThat(response.headers().firstValue("nexusd-ignored-parameters")).hasValue("signature");
+        assertThat(retained("event?payload=base64").headers().firstValue("nexusd-ignored-parameters"))
+                .hasValue("payload");
         assertThat(retained("event").headers().map())
                 .containsEntry("ce-id", List.of("7"))
                 .containsEntry("ce-subject", List.of("a%20b"))
