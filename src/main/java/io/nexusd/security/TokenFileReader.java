@@ -108,7 +108,10 @@ final class TokenFileReader {
             String problem = e.isLocated()
                     ? ":" + e.line() + ": column " + e.column() + ": is not valid YAML"
                     : ": is not valid YAML, or has aliases";
-            problems.add(fileName + problem + "; write 'principal: [sha256:...]'");
+            String remedy = e.getMessage().contains("(TAB)' that cannot start")
+                    ? "replace tabs by spaces"
+                    : "write 'principal: [sha256:...]'";
+            problems.add(fileName + problem + "; " + remedy);
         }
         return null;
     }

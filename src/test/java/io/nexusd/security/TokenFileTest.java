@@ -116,6 +116,7 @@ class TokenFileTest {
                 "`? [a]\n: [H]`|1: the name of a principal is not a text",
                 "- H|1: is not a mapping",
                 "gw-1: [H|1: column 79: is not valid YAML",
+                "`a:\n\ttokens: [H]`|2: column 1: is not valid YAML; replace tabs by spaces",
                 "`a: &a [H]\nb: *a`|is not valid YAML, or has aliases",
                 "`a: [H]\n---\nb: []`|2: column",
                 "a: \"\\UFFFFFFFF\"|is not valid YAML",
