@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The steps of the build that handle files and run programs. pom.xml calls each target in its phase. -->
+<!-- The steps of the build that handle files and run programs. The pom.xml beside this file calls each target in its phase. -->
 <project xmlns:if="ant:if">
   <property name="out" location="${project.build.directory}"/>
 
@@ -61,7 +61,7 @@ ${left.out}To run all of them, as root on Debian 12: .ci/run. It installs what t
     </java>
   </target>
 
-  <!-- The files of the Debian package at their installed paths. Modes and links are in pom.xml. -->
+  <!-- The files of the Debian package at their installed paths. Modes and links are in that pom.xml. -->
   <target name="stage-deb">
     <property name="root" location="${out}/deb/root"/>
     <copy file="conf/nexusd.yaml" todir="${root}/etc/nexusd"/>
