@@ -91,17 +91,15 @@ final class JwksReader {
     }
 
     private void key(String position, Object entry) {
-        if (!(entry instanceof Map<?, ?>)) {
+        if (!(entry instanceof Map<?, ?> jwk)) {
             warnings.add(position + " is ignored: it is not an object");
             return;
         }
-        @SuppressWarnings("unchecked") // JSON objects have no other names than texts.
-        Map<String, Object> jwk = (Map<String, Object>) entry;
         String name = jwk.get("kid") instanceof String id ? position + " ('" + SafeText.of(id) + "')" : position;
         try {
             JwtKey key = JwtKey.of(jwk, rules);
             keys.add(key);
-            if (!key.id().isEmpty() && !ids.add(key.id())) {
+            if (!key.jwk().getKeyID().isEmpty() && !ids.add(key.jwk().getKeyID())) {
                 problems.add(name + " has the 'kid' of an earlier key; remove one of them");
             }
         } catch (GeneralSecurityException e) {

@@ -1,13 +1,19 @@
 package io.nexusd.security;
 
+import com.nimbusds.jose.proc.SecurityContext;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.proc.BadJWTException;
+import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
+import com.nimbusds.jwt.proc.ExpiredJWTException;
 import java.time.Instant;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The claims of a token with a valid signature, judged by the rules of the node. */
+/** The claims of a token with a valid signature, judged by the rules of the node. Nimbus verifies issuer, audience and validity. */
 final class JwtClaims {
     /** The last second of the year 9999. A later time is in milliseconds by mistake, or is meant to overflow. */
     private static final double MAX_TIME_S = 253_402_300_799d;
@@ -21,41 +27,60 @@ final class JwtClaims {
     }
 
     JwtVerifier.Verified verify(String credential, long nowMs) throws InvalidTokenException {
-        if (!rules.issuer().equals(claims.get("iss"))) {
-            throw new InvalidTokenException("the token is from an issuer ('iss') that is not accepted here");
-        }
-        Object audience = claims.get("aud");
-        if (!rules.audience().equals(audience)
-                && !(audience instanceof List<?> audiences && audiences.contains(rules.audience()))) {
-            throw new InvalidTokenException("the token is for another audience ('aud')");
-        }
-        long expiresAtMs = expiresAtMs(nowMs);
-        notInFuture("nbf", "the token is not valid before ", nowMs);
-        notInFuture("iat", "the clocks differ: the token was issued at ", nowMs);
-        return new JwtVerifier.Verified(principal(), roles(), credential, expiresAtMs);
-    }
-
-    /** Returns the time from which the token is refused, which is its expiry and the leeway. */
-    private long expiresAtMs(long nowMs) throws InvalidTokenException {
         if (claims.get("exp") == null) {
             throw new InvalidTokenException("the token has no expiry ('exp')");
         }
-        long expiryMs = timeMs("exp");
-        if (nowMs >= expiryMs + rules.leewayMs()) {
-            throw new InvalidTokenException("the token has expired at " + Instant.ofEpochMilli(expiryMs));
+        // The leeway is added here, because Nimbus counts it in whole seconds. Its 'nbf' excludes the time itself.
+        long expiresAtMs = timeMs("exp") + rules.leewayMs();
+        JWTClaimsSet registered = new JWTClaimsSet.Builder()
+                .claim("iss", claims.get("iss"))
+                .claim("aud", claims.get("aud"))
+                .expirationTime(new Date(expiresAtMs))
+                .notBeforeTime(new Date(timeMs("nbf") - rules.leewayMs() - 1))
+                .build();
+        try {
+            verifierAt(nowMs).verify(registered, null);
+        } catch (BadJWTException e) {
+            throw new InvalidTokenException(reason(e));
         }
-        return expiryMs + rules.leewayMs();
+        if (timeMs("iat") > nowMs + rules.leewayMs()) {
+            throw new InvalidTokenException("the clocks differ: the token was issued at " + Instant.ofEpochMilli(timeMs("iat")));
+        }
+        return new JwtVerifier.Verified(principal(), roles(), credential, expiresAtMs);
     }
 
-    private void notInFuture(String claim, String refusal, long nowMs) throws InvalidTokenException {
-        if (claims.get(claim) != null && timeMs(claim) > nowMs + rules.leewayMs()) {
-            throw new InvalidTokenException(refusal + Instant.ofEpochMilli(timeMs(claim)));
-        }
+    private DefaultJWTClaimsVerifier<SecurityContext> verifierAt(long nowMs) {
+        JWTClaimsSet issuer = new JWTClaimsSet.Builder().issuer(rules.issuer()).build();
+        DefaultJWTClaimsVerifier<SecurityContext> verifier = new DefaultJWTClaimsVerifier<>(rules.audience(), issuer, Set.of()) {
+            @Override
+            protected Date currentTime() {
+                return new Date(nowMs);
+            }
+        };
+        verifier.setMaxClockSkew(0);
+        return verifier;
     }
 
+    /** A foreign issuer explains all other differences, so it is named first. */
+    private String reason(BadJWTException refusal) throws InvalidTokenException {
+        if (!rules.issuer().equals(claims.get("iss"))) {
+            return "the token is from an issuer ('iss') that is not accepted here";
+        }
+        if (refusal instanceof ExpiredJWTException) {
+            return "the token has expired at " + Instant.ofEpochMilli(timeMs("exp"));
+        }
+        return String.valueOf(refusal.getMessage()).contains("aud")
+                ? "the token is for another audience ('aud')"
+                : "the token is not valid before " + Instant.ofEpochMilli(timeMs("nbf"));
+    }
+
+    /** Returns 0 for an absent claim. Nimbus would accept any number, and overflow. */
     private long timeMs(String claim) throws InvalidTokenException {
-        if (claims.get(claim) instanceof Double seconds && seconds >= 0 && seconds <= MAX_TIME_S) {
-            return (long) (seconds * 1000);
+        if (claims.get(claim) == null) {
+            return 0;
+        }
+        if (claims.get(claim) instanceof Number time && time.doubleValue() >= 0 && time.doubleValue() <= MAX_TIME_S) {
+            return (long) (time.doubleValue() * 1000);
         }
         throw new InvalidTokenException("the '" + claim + "' of the token is not a time in seconds since 1970");
     }

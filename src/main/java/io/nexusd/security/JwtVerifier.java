@@ -1,11 +1,12 @@
 package io.nexusd.security;
 
-import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.util.Base64URL;
 import io.nexusd.model.Settings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.text.ParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,8 @@ public final class JwtVerifier {
 
     /** The limit for the work that a token without {@code kid} can cause. */
     private static final int MAX_KEYS_TRIED = 16;
+
+    private static final String UNKNOWN_KEY = "the token is not signed by a key known here";
 
     private final JwtRules rules;
     private final List<JwtKey> keys;
@@ -120,32 +123,32 @@ public final class JwtVerifier {
         if (parts.length != 3) {
             throw new InvalidTokenException("the token is not a signed JWT of three parts");
         }
-        Map<String, Object> header = json(parts[0]);
-        if (header.containsKey("crit")) {
-            throw new InvalidTokenException("the token demands extensions ('crit') that are not known here");
-        }
-        if (!(header.get("alg") instanceof String algorithm) || !JwtKey.ALGORITHMS.contains(algorithm)) {
-            throw new InvalidTokenException("the signature algorithm of the token ('alg') is not accepted here");
-        }
+        JWSHeader header = header(json(parts[0]));
         byte[] signed = token.substring(0, token.lastIndexOf('.')).getBytes(StandardCharsets.US_ASCII);
-        JwtKey signer = signer(JWSAlgorithm.parse(algorithm), header.get("kid"), signed, encoded(parts[2]));
+        Base64URL signature = encoded(parts[2]);
+        JwtKey signer = keys.stream()
+                .filter(key -> key.matches(header))
+                .limit(MAX_KEYS_TRIED)
+                .filter(key -> key.verifies(header, signed, signature))
+                .findFirst()
+                .orElseThrow(() -> new InvalidTokenException(UNKNOWN_KEY));
         return new JwtClaims(json(parts[1]), rules).verify(signer.credential(), nowMs);
     }
 
-    /**
-     * Returns the key that has signed a token.
-     *
-     * @param id the key that the token names, null for none. No other is tried.
-     */
-    private JwtKey signer(JWSAlgorithm algorithm, Object id, byte[] signed, Base64URL signature)
-            throws InvalidTokenException {
-        return keys.stream()
-                .filter(key -> id == null || key.id().equals(id))
-                .filter(key -> key.algorithms().contains(algorithm))
-                .limit(MAX_KEYS_TRIED)
-                .filter(key -> key.verifies(algorithm, signed, signature))
-                .findFirst()
-                .orElseThrow(() -> new InvalidTokenException("the token is not signed by a key known here"));
+    /** Nimbus gets only {@code alg} and {@code kid}: from a whole header it would decode the keys and certificates of a stranger. */
+    private static JWSHeader header(Map<String, Object> json) throws InvalidTokenException {
+        if (json.containsKey("crit")) {
+            throw new InvalidTokenException("the token demands extensions ('crit') that are not known here");
+        }
+        if (!(json.get("alg") instanceof String algorithm) || !JwtKey.ALGORITHMS.contains(algorithm)) {
+            throw new InvalidTokenException("the signature algorithm of the token ('alg') is not accepted here");
+        }
+        try {
+            json.keySet().retainAll(Set.of("alg", "kid"));
+            return JWSHeader.parse(json);
+        } catch (ParseException e) {
+            throw new InvalidTokenException(UNKNOWN_KEY);
+        }
     }
 
     private static Map<String, Object> json(String part) throws InvalidTokenException {
