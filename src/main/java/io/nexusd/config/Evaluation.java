@@ -65,13 +65,18 @@ public final class Evaluation {
 
     /** Returns the paths of the files that the valid values of keys name. */
     public static List<String> namedFiles(ConfigSources sources, Snapshot files, List<Key<String>> keys) {
-        Values values = new Evaluation(sources, files).values();
+        Values values = validValues(sources, files);
         return keys.stream()
                 .flatMap(key -> values.find(key).stream())
                 .map(Value::value)
                 .filter(path -> !path.isEmpty())
                 .distinct()
                 .toList();
+    }
+
+    /** Returns the values that are valid by themselves, whatever else is wrong. */
+    public static Values validValues(ConfigSources sources, Snapshot files) {
+        return new Evaluation(sources, files).values();
     }
 
     private Values values() {

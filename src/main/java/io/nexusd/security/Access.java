@@ -105,6 +105,15 @@ public final class Access {
                 : of(credentials, otherRules, adminAuth, isRemoteAdministrationAllowed);
     }
 
+    /** Returns the same settings with the stricter of each of two values for administration; this instance if it has them. */
+    public Access limitedTo(AdminAuth otherAuth, boolean isRemoteAllowed) {
+        AdminAuth auth = otherAuth == AdminAuth.VIEWS ? adminAuth : otherAuth;
+        boolean isRemote = isRemoteAdministrationAllowed && isRemoteAllowed;
+        return auth == adminAuth && isRemote == isRemoteAdministrationAllowed
+                ? this
+                : new Access(authentication, rules, auth, isRemote);
+    }
+
     /** The number of access rules. */
     public int rules() {
         return rules.map(AccessRules::size).orElse(0);

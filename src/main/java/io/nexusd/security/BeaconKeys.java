@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -26,6 +28,7 @@ public final class BeaconKeys {
     }
 
     private static final String ALGORITHM = "HmacSHA256";
+    private static final Pattern WORD = Pattern.compile("[A-Za-z0-9+/]+");
     private static final int MIN_KEY_BYTES = 32;
     private static final int MAX_KEYS = 2;
     private static final int TAG_BYTES = 32;
@@ -71,6 +74,42 @@ public final class BeaconKeys {
         }
         throw new IllegalArgumentException(
                 "has a key of less than " + MIN_KEY_BYTES + " bytes; openssl rand -base64 32 makes one");
+    }
+
+    /**
+     * Returns these keys without those that a changed file no longer has, even if it is invalid. A file that was cut off, or has text and
+     * nothing like a key, removes none. Without a remaining key, no signature is valid.
+     */
+    public BeaconKeys limitedTo(String changed) {
+        List<String> words = changed.lines()
+                .filter(line -> !line.strip().startsWith("#"))
+                .flatMap(line -> WORD.matcher(line).results().map(MatchResult::group))
+                .toList();
+        if (!words.isEmpty()) {
+            String last = words.get(words.size() - 1);
+            List<String> own = keys.stream().map(BeaconKeys::encoded).toList();
+            boolean isCutOff = String.join(" ", own).startsWith(String.join(" ", words)) && !own.contains(last);
+            if (isCutOff || words.stream().allMatch(word -> word.length() * 3 / 4 < MIN_KEY_BYTES)) {
+                return this;
+            }
+        }
+        List<SecretKeySpec> listed = words.stream()
+                .filter(word -> word.length() % 4 != 1)
+                .map(word -> new SecretKeySpec(Base64.getDecoder().decode(word), ALGORITHM))
+                .toList();
+        return new BeaconKeys(keys.stream().filter(listed::contains).toList(), verification);
+    }
+
+    private static String encoded(SecretKeySpec key) {
+        return Base64.getEncoder().withoutPadding().encodeToString(key.getEncoded());
+    }
+
+    /** Returns these keys with the stricter of two verifications. Without keys, it stays as it is. */
+    public BeaconKeys limitedTo(BeaconVerification other) {
+        if (keys.isEmpty() || other == BeaconVerification.OFF || verification == BeaconVerification.REQUIRED) {
+            return this;
+        }
+        return new BeaconKeys(keys, other == BeaconVerification.AUTO ? BeaconVerification.REQUIRED : other);
     }
 
     /** Whether there are keys. */

@@ -44,19 +44,21 @@ final class JwtClaims {
             throw new InvalidTokenException(reason(e));
         }
         if (timeMs("iat") > nowMs + rules.leewayMs()) {
-            throw new InvalidTokenException("the clocks differ: the token was issued at " + Instant.ofEpochMilli(timeMs("iat")));
+            throw new InvalidTokenException(
+                    "the clocks differ: the token was issued at " + Instant.ofEpochMilli(timeMs("iat")));
         }
         return new JwtVerifier.Verified(principal(), roles(), credential, expiresAtMs);
     }
 
     private DefaultJWTClaimsVerifier<SecurityContext> verifierAt(long nowMs) {
         JWTClaimsSet issuer = new JWTClaimsSet.Builder().issuer(rules.issuer()).build();
-        DefaultJWTClaimsVerifier<SecurityContext> verifier = new DefaultJWTClaimsVerifier<>(rules.audience(), issuer, Set.of()) {
-            @Override
-            protected Date currentTime() {
-                return new Date(nowMs);
-            }
-        };
+        DefaultJWTClaimsVerifier<SecurityContext> verifier =
+                new DefaultJWTClaimsVerifier<>(rules.audience(), issuer, Set.of()) {
+                    @Override
+                    protected Date currentTime() {
+                        return new Date(nowMs);
+                    }
+                };
         verifier.setMaxClockSkew(0);
         return verifier;
     }

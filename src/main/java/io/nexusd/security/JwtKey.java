@@ -55,7 +55,9 @@ record JwtKey(JWK jwk, PublicKey key, String credential, String number) {
         PublicKey key;
         try {
             jwk = JWK.parse(publicMembers(json));
-            int bits = jwk instanceof RSAKey rsa ? rsa.getModulus().decodeToBigInteger().bitLength() : MIN_RSA_BITS;
+            int bits = jwk instanceof RSAKey rsa
+                    ? rsa.getModulus().decodeToBigInteger().bitLength()
+                    : MIN_RSA_BITS;
             require(bits >= MIN_RSA_BITS, "it has " + bits + " bits; RSA keys need " + MIN_RSA_BITS + " or more");
             key = jwk instanceof OctetKeyPair pair ? ed25519(pair.getDecodedX()) : ((AsymmetricJWK) jwk).toPublicKey();
         } catch (ParseException | JOSEException | RuntimeException e) {
@@ -74,7 +76,8 @@ record JwtKey(JWK jwk, PublicKey key, String credential, String number) {
                         rules.rolesClaim()))
                 .substring(0, FINGERPRINT_DIGITS);
         String prefix = PrincipalNames.isVisible(jwk.getKeyID()) ? jwk.getKeyID() + "/" : "";
-        return new JwtKey(jwk, key, "jwt:" + prefix + fingerprint, (String) json.get(jwk instanceof RSAKey ? "n" : "x"));
+        return new JwtKey(
+                jwk, key, "jwt:" + prefix + fingerprint, (String) json.get(jwk instanceof RSAKey ? "n" : "x"));
     }
 
     /** Returns the members that verification needs. Nimbus would accept secrets and weak curves, and refuse a key for an unused member. */
@@ -106,7 +109,8 @@ record JwtKey(JWK jwk, PublicKey key, String credential, String number) {
 
     private static boolean matches(JWK jwk, JWSHeader header) {
         return JWKMatcher.forJWSHeader(header).matches(jwk)
-                && (!(jwk instanceof ECKey ec) || Curve.forJWSAlgorithm(header.getAlgorithm()).contains(ec.getCurve()));
+                && (!(jwk instanceof ECKey ec)
+                        || Curve.forJWSAlgorithm(header.getAlgorithm()).contains(ec.getCurve()));
     }
 
     /** Whether a signature is valid. A malformed one is not. */
@@ -120,7 +124,9 @@ record JwtKey(JWK jwk, PublicKey key, String credential, String number) {
                 // The JDK ignores zeros after a signature.
                 return bytes.length == 2 * ED25519_BYTES && verifier.verify(bytes);
             }
-            return new DefaultJWSVerifierFactory().createJWSVerifier(header, key).verify(header, signed, signature);
+            return new DefaultJWSVerifierFactory()
+                    .createJWSVerifier(header, key)
+                    .verify(header, signed, signature);
         } catch (GeneralSecurityException | JOSEException e) {
             return false;
         }

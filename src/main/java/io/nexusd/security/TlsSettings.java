@@ -20,6 +20,7 @@ import java.util.Set;
  * @param clientAuthorities the authorities of applications; empty if they are not asked for certificates
  * @param denied fingerprints of refused certificates
  * @param peers patterns of the names of nodes; empty for any name
+ * @param peerLimits the patterns of rejected reloads; a node must match each of these lists too
  */
 public record TlsSettings(
         TlsMode mesh,
@@ -31,6 +32,7 @@ public record TlsSettings(
         List<X509Certificate> clientAuthorities,
         Set<String> denied,
         List<String> peers,
+        Set<List<String>> peerLimits,
         TlsVersion minVersion,
         TlsEngine engine) {
     /** No TLS. */
@@ -44,6 +46,7 @@ public record TlsSettings(
             List.of(),
             Set.of(),
             List.of(),
+            Set.of(),
             TlsVersion.TLS_1_2,
             TlsEngine.AUTO);
 
@@ -52,12 +55,13 @@ public record TlsSettings(
         clientAuthorities = List.copyOf(clientAuthorities);
         denied = Set.copyOf(denied);
         peers = List.copyOf(peers);
+        peerLimits = Set.copyOf(peerLimits);
     }
 
     /** Returns the same settings with other authorities and denied certificates. */
     public TlsSettings withTrust(List<X509Certificate> ofNodes, List<X509Certificate> ofClients, Set<String> refused) {
         return new TlsSettings(
-                mesh, app, admin, node, listener, ofNodes, ofClients, refused, peers, minVersion, engine);
+                mesh, app, admin, node, listener, ofNodes, ofClients, refused, peers, peerLimits, minVersion, engine);
     }
 
     /** Whether no listener uses TLS. */
@@ -71,6 +75,7 @@ public record TlsSettings(
                 && nodeAuthorities.equals(other.nodeAuthorities)
                 && denied.equals(other.denied)
                 && peers.equals(other.peers)
+                && peerLimits.equals(other.peerLimits)
                 && minVersion == other.minVersion
                 && engine == other.engine;
     }

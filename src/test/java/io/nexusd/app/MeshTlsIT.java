@@ -113,6 +113,32 @@ class MeshTlsIT {
         awaitNoPeers();
     }
 
+    @Test
+    void shouldNarrowTheNamesOfNodesAlthoughTheReloadIsRejected() {
+        TestCertificates certificates = new TestCertificates(dir).node("n0").node("n1");
+        startMesh(2);
+        for (int i = 0; i < 2; i++) {
+            files.get(i)
+                    .set("tls.cert", certificates.certificate("n" + i))
+                    .set("tls.key", certificates.key("n" + i))
+                    .set("tls.ca", certificates.authorities())
+                    .set("mesh.tls.mode", "required")
+                    .write();
+        }
+        awaitLinks(1, 0);
+
+        files.get(0)
+                .set("acl.file", certificates.write("acl", "rules: ["))
+                .set("mesh.tls.peers", "other.example")
+                .write();
+        awaitNoPeers();
+        assertThat(daemons.get(0).metric("nexusd_config_last_reload_successful"))
+                .isZero();
+
+        files.get(0).unset("acl.file").unset("mesh.tls.peers").write();
+        awaitLinks(1, 0);
+    }
+
     private void setModes(String mode) {
         TlsChanges.awaitApplied(
                 daemons,

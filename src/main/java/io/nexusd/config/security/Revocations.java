@@ -3,12 +3,21 @@ package io.nexusd.config.security;
 import io.nexusd.config.EffectiveConfig;
 import io.nexusd.config.Evaluation;
 import io.nexusd.config.keys.SecurityKeys;
+import io.nexusd.config.keys.SettingsFactory;
 import io.nexusd.config.schema.Key;
+import io.nexusd.config.schema.Values;
+import io.nexusd.config.schema.Values.Value;
+import io.nexusd.config.source.Layers;
 import io.nexusd.config.source.NamedFile;
 import io.nexusd.config.source.Snapshot;
+import io.nexusd.model.Settings;
+import io.nexusd.model.Settings.TlsMode;
+import io.nexusd.model.Settings.TokensInClear;
 import io.nexusd.security.Access;
 import io.nexusd.security.AccessRules;
+import io.nexusd.security.BeaconKeys;
 import io.nexusd.security.CertificateChains;
+import io.nexusd.security.JwtRules;
 import io.nexusd.security.JwtVerifier;
 import io.nexusd.security.Pem;
 import io.nexusd.security.SecuritySettings;
@@ -17,28 +26,34 @@ import io.nexusd.security.TokenFile;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the files of a rejected reload take away. A rejected reload grants nothing, but an error in one place must not keep a stolen token,
- * key or certificate in force. The files are those that the configuration in force names; an absent value takes nothing away.
+ * What a rejected reload takes away. It grants nothing, but an error in one place must not keep a stolen token, key or certificate in
+ * force. Each list has the content of the file in force and of the one that is newly named; a file that says nothing is left out.
  *
  * @param paths the files that were in force when these were read
+ * @param wanted the settings in force, with the valid values that the rejected configuration sets
+ * @param hasSocket whether callers can authenticate at a unix socket
  */
 public record Revocations(
         List<String> paths,
-        Optional<TokenFile.Parsed> tokens,
-        Optional<JwtVerifier.Parsed> keys,
-        Optional<AccessRules> rules,
-        Optional<List<X509Certificate>> nodeAuthorities,
-        Optional<List<X509Certificate>> clientAuthorities,
-        Set<String> denied) {
+        Settings wanted,
+        boolean hasSocket,
+        List<TokenFile.Parsed> tokens,
+        List<JwtVerifier.Parsed> keys,
+        List<AccessRules> rules,
+        List<List<X509Certificate>> nodeAuthorities,
+        List<List<X509Certificate>> clientAuthorities,
+        Set<String> denied,
+        List<String> beaconKeys) {
 
     /**
      * Parses the files, which takes a while for large ones.
@@ -46,75 +61,120 @@ public record Revocations(
      * @param isLasting whether the files have been like this for so long that a missing one is deleted, not being replaced
      */
     public static Revocations read(EffectiveConfig inForce, Snapshot snapshot, boolean isLasting) {
-        Function<Key<String>, Optional<NamedFile>> files = key ->
-                Optional.ofNullable(snapshot.named().get(inForce.value(key).text()));
-        Set<String> denied = new HashSet<>();
-        // The first denied certificate comes with a new value of the key.
-        Stream.concat(
-                        files.apply(SecurityKeys.TLS_DENIED).stream(),
-                        Evaluation.namedFiles(inForce.sources(), snapshot, List.of(SecurityKeys.TLS_DENIED)).stream()
-                                .map(snapshot.named()::get))
-                .filter(Objects::nonNull)
-                .forEach(file ->
-                        denied.addAll(DeniedCertificates.parse(file.text()).fingerprints()));
+        Values changed = Evaluation.validValues(inForce.sources(), snapshot);
+        Texts texts = new Texts(inForce, changed, snapshot, isLasting);
+        // A default does not count: every key has it after a syntax error.
+        Settings wanted = SettingsFactory.from(key -> changed.find(key)
+                .filter(value -> !value.source().equals(Layers.DEFAULT))
+                .<Object>map(Value::value)
+                .orElseGet(() -> inForce.value(key).value()));
+        Settings.Jwt jwt = inForce.settings().auth().jwt();
+        JwtRules jwtRules = new JwtRules(
+                wanted.auth().jwt().issuer(),
+                wanted.auth().jwt().audience(),
+                jwt.principal(),
+                jwt.roles(),
+                jwt.leewayMs());
         return new Revocations(
                 inForce.namedPaths(),
-                files.apply(SecurityKeys.AUTH_TOKENS)
-                        .flatMap(file -> credentials(file, isLasting))
-                        .map(text -> TokenFile.parse(text, "")),
-                files.apply(SecurityKeys.JWT_KEYS)
-                        .flatMap(file -> credentials(file, isLasting))
-                        .map(text -> JwtVerifier.parse(
-                                text,
-                                SecurityLoader.jwtRules(
-                                        inForce.settings().auth().jwt()))),
-                files.apply(SecurityKeys.ACL_FILE)
-                        .filter(file -> file.problem().isEmpty())
-                        .flatMap(file -> AccessRules.parse(
-                                        file.text(),
-                                        String.valueOf(Path.of(inForce.value(SecurityKeys.ACL_FILE)
-                                                        .text())
-                                                .getFileName()))
-                                .rules()),
-                files.apply(SecurityKeys.TLS_CA).flatMap(file -> certificates(file.text())),
-                files.apply(SecurityKeys.APP_TLS_CLIENT_CA)
-                        .flatMap(file -> credentials(file, isLasting))
-                        .flatMap(text -> text.isBlank() ? Optional.of(List.of()) : certificates(text)),
-                denied);
+                wanted,
+                !inForce.value(SecurityKeys.APP_SOCKET).text().isEmpty(),
+                texts.of(SecurityKeys.AUTH_TOKENS)
+                        .map(text -> TokenFile.parse(text, ""))
+                        .toList(),
+                texts.of(SecurityKeys.JWT_KEYS)
+                        .map(text -> JwtVerifier.parse(text, jwtRules))
+                        .toList(),
+                texts.paths(SecurityKeys.ACL_FILE)
+                        .flatMap(path -> texts
+                                .readable(path)
+                                .flatMap(text -> AccessRules.parse(
+                                                text,
+                                                String.valueOf(Path.of(path).getFileName()))
+                                        .rules())
+                                .stream())
+                        .toList(),
+                texts.of(SecurityKeys.TLS_CA)
+                        .flatMap(text -> certificates(text).stream())
+                        .toList(),
+                texts.of(SecurityKeys.APP_TLS_CLIENT_CA)
+                        .flatMap(text ->
+                                text.isBlank() ? Stream.of(List.<X509Certificate>of()) : certificates(text).stream())
+                        .toList(),
+                texts.of(SecurityKeys.TLS_DENIED)
+                        .flatMap(text -> DeniedCertificates.parse(text).fingerprints().stream())
+                        .collect(Collectors.toSet()),
+                texts.of(SecurityKeys.DISCOVERY_KEYS).toList());
     }
 
     /** Returns the settings without what is taken away; equal ones if that is nothing. */
     public SecuritySettings applyTo(SecuritySettings before) {
-        Set<String> allDenied = new HashSet<>(before.tls().denied());
-        allDenied.addAll(denied);
-        Access.Credentials accepted = before.access().credentials();
-        Access access = before.access()
-                .with(
-                        new Access.Credentials(
-                                accepted.isRequired(),
-                                accepted.tokens()
-                                        .map(known ->
-                                                tokens.map(known::limitedTo).orElse(known)),
-                                accepted.jwt()
-                                        .map(known -> keys.map(known::limitedTo).orElse(known)),
-                                accepted.tokensInClear(),
-                                allDenied),
-                        before.access()
-                                .accessRules()
-                                .map(known -> rules.map(known::limitedTo).orElse(known)));
-        TlsSettings tls = before.tls()
-                .withTrust(
-                        kept(before.tls().nodeAuthorities(), nodeAuthorities),
-                        kept(before.tls().clientAuthorities(), clientAuthorities),
-                        allDenied);
-        return new SecuritySettings(tls, access, before.beacons());
+        TlsSettings tls = limited(before.tls());
+        return new SecuritySettings(
+                tls,
+                limited(before.access(), tls),
+                limited(before.beacons().limitedTo(wanted.discovery().verify()), beaconKeys, BeaconKeys::limitedTo));
     }
 
-    /** A deleted file of credentials counts as an empty one. */
-    private static Optional<String> credentials(NamedFile file, boolean isLasting) {
-        return file.problem().isEmpty() || (isLasting && file.problem().equals(NamedFile.MISSING))
-                ? Optional.of(file.text())
-                : Optional.empty();
+    private TlsSettings limited(TlsSettings before) {
+        Set<String> allDenied = new HashSet<>(before.denied());
+        allDenied.addAll(denied);
+        Set<List<String>> peerLimits = new HashSet<>(before.peerLimits());
+        List<String> peers = wanted.mesh().tls().peers();
+        if (!peers.isEmpty() && !peers.equals(before.peers())) {
+            peerLimits.add(peers);
+        }
+        return new TlsSettings(
+                stricter(before.mesh(), wanted.mesh().tls().mode()),
+                stricter(before.app(), wanted.app().tls().mode()),
+                stricter(before.admin(), wanted.admin().tls().mode()),
+                before.node(),
+                before.listener(),
+                limited(before.nodeAuthorities(), nodeAuthorities, Revocations::kept),
+                limited(before.clientAuthorities(), clientAuthorities, Revocations::kept),
+                allDenied,
+                before.peers(),
+                peerLimits,
+                Collections.max(List.of(before.minVersion(), wanted.tls().minVersion())),
+                before.engine());
+    }
+
+    private Access limited(Access before, TlsSettings tls) {
+        Access.Credentials accepted = before.credentials();
+        // Otherwise nobody could call: the credentials of the rejected reload are not granted.
+        boolean canAuthenticate = accepted.tokens().isPresent()
+                || accepted.jwt().isPresent()
+                || hasSocket
+                || (!tls.clientAuthorities().isEmpty() && (tls.app() != TlsMode.OFF || tls.admin() != TlsMode.OFF));
+        Access.Credentials remaining = new Access.Credentials(
+                accepted.isRequired() || (wanted.auth().required() && canAuthenticate),
+                accepted.tokens().map(known -> limited(known, tokens, TokenFile::limitedTo)),
+                accepted.jwt().map(known -> limited(known, keys, JwtVerifier::limitedTo)),
+                stricter(accepted.tokensInClear(), wanted.auth().tokensInClear()),
+                tls.denied());
+        Optional<AccessRules> changed = rules.stream().reduce(AccessRules::limitedTo);
+        return before.with(
+                        remaining,
+                        Stream.concat(before.accessRules().stream(), changed.stream())
+                                .reduce(AccessRules::limitedTo))
+                .limitedTo(wanted.admin().auth(), wanted.admin().remote());
+    }
+
+    private static <T, F> T limited(T before, List<F> files, BiFunction<T, F, T> limit) {
+        T remaining = before;
+        for (F file : files) {
+            remaining = limit.apply(remaining, file);
+        }
+        return remaining;
+    }
+
+    /** TLS is not turned on, because that needs certificates and admits new callers. */
+    private static TlsMode stricter(TlsMode before, TlsMode wanted) {
+        return before == TlsMode.OPTIONAL && wanted == TlsMode.REQUIRED ? wanted : before;
+    }
+
+    private static TokensInClear stricter(TokensInClear before, TokensInClear wanted) {
+        return before == TokensInClear.ALWAYS || wanted == TokensInClear.NEVER ? wanted : before;
     }
 
     private static Optional<List<X509Certificate>> certificates(String text) {
@@ -126,9 +186,34 @@ public record Revocations(
     }
 
     /** An authority whose certificate was renewed has the same key. */
-    private static List<X509Certificate> kept(List<X509Certificate> before, Optional<List<X509Certificate>> listed) {
+    private static List<X509Certificate> kept(List<X509Certificate> before, List<X509Certificate> listed) {
         return before.stream()
-                .filter(authority -> CertificateChains.hasKeyOf(listed.orElse(before), authority))
+                .filter(authority -> CertificateChains.hasKeyOf(listed, authority))
                 .toList();
+    }
+
+    /** The files that a key names, in force and in the rejected configuration. */
+    private record Texts(EffectiveConfig inForce, Values changed, Snapshot snapshot, boolean isLasting) {
+        Stream<String> paths(Key<String> key) {
+            return Stream.concat(Stream.of(inForce.value(key).text()), changed.find(key).map(Value::value).stream())
+                    .distinct()
+                    .filter(snapshot.named()::containsKey);
+        }
+
+        /** A deleted file in force counts as an empty one. A new path without a file is probably mistyped. */
+        Stream<String> of(Key<String> key) {
+            return paths(key).flatMap(path -> {
+                boolean isDeleted = isLasting
+                        && path.equals(inForce.value(key).text())
+                        && snapshot.named().get(path).problem().equals(NamedFile.MISSING);
+                return isDeleted ? Stream.of("") : readable(path).stream();
+            });
+        }
+
+        Optional<String> readable(String path) {
+            return Optional.of(snapshot.named().get(path))
+                    .filter(file -> file.problem().isEmpty())
+                    .map(NamedFile::text);
+        }
     }
 }

@@ -136,7 +136,7 @@ public final class SecurityLoader {
         return parsed.verifier();
     }
 
-    static JwtRules jwtRules(Settings.Jwt settings) {
+    private static JwtRules jwtRules(Settings.Jwt settings) {
         return new JwtRules(
                 settings.issuer(), settings.audience(), settings.principal(), settings.roles(), settings.leewayMs());
     }

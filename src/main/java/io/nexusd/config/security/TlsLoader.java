@@ -70,6 +70,7 @@ final class TlsLoader {
                 clients,
                 denied(),
                 settings.mesh().tls().peers(),
+                Set.of(),
                 settings.tls().minVersion(),
                 settings.tls().engine());
     }

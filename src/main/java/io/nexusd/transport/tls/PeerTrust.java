@@ -101,7 +101,8 @@ final class PeerTrust extends X509ExtendedTrustManager implements ResumableX509E
         }
         if (isForNodes) {
             checkNode(chain);
-        } else if (CertificateNames.matches(own, settings.peers())) {
+        } else if (CertificateNames.matches(own, settings.peers())
+                || settings.peerLimits().stream().anyMatch(patterns -> CertificateNames.matches(own, patterns))) {
             throw new CertificateException("the certificate is that of a node (mesh.tls.peers), not of an application");
         }
     }
@@ -116,9 +117,18 @@ final class PeerTrust extends X509ExtendedTrustManager implements ResumableX509E
                 throw new CertificateException(
                         "the certificate is from an authority of applications (app.tls.client-ca); if that signs nodes too, set mesh.tls.peers");
             }
-        } else if (!CertificateNames.matches(chain.get(0), settings.peers())) {
-            throw new CertificateException("none of the names " + CertificateNames.all(chain.get(0))
-                    + " of the certificate matches " + settings.peers() + " (mesh.tls.peers)");
+        } else {
+            checkNames(chain.get(0), settings.peers());
+        }
+        for (List<String> patterns : settings.peerLimits()) {
+            checkNames(chain.get(0), patterns);
+        }
+    }
+
+    private static void checkNames(X509Certificate certificate, List<String> patterns) throws CertificateException {
+        if (!CertificateNames.matches(certificate, patterns)) {
+            throw new CertificateException("none of the names " + CertificateNames.all(certificate)
+                    + " of the certificate matches " + patterns + " (mesh.tls.peers)");
         }
     }
 

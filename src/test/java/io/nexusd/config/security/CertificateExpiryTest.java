@@ -87,6 +87,7 @@ class CertificateExpiryTest {
                         off.clientAuthorities(),
                         off.denied(),
                         off.peers(),
+                        off.peerLimits(),
                         off.minVersion(),
                         off.engine()),
                 Access.OPEN,
