@@ -62,13 +62,20 @@ class ProtoJsonTest {
                 "{\"payload\": \"a\\ud83d\"} | the field 'payload' has half of a surrogate pair",
                 "{\"topic\": \"\\ude00\"} | the field 'topic' has half of a surrogate pair",
                 "{\"headers\": {\"k\": \"\\ud83d\"}} | the field 'headers.k' has half of a surrogate pair",
-                "{\"headers\": {\"\\ud83d\": \"v\"}} | the field 'headers' has half of a surrogate pair",
                 "{\"wait_for\": \"later\"} | the field 'wait_for' must be one of accepted, delivered",
             })
     void shouldNameTheFieldAndTheRule(String json, String text) {
         assertThatThrownBy(() -> ProtoJson.read(new JsonObject(json), PublishRequest.newBuilder()))
                 .isInstanceOf(GrpcStatusException.class)
                 .hasMessageStartingWith(text);
+    }
+
+    @Test
+    void shouldRefuseHalfASurrogatePairInTheNameOfAHeader() {
+        JsonObject json = JsonObject.of("headers", JsonObject.of("\ud83d", "v"));
+        assertThatThrownBy(() -> ProtoJson.read(json, PublishRequest.newBuilder()))
+                .isInstanceOf(GrpcStatusException.class)
+                .hasMessageStartingWith("the field 'headers' has half of a surrogate pair");
     }
 
     @Test
