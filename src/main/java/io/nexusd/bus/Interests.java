@@ -19,6 +19,10 @@ public final class Interests {
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
     public static final Query<Subscribe, Subscribed> SUBSCRIBE = new Query<>("interests.subscribe");
 
+    /** Replaces the filters of a local subscription without a group, so that no message falls between the old and the new ones. */
+    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
+    public static final Query<Refilter, Subscribed> REFILTER = new Query<>("interests.refilter");
+
     /** Removes a local subscription. An unknown handle is ignored. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
     public static final Address<Unsubscribe> UNSUBSCRIBE = new Address<>("interests.unsubscribe");
@@ -57,6 +61,18 @@ public final class Interests {
     public static final Address<PeerRoutes> PEER_ROUTES = new Address<>("interests.peer-routes");
 
     private Interests() {}
+
+    /**
+     * The valid, distinct filters of a subscription from now on.
+     *
+     * @param retainedOf the filters whose retained messages the reply has
+     */
+    public record Refilter(long handle, List<String> filters, List<String> retainedOf) {
+        public Refilter {
+            filters = List.copyOf(filters);
+            retainedOf = List.copyOf(retainedOf);
+        }
+    }
 
     /**
      * A new local subscription: its handle, which frontend.grpc chooses, and its valid, distinct filters.

@@ -56,6 +56,7 @@ final class LocalSubscriptions {
     /** Registers the handlers of the requests. */
     void listen() {
         bus.answer(Interests.SUBSCRIBE, this::onSubscribe);
+        bus.answer(Interests.REFILTER, this::onRefilter);
         bus.on(Interests.UNSUBSCRIBE, unsubscribe -> onUnsubscribe(unsubscribe.handle()));
         bus.answer(Interests.TOPICS, () -> Future.succeededFuture(new Interests.Topics(interest.counts())));
         bus.answer(Interests.INTEREST_REVISION, () -> Future.succeededFuture(interest.revision()));
@@ -77,13 +78,7 @@ final class LocalSubscriptions {
         if (isMember) {
             jobs.onJoined(subscribe, added);
         }
-        boolean changed = false;
-        for (String filter : added) {
-            changed |= interest.add(filter);
-        }
-        if (changed) {
-            onInterestChanged();
-        }
+        changeInterest(added, List.of());
         return Future.succeededFuture(new Subscribed(
                 subscribe.wantsRetained() && !isMember
                         ? retained.onSubscribe(subscribe.handle(), subscribe.filters())
@@ -91,11 +86,25 @@ final class LocalSubscriptions {
                 start.get()));
     }
 
+    private Future<Subscribed> onRefilter(Interests.Refilter change) {
+        List<String> before = routes.removeSubscription(change.handle());
+        routes.addSubscription(change.handle(), change.filters());
+        changeInterest(change.filters(), before);
+        return Future.succeededFuture(new Subscribed(retained.matching(change.retainedOf()), start.get()));
+    }
+
     private void onUnsubscribe(long handle) {
         retained.onUnsubscribe(handle);
         jobs.onLeft(handle);
+        changeInterest(List.of(), routes.removeSubscription(handle));
+    }
+
+    private void changeInterest(List<String> added, List<String> removed) {
         boolean changed = false;
-        for (String filter : routes.removeSubscription(handle)) {
+        for (String filter : added) {
+            changed |= interest.add(filter);
+        }
+        for (String filter : removed) {
             changed |= interest.remove(filter);
         }
         if (changed) {

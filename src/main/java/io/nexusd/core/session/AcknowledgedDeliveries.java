@@ -32,6 +32,10 @@ final class AcknowledgedDeliveries {
     /** Jobs that are not written yet. The credit bounds them. */
     private final Deque<QueuedMessage> jobs = new ArrayDeque<>();
 
+    /** The stream for which {@link #next} takes messages, and the number of deliveries that it still accepts. */
+    private SubscriberSink sink;
+
+    private int sinkRoom;
     private int credit;
     private long acknowledged;
     private long redelivered;
@@ -56,19 +60,21 @@ final class AcknowledgedDeliveries {
     }
 
     /** Returns the events to write next, of approximately the given size. The messages are in flight from now on. */
-    List<SubscriberEvent> next(int maxBytes, long nowNs) {
+    List<SubscriberEvent> next(SubscriberSink to, int maxBytes, long nowNs) {
+        sink = to;
+        sinkRoom = to.freeDeliveries();
         List<SubscriberEvent> events = new ArrayList<>();
         int bytes = isShared ? takeJobs(events, maxBytes, nowNs) : takeDue(events, maxBytes, nowNs);
         if (!backlog.isEmpty()) {
             int room = room();
             for (SubscriberEvent event : backlog.next(maxBytes - bytes, room, nowNs)) {
-                events.add(event instanceof QueuedMessage message ? inFlight.deliver(message, nowNs) : event);
+                events.add(event instanceof QueuedMessage message ? deliver(message, nowNs) : event);
             }
         }
         CatchUp catchUp = session.catchUp();
         if (backlog.isEmpty() && catchUp.holdsLive() && room() > 0) {
             for (SubscriberEvent event : catchUp.next(maxBytes - bytes, room(), nowNs)) {
-                events.add(event instanceof QueuedMessage message ? inFlight.deliver(message, nowNs) : event);
+                events.add(event instanceof QueuedMessage message ? deliver(message, nowNs) : event);
             }
             if (!events.isEmpty()) {
                 return events;
@@ -79,10 +85,19 @@ final class AcknowledgedDeliveries {
             if (message == null) {
                 break;
             }
-            events.add(inFlight.deliver(message, nowNs));
+            events.add(deliver(message, nowNs));
             bytes += message.bytes();
         }
         return events;
+    }
+
+    private QueuedMessage deliver(QueuedMessage message, long nowNs) {
+        if (!sink.awaitsAcknowledgement(message)) {
+            processed(message);
+            return message;
+        }
+        sinkRoom--;
+        return inFlight.deliver(message, nowNs);
     }
 
     void addJob(QueuedMessage job) {
@@ -91,14 +106,14 @@ final class AcknowledgedDeliveries {
 
     private int takeJobs(List<SubscriberEvent> events, int maxBytes, long nowNs) {
         int bytes = 0;
-        while (bytes < maxBytes && !jobs.isEmpty()) {
+        while (bytes < maxBytes && sinkRoom > 0 && !jobs.isEmpty()) {
             QueuedMessage job = jobs.remove();
             if (job.envelope().expiredAt(nowNs)) {
                 expired(job);
             } else if (inFlight.freeSlots() <= 0) {
                 outlet.leaseEnded(job, Result.RETURNED, 0);
             } else {
-                events.add(inFlight.deliver(job, nowNs));
+                events.add(deliver(job, nowNs));
                 bytes += job.bytes();
             }
         }
@@ -122,7 +137,7 @@ final class AcknowledgedDeliveries {
     /** Takes messages that are delivered again. They are in flight already, so they need only a free handler. */
     private int takeDue(List<SubscriberEvent> events, int maxBytes, long nowNs) {
         int bytes = 0;
-        while (bytes < maxBytes && inFlight.freeSlots() > 0) {
+        while (bytes < maxBytes && sinkRoom > 0 && inFlight.freeSlots() > 0) {
             QueuedMessage message = inFlight.pollDue(nowNs);
             if (message == null) {
                 break;
@@ -130,7 +145,7 @@ final class AcknowledgedDeliveries {
             if (message.envelope().expiredAt(nowNs)) {
                 expired(message);
             } else {
-                events.add(inFlight.deliver(message, nowNs));
+                events.add(deliver(message, nowNs));
                 bytes += message.bytes();
             }
         }
@@ -142,7 +157,7 @@ final class AcknowledgedDeliveries {
         int size = inFlight.size();
         return size > 0 && inFlight.bytes() >= queue.byteLimit()
                 ? 0
-                : Math.max(0, Math.min(inFlight.freeSlots(), slots.maxInFlight() - size));
+                : Math.max(0, Math.min(Math.min(sinkRoom, inFlight.freeSlots()), slots.maxInFlight() - size));
     }
 
     /** Applies the report of the application. Rejected messages may go to other members of the group or to the dead letter topic. */
@@ -278,6 +293,11 @@ final class AcknowledgedDeliveries {
             inFlight.drain().forEach(delayed -> shared.add(delayed.redelivery()));
         }
         return shared;
+    }
+
+    /** Undoes every outstanding delivery of a subscription without a group, so that the messages come again in order. */
+    void releaseAll(long nowNs) {
+        inFlight.requeue(nowNs);
     }
 
     /** Removes and returns all messages in flight. */

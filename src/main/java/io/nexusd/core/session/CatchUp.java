@@ -37,7 +37,6 @@ final class CatchUp {
                     message -> message.envelope().number())
             .thenComparing(message -> message.envelope().source());
 
-    private final SubscribeOptions options;
     private final DeliveryQueue queue;
     private final Meters meters;
     private final SessionOutlet outlet;
@@ -54,6 +53,7 @@ final class CatchUp {
     /** Null for a member of a group, and until the router has added the subscription. */
     private Cursor cursor;
 
+    private SubscribeOptions options;
     private Position node;
     /** Null unless a resumed subscription is catching up. */
     private ResumeReplay replay;
@@ -74,6 +74,10 @@ final class CatchUp {
         this.meters = meters;
         this.outlet = outlet;
         this.onProgress = onProgress;
+    }
+
+    void setOptions(SubscribeOptions changed) {
+        options = changed;
     }
 
     /** The router has added the subscription at this position. */

@@ -59,7 +59,7 @@ final class DeliveryRound {
         } else if (offered == BoundedQueue.Offered.DROPPED) {
             reply.dropped(index);
         }
-        if (session.sink() == null) {
+        if (session.isAway()) {
             if (!fromPeer) {
                 reply.detached(index);
             }

@@ -155,6 +155,14 @@ final class InFlightMessages {
         return ids.stream().map(this::release).toList();
     }
 
+    /** Undoes every delivery. The messages are due again, before those that were waiting for another delivery. */
+    void requeue(long nowNs) {
+        List<QueuedMessage> messages = new ArrayList<>();
+        List.copyOf(delivered.keySet()).forEach(id -> messages.add(release(id)));
+        messages.addAll(drain());
+        messages.forEach(message -> redeliver(message, nowNs));
+    }
+
     /** Null if the delivery is not overdue. */
     Overdue removeOverdue(long deliveryId) {
         return overdue.remove(deliveryId);

@@ -96,7 +96,13 @@ final class Resumptions {
         checkUnknown(request, filters);
         boolean wantsRetained = request.retained() || request.options().retained();
         SubscribeOptions options = request.options().with(filters, wantsRetained);
-        Session session = lifecycle.create(caller, request.id(), options);
+        resumeCreated(lifecycle.create(caller, request.id(), options), request, sink);
+    }
+
+    /** Starts a new session as the continuation of a subscription. */
+    void resumeCreated(Session session, ResumeOptions request, SubscriberSink sink) {
+        Caller caller = session.caller();
+        SubscribeOptions options = session.options();
         session.resume(sink, caller, System.nanoTime());
         lifecycle.connect(session, sink);
         // The numbers that the application states may be those of another node, so the history may have a gap on every
@@ -107,7 +113,7 @@ final class Resumptions {
                 Map.of(),
                 Map.of(),
                 hasNothing(request) ? "" : request.lastMessageId(),
-                wantsRetained || request.recovery() == GapRecovery.REPLAY);
+                options.retained() || request.recovery() == GapRecovery.REPLAY);
         lifecycle
                 .route(session)
                 .compose(subscribed -> {

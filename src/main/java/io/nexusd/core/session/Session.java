@@ -22,7 +22,7 @@ final class Session {
     /** The application that subscribed or resumed last. */
     private Caller caller;
 
-    private final SubscribeOptions options;
+    private SubscribeOptions options;
     private final DeliveryQueue queue;
     private final Backlog backlog;
     private final CatchUp catchUp;
@@ -242,7 +242,7 @@ final class Session {
             return BoundedQueue.Offered.QUEUED;
         }
         // A detached session does not empty its queue, so a producer would wait in vain.
-        return queue.offer(message, policy(rules), rules.blockTimeoutMs(), sink() == null ? null : producer, nowNs);
+        return queue.offer(message, policy(rules), rules.blockTimeoutMs(), isAway() ? null : producer, nowNs);
     }
 
     /** The backpressure policy for the queue. */
@@ -303,6 +303,23 @@ final class Session {
 
     SubscribeOptions options() {
         return options;
+    }
+
+    /** Replaces the filters of a subscription without a group. */
+    void setFilters(List<String> filters) {
+        options = options.with(filters, options.retained());
+        catchUp.setOptions(options);
+    }
+
+    /** Sets the caller that has connected again to a sink that stays. */
+    void setCaller(Caller returned) {
+        caller = returned;
+        address = returned.address();
+    }
+
+    /** Whether no application reads the messages at present. */
+    boolean isAway() {
+        return sink() == null || sink().isAway();
     }
 
     /** The owner. Only callers with the same principal may resume and end the subscription. */
@@ -394,7 +411,7 @@ final class Session {
 
     /** The subscription as operators see it. */
     SubscriptionStatus view() {
-        boolean attached = sink() != null;
+        boolean attached = !isAway();
         return new SubscriptionStatus(
                 handle,
                 id,
@@ -402,7 +419,9 @@ final class Session {
                 options.group(),
                 attached
                         ? SubscriptionState.STREAMING
-                        : state instanceof SessionState.Paused ? SubscriptionState.PAUSED : SubscriptionState.LINGERING,
+                        : state instanceof SessionState.Paused || sink() != null
+                                ? SubscriptionState.PAUSED
+                                : SubscriptionState.LINGERING,
                 attached ? address : "",
                 createdMs,
                 queued(),

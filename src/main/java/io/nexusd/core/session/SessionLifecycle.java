@@ -59,6 +59,23 @@ final class SessionLifecycle {
         return session;
     }
 
+    /** Attaches the first sink of a new session. Its first event is written once the router knows it. */
+    void open(Session session, SubscriberSink sink) {
+        session.attach(sink, System.nanoTime());
+        connect(session, sink);
+        route(session)
+                .onSuccess(subscribed -> {
+                    if (isCurrent(session, sink)) {
+                        session.backlog().addRetained(subscribed.retained());
+                        session.start(
+                                new Notice.SubscriptionInfo(
+                                        session.id(), session.options().filters(), false, 0, false),
+                                System.nanoTime());
+                    }
+                })
+                .onFailure(e -> sink.end(EndReason.NOT_READY));
+    }
+
     /** Registers a session and connects it to the events of its sink. */
     void connect(Session session, SubscriberSink sink) {
         registry.put(session);

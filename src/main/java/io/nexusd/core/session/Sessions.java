@@ -23,6 +23,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -37,6 +38,7 @@ public final class Sessions {
 
     private final Vertx vertx;
     private final Bus bus;
+    private final Meters meters;
     private final SessionOwner owner;
     private final Rules rules;
     private final Supplier<Settings> settings;
@@ -74,6 +76,7 @@ public final class Sessions {
             FlushListener flushListener) {
         this.vertx = vertx;
         this.bus = bus;
+        this.meters = meters;
         this.owner = owner;
         this.rules = rules;
         this.settings = rules.settings();
@@ -126,18 +129,39 @@ public final class Sessions {
         String id = ids.next(settings.get().cluster().id(), options.clientId(), options.filters(), options.group());
         Session session = lifecycle.create(caller, id, options);
         registry.noteIssued(session);
-        session.attach(sink, System.nanoTime());
-        lifecycle.connect(session, sink);
-        lifecycle
-                .route(session)
-                .onSuccess(subscribed -> {
-                    if (lifecycle.isCurrent(session, sink)) {
-                        session.backlog().addRetained(subscribed.retained());
-                        session.start(
-                                new Notice.SubscriptionInfo(id, options.filters(), false, 0, false), System.nanoTime());
-                    }
-                })
-                .onFailure(e -> sink.end(EndReason.NOT_READY));
+        lifecycle.open(session, sink);
+    }
+
+    /**
+     * Opens a subscription that its frontend keeps across the connections of its application. The frontend has checked the filters, of which
+     * there may be none, and the rights.
+     *
+     * @param moved what the subscription brings from another node
+     * @throws SessionException if the maximum number of subscriptions is reached
+     */
+    public HeldSubscription hold(
+            Caller caller, SubscribeOptions options, SubscriberSink sink, HeldSubscription.Remainder moved) {
+        String id = ids.next(settings.get().cluster().id(), options.clientId(), options.filters(), options.group());
+        Session session = lifecycle.create(caller, id, options);
+        moved.messages().forEach(message -> session.backlog().add(message.envelope(), message.kind()));
+        if (moved.position().isEmpty()) {
+            lifecycle.open(session, sink);
+        } else {
+            resumptions.resumeCreated(
+                    session,
+                    new ResumeOptions(
+                            id,
+                            ResumeOptions.GapRecovery.REPLAY,
+                            "",
+                            Map.of(),
+                            false,
+                            List.of(),
+                            options,
+                            moved.position(),
+                            0),
+                    sink);
+        }
+        return new HeldSubscription(session, moved.position(), registry, bus, meters);
     }
 
     /**

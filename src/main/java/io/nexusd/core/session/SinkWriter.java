@@ -152,7 +152,7 @@ final class SinkWriter {
     private void writeUnacknowledged(SubscriberSink sink, long nowNs) {
         while (sink.writable()) {
             warnIfDue(sink, nowNs);
-            List<SubscriberEvent> events = acknowledged.next(WRITE_BYTES, nowNs);
+            List<SubscriberEvent> events = acknowledged.next(sink, WRITE_BYTES, nowNs);
             if (events.isEmpty()) {
                 return;
             }

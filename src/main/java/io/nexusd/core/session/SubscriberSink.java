@@ -27,6 +27,21 @@ public interface SubscriberSink {
     /** Whether the sink accepts more now. The session asks before it writes messages. */
     boolean writable();
 
+    /** Whether the subscriber is not connected, although the sink stays. Publishers do not wait for such a subscriber. */
+    default boolean isAway() {
+        return false;
+    }
+
+    /** The number of further deliveries of an acknowledged subscription that may await their acknowledgements now. */
+    default int freeDeliveries() {
+        return Integer.MAX_VALUE;
+    }
+
+    /** Whether this message of an acknowledged subscription is to be acknowledged. Otherwise it counts as delivered once it is written. */
+    default boolean awaitsAcknowledgement(QueuedMessage message) {
+        return true;
+    }
+
     /**
      * Writes live messages, in order. A sink whose subscriber accepts batches may write them as one event.
      *

@@ -1,0 +1,116 @@
+package io.nexusd.core.session;
+
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Interests;
+import io.nexusd.model.Position;
+import io.nexusd.security.Caller;
+import io.nexusd.telemetry.Meters;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A subscription whose sink outlasts the connections of its application, as its frontend controls it. Lives on the event loop of the
+ * sessions. No method may be called from within a call to the sink.
+ */
+public final class HeldSubscription {
+    /**
+     * What an acknowledged subscription still has to deliver when it leaves a node.
+     *
+     * @param messages in the order of their delivery
+     * @param position after these messages; empty for a subscription that has not begun
+     */
+    public record Remainder(List<QueuedMessage> messages, Optional<Position> position) {
+        /** That of a new subscription. */
+        public static final Remainder NONE = new Remainder(List.of(), Optional.empty());
+
+        public Remainder {
+            messages = List.copyOf(messages);
+        }
+    }
+
+    private final Session session;
+    private final Optional<Position> broughtPosition;
+    private final SessionRegistry registry;
+    private final Bus bus;
+    private final Meters meters;
+
+    HeldSubscription(
+            Session session, Optional<Position> broughtPosition, SessionRegistry registry, Bus bus, Meters meters) {
+        this.session = session;
+        this.broughtPosition = broughtPosition;
+        this.registry = registry;
+        this.bus = bus;
+        this.meters = meters;
+    }
+
+    /**
+     * Replaces the filters of a subscription without a group.
+     *
+     * @param retainedOf the filters whose retained messages are delivered now
+     * @return the clock of the mesh at the change
+     */
+    public Future<Long> setFilters(List<String> filters, List<String> retainedOf) {
+        session.setFilters(filters);
+        return bus.request(
+                        Interests.REFILTER,
+                        new Interests.Refilter(
+                                session.handle(), session.options().filters(), retainedOf))
+                .map(changed -> {
+                    if (registry.has(session)) {
+                        session.backlog().addRetained(changed.retained());
+                    }
+                    return changed.start().floor();
+                });
+    }
+
+    /** Ends deliveries as processed. */
+    public void acknowledge(List<Long> deliveryIds) {
+        if (registry.has(session)) {
+            session.acknowledge(new Acknowledgement(session.id(), deliveryIds, 0, List.of(), 0), System.nanoTime());
+        }
+    }
+
+    /** The application has connected again. The next flush begins with the messages that it has not acknowledged. */
+    public void restart(Caller caller) {
+        session.setCaller(caller);
+        session.acknowledged().releaseAll(System.nanoTime());
+    }
+
+    /** Writes what the sink accepts. */
+    public void flush() {
+        session.flush(System.nanoTime());
+    }
+
+    /**
+     * Ends the subscription. Its sink gets no notice.
+     *
+     * @param isWanted whether the application has asked for it, so that nobody misses the waiting messages
+     */
+    public void end(boolean isWanted) {
+        if (registry.has(session)) {
+            registry.remove(session, isWanted ? Meters.Dropped.UNSUBSCRIBED : Meters.Dropped.DISCONNECTED);
+        }
+    }
+
+    /** Ends an acknowledged subscription without a group, so that another node can continue it. */
+    public Remainder leave() {
+        long nowNs = System.nanoTime();
+        List<QueuedMessage> messages = new ArrayList<>(session.acknowledged().drain());
+        session.backlog().next(Integer.MAX_VALUE, nowNs).stream()
+                .filter(QueuedMessage.class::isInstance)
+                .forEach(event -> messages.add((QueuedMessage) event));
+        boolean isResuming = session.state() instanceof SessionState.Resuming;
+        // During a catch-up, the position lies before the queue, and the next node reads its messages from the logs.
+        if (!isResuming && !session.catchUp().holdsLive()) {
+            session.queue().pollTo(messages, Integer.MAX_VALUE, nowNs);
+        }
+        Optional<Position> position = isResuming || !session.catchUp().hasPosition()
+                ? broughtPosition
+                : Optional.of(session.catchUp().position().limitedTo(Position.MAX_ORIGINS));
+        meters.dropped(Meters.Dropped.SUPERSEDED, messages.size());
+        registry.remove(session, Meters.Dropped.SUPERSEDED);
+        return new Remainder(messages, position);
+    }
+}
