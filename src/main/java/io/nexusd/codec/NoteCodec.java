@@ -8,6 +8,7 @@ import io.nexusd.model.Topic;
 import io.nexusd.model.note.JobNote;
 import io.nexusd.model.note.Note;
 import io.nexusd.model.note.ReplayNote;
+import io.nexusd.model.note.RoamingNote;
 import io.nexusd.proto.notes.Wire;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,6 +25,8 @@ public final class NoteCodec {
             ReplayNoteCodec.encode(replay, out, nowNs);
         } else if (note instanceof JobNote job) {
             JobNoteCodec.encode(job, out, nowNs);
+        } else if (note instanceof RoamingNote roaming) {
+            RoamingNoteCodec.encode(roaming, out, nowNs);
         } else {
             out.setHello(true);
         }
@@ -41,7 +44,8 @@ public final class NoteCodec {
             return in.hasHello()
                     ? Optional.of(new Note.Hello())
                     : Optional.<Note>ofNullable(ReplayNoteCodec.decode(in, nowNs))
-                            .or(() -> Optional.ofNullable(JobNoteCodec.decode(in, nowNs)));
+                            .or(() -> Optional.ofNullable(JobNoteCodec.decode(in, nowNs)))
+                            .or(() -> Optional.ofNullable(RoamingNoteCodec.decode(in, nowNs)));
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

@@ -5,10 +5,12 @@ public enum Capability {
     /** The node numbers its messages, keeps an origin log, and exchanges notes. */
     REPLAY(1),
     /** The node keeps jobs until workers have done them, and its workers pull jobs. */
-    JOBS(2);
+    JOBS(2),
+    /** The node keeps client ids unique in the mesh, and takes over the sessions of clients. */
+    ROAMING(4);
 
     /** The capabilities of this software. */
-    public static final long ALL = REPLAY.flag | JOBS.flag;
+    public static final long ALL = REPLAY.flag | JOBS.flag | ROAMING.flag;
 
     private final long flag;
 

@@ -102,7 +102,9 @@ public final class RouterVerticle extends VerticleBase {
         JobOutlet outlet = new JobOutlet(
                 bus, meters, notes.peers(), routes, history, replay.node(), confirmations, this::onRouted);
         jobs = new JobService(notes, routes, outlet, meters, settings, this::redeliver);
-        notes.listen(List.of(jobs, replay));
+        RoamingService roaming = new RoamingService(bus, notes);
+        notes.listen(List.of(jobs, replay, roaming));
+        roaming.listen();
         jobs.listen(bus);
         replay.listen(vertx, history);
         dispatch = new Dispatch(
@@ -139,6 +141,7 @@ public final class RouterVerticle extends VerticleBase {
         bus.answer(
                 Lifecycle.HAND_OVER,
                 flush -> jobs.handOver()
+                        .compose(left -> roaming.handOver().map(left))
                         .compose(
                                 left -> replay.handOver(vertx, flush.withinMs()).map(new Lifecycle.Flushed(left)))
                         .timeout(Math.max(1, flush.withinMs()), TimeUnit.MILLISECONDS));

@@ -1,0 +1,105 @@
+package io.nexusd.codec;
+
+import io.nexusd.model.Bytes;
+import io.nexusd.model.Envelope;
+import io.nexusd.model.Packed;
+import io.nexusd.model.note.RoamingNote;
+import io.nexusd.model.note.RoamingNote.Parcel;
+import io.nexusd.model.note.RoamingNote.Piece;
+import io.nexusd.model.note.RoamingNote.Seek;
+import io.nexusd.model.note.RoamingNote.Sought;
+import io.nexusd.model.note.RoamingNote.Taken;
+import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.model.note.RoamingNote.Titles;
+import io.nexusd.proto.notes.Wire;
+
+/** The codec of the notes about client ids and sessions. */
+final class RoamingNoteCodec {
+    private RoamingNoteCodec() {}
+
+    static void encode(RoamingNote note, Wire.Note.Builder out, long nowNs) {
+        if (note instanceof Seek seek) {
+            out.getSeekBuilder().setTitle(toWire(seek.title())).setClean(seek.isClean());
+        } else if (note instanceof Sought sought) {
+            out.getSoughtBuilder()
+                    .setStamp(sought.stamp())
+                    .setForeign(sought.isForeign())
+                    .setMovedTo(sought.movedTo());
+        } else if (note instanceof Piece piece) {
+            Parcel content = piece.content();
+            out.getPieceBuilder()
+                    .setSerial(piece.serial())
+                    .setOffset(piece.offset())
+                    .setLast(piece.isLast())
+                    .setTitle(toWire(content.title()))
+                    .setState(EnvelopeEncoder.toProto(content.state()))
+                    .addAllMessages(NoteCodec.toWire(
+                            content.messages().stream()
+                                    .map(RoamingNoteCodec::pack)
+                                    .toList(),
+                            nowNs));
+        } else if (note instanceof Taken taken) {
+            out.setTaken(taken.serial());
+        } else if (note instanceof Titles titles) {
+            out.getTitlesBuilder()
+                    .addAllTitles(titles.titles().stream()
+                            .map(RoamingNoteCodec::toWire)
+                            .toList());
+        }
+    }
+
+    /** Null for a note of another kind. */
+    static RoamingNote decode(Wire.Note in, long nowNs) {
+        return switch (in.getKindCase()) {
+            case SEEK ->
+                new Seek(fromWire(in.getSeek().getTitle()), in.getSeek().getClean());
+            case SOUGHT -> {
+                Wire.Sought sought = in.getSought();
+                String movedTo = sought.getMovedTo();
+                yield new Sought(
+                        sought.getStamp(), sought.getForeign(), movedTo.isEmpty() ? "" : NoteCodec.origin(movedTo));
+            }
+            case PIECE -> fromWire(in.getPiece(), nowNs);
+            case TAKEN -> new Taken(in.getTaken());
+            case TITLES ->
+                new Titles(in.getTitles().getTitlesList().stream()
+                        .map(RoamingNoteCodec::fromWire)
+                        .toList());
+            default -> null;
+        };
+    }
+
+    private static Piece fromWire(Wire.Piece in, long nowNs) {
+        return new Piece(
+                in.getSerial(),
+                in.getOffset(),
+                in.getLast(),
+                new Parcel(
+                        fromWire(in.getTitle()),
+                        Bytes.wrap(in.getState().toByteArray()),
+                        NoteCodec.fromWire(in.getMessagesList(), nowNs).stream()
+                                .map(RoamingNoteCodec::unpack)
+                                .toList()));
+    }
+
+    /** A record needs a number above 0, which retained messages and those of older nodes lack. */
+    private static Packed pack(Envelope message) {
+        return Packed.of(message.numbered(message.number() + 1));
+    }
+
+    private static Envelope unpack(Packed packed) {
+        return packed.unpack().numbered(packed.number() - 1);
+    }
+
+    private static Wire.Title toWire(Title title) {
+        return Wire.Title.newBuilder()
+                .setKey(title.key())
+                .setOwner(title.owner())
+                .setStamp(title.stamp())
+                .build();
+    }
+
+    private static Title fromWire(Wire.Title in) {
+        return new Title(in.getKey(), in.getOwner(), in.getStamp());
+    }
+}

@@ -1,0 +1,132 @@
+package io.nexusd.core.roaming;
+
+import io.nexusd.bus.Roaming.Release;
+import io.nexusd.bus.Roaming.Released;
+import io.nexusd.core.peers.NotePeers;
+import io.nexusd.model.BoundedMap;
+import io.nexusd.model.Capability;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.note.RoamingNote.Parcel;
+import io.nexusd.model.note.RoamingNote.Title;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The sessions that this node holds, and those on their way from it. Does no I/O. Not thread-safe. */
+final class Holdings implements Transfers.Listener {
+    /** A search that has begun before a session moved asks for it within the time in which this many others move. */
+    private static final int REMEMBERED_MOVES = 65_536;
+
+    private final NotePeers peers;
+    private final RoamingNode.Frontend frontend;
+    private final Transfers transfers;
+    private final Map<String, Title> held = new HashMap<>();
+    /** The sessions that the frontend was asked for or has given up, with the node that wants each. */
+    private final Map<String, Optional<NodeId>> leaving = new HashMap<>();
+
+    private final Map<String, NodeId> moved = new BoundedMap<>(REMEMBERED_MOVES);
+    /** The sessions of a draining node that wait for an heir. */
+    private final Deque<Parcel> orphans = new ArrayDeque<>();
+
+    Holdings(NotePeers peers, RoamingNode.Frontend frontend) {
+        this.peers = peers;
+        this.frontend = frontend;
+        transfers = new Transfers(peers, this);
+    }
+
+    Transfers transfers() {
+        return transfers;
+    }
+
+    /** Null if this node has no session under the key. */
+    Title get(String key) {
+        return held.get(key);
+    }
+
+    List<Title> titles() {
+        return List.copyOf(held.values());
+    }
+
+    boolean isLeaving(String key) {
+        return leaving.containsKey(key);
+    }
+
+    /** The number of sessions that are on their way, or have nowhere to go. */
+    int leaving() {
+        return leaving.size();
+    }
+
+    Optional<NodeId> movedTo(String key) {
+        return Optional.ofNullable(moved.get(key));
+    }
+
+    void hold(Title title) {
+        held.put(title.key(), title);
+        moved.remove(title.key());
+    }
+
+    /** Passes a session to the frontend, unless this node has a later one under its id. */
+    void adopt(Parcel parcel) {
+        Title known = held.get(parcel.title().key());
+        if (known == null || known.stamp() < parcel.title().stamp()) {
+            hold(parcel.title());
+            frontend.onArrived(parcel);
+        }
+    }
+
+    /** Takes a session from the frontend. Without a receiver it ends. */
+    void release(Title title, Optional<NodeId> receiver) {
+        held.remove(title.key());
+        leaving.put(title.key(), receiver);
+        frontend.release(new Release(title, receiver.isPresent()));
+    }
+
+    void onReleased(Released released) {
+        String key = released.title().key();
+        held.remove(key, released.title());
+        Optional<NodeId> receiver = leaving.getOrDefault(key, Optional.empty());
+        if (released.parcel().isEmpty()) {
+            leaving.remove(key);
+        } else if (receiver.isPresent()) {
+            transfers.send(receiver.get(), released.parcel().get());
+        } else {
+            onFailed(released.parcel().get());
+        }
+    }
+
+    @Override
+    public void onDelivered(Parcel parcel, NodeId to) {
+        leaving.remove(parcel.title().key());
+        moved.put(parcel.title().key(), to);
+    }
+
+    @Override
+    public void onFailed(Parcel parcel) {
+        if (peers.isDraining(peers.self())) {
+            leaving.put(parcel.title().key(), Optional.empty());
+            orphans.add(parcel);
+        } else {
+            leaving.remove(parcel.title().key());
+            adopt(parcel);
+        }
+    }
+
+    /** Continues the transfers; returns whether they last. */
+    boolean advance() {
+        boolean isSending = transfers.advance();
+        if (orphans.isEmpty()) {
+            return isSending;
+        }
+        // In turn, because each heir has a limit on its subscriptions.
+        List<NodeId> heirs = peers.members(Capability.ROAMING).stream()
+                .filter(peers::canStandBy)
+                .toList();
+        for (int i = 0; !heirs.isEmpty() && !orphans.isEmpty(); i++) {
+            transfers.send(heirs.get(i % heirs.size()), orphans.remove());
+        }
+        return transfers.advance() || peers.isAnyArriving();
+    }
+}

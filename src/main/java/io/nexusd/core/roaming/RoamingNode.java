@@ -1,0 +1,239 @@
+package io.nexusd.core.roaming;
+
+import io.nexusd.bus.Roaming.Claim;
+import io.nexusd.bus.Roaming.Decided;
+import io.nexusd.bus.Roaming.Outcome;
+import io.nexusd.bus.Roaming.Release;
+import io.nexusd.bus.Roaming.Released;
+import io.nexusd.core.peers.NotePeers;
+import io.nexusd.core.peers.Parts;
+import io.nexusd.model.Capability;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.note.RoamingNote;
+import io.nexusd.model.note.RoamingNote.Parcel;
+import io.nexusd.model.note.RoamingNote.Piece;
+import io.nexusd.model.note.RoamingNote.Seek;
+import io.nexusd.model.note.RoamingNote.Sought;
+import io.nexusd.model.note.RoamingNote.Taken;
+import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.model.note.RoamingNote.Titles;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The part of a node in keeping one session for each client id. A node that lacks the session of a connecting client asks every member, and
+ * the holder passes it on before it answers. Of two searches for one id, the earlier one ends first and then yields, so neither waits for
+ * ever. After each input the caller invokes {@link #advance}. Does no I/O. Not thread-safe.
+ */
+public final class RoamingNode {
+    private static final int TITLES_PER_NOTE = 2048;
+    private static final int MAX_UNANSWERED = 65_536;
+
+    /** The owner of the state of the sessions. Its methods must not call back into this class. */
+    public interface Frontend {
+        void onDecided(Decided decided);
+
+        /** Requests a session. {@link RoamingNode#onReleased} follows. */
+        void release(Release release);
+
+        void onArrived(Parcel parcel);
+    }
+
+    /** A claim of this node. */
+    private static final class Search {
+        private final Claim claim;
+        private final Title title;
+        private final long untilNs;
+        private final Set<NodeId> asked = new HashSet<>();
+        private final Set<NodeId> awaited = new HashSet<>();
+        private boolean isForeign;
+
+        Search(Claim claim, long stamp, long untilNs) {
+            this.claim = claim;
+            this.untilNs = untilNs;
+            title = new Title(claim.key(), claim.owner(), stamp);
+        }
+    }
+
+    private record Asked(NodeId by, Seek seek) {}
+
+    private final NotePeers peers;
+    private final Frontend frontend;
+    private final Holdings holdings;
+    /** By stamp, the oldest first. There is at most one for each connection. */
+    private final Map<Long, Search> searches = new LinkedHashMap<>();
+
+    private final List<Asked> unanswered = new ArrayList<>();
+    private boolean isMoving;
+
+    public RoamingNode(NotePeers peers, Frontend frontend) {
+        this.peers = peers;
+        this.frontend = frontend;
+        holdings = new Holdings(peers, frontend);
+    }
+
+    public void onClaim(Claim claim) {
+        long stamp = peers.clock().next();
+        searches.put(stamp, new Search(claim, stamp, peers.clock().nowNs() + 2 * NotePeers.PATIENCE_NS));
+    }
+
+    public void onReleased(Released released) {
+        holdings.onReleased(released);
+        isMoving |= released.parcel().isPresent();
+    }
+
+    public void onNote(NodeId from, RoamingNote note) {
+        if (note instanceof Seek seek) {
+            peers.clock().observe(seek.title().stamp());
+            if (unanswered.size() < MAX_UNANSWERED) {
+                unanswered.add(new Asked(from, seek));
+            }
+        } else if (note instanceof Sought sought) {
+            onSought(from, sought);
+        } else if (note instanceof Piece piece) {
+            peers.clock().observe(piece.content().title().stamp());
+            holdings.transfers().onPiece(from, piece).ifPresent(holdings::adopt);
+        } else if (note instanceof Taken taken) {
+            holdings.transfers().onTaken(from, taken);
+        } else if (note instanceof Titles titles) {
+            titles.titles().forEach(this::onTitle);
+        }
+    }
+
+    private void onSought(NodeId from, Sought sought) {
+        Search search = searches.get(sought.stamp());
+        if (search != null && search.awaited.remove(from)) {
+            search.isForeign |= sought.isForeign();
+            if (!sought.movedTo().isEmpty()) {
+                // That node may have answered before the session reached it.
+                search.asked.remove(new NodeId(sought.movedTo()));
+            }
+        }
+    }
+
+    /** Ends a session whose client has connected elsewhere while this node was out of reach. */
+    private void onTitle(Title other) {
+        Title own = holdings.get(other.key());
+        if (own != null && own.owner().equals(other.owner()) && own.stamp() < other.stamp()) {
+            holdings.release(own, Optional.empty());
+        }
+    }
+
+    /** A member is new, or notes to or from it may have been lost. */
+    public void onReset(NodeId peer) {
+        holdings.transfers().onReset(peer);
+        searches.values().forEach(search -> search.asked.remove(peer));
+        List<Title> titles = holdings.titles();
+        if (!titles.isEmpty() && peers.has(peer, Capability.ROAMING)) {
+            Parts.of(titles, title -> 1, TITLES_PER_NOTE).forEach(part -> peers.send(peer, new Titles(part)));
+        }
+    }
+
+    /** A member was removed. It may have passed sessions to members that have answered already. */
+    public void onDown(NodeId peer) {
+        holdings.transfers().onDown(peer);
+        unanswered.removeIf(asked -> asked.by().equals(peer));
+        searches.values().forEach(search -> search.asked.clear());
+    }
+
+    /** Whether sessions are on their way to other nodes. */
+    public boolean isMoving() {
+        return isMoving;
+    }
+
+    /** The number of sessions that have left the frontend and have reached no other node. */
+    public int undelivered() {
+        return holdings.leaving();
+    }
+
+    /** Does what the last inputs allow; returns whether something waits for a timeout. */
+    public boolean advance() {
+        isMoving = holdings.advance();
+        if (searches.isEmpty() && unanswered.isEmpty()) {
+            return isMoving;
+        }
+        List<NodeId> reachable = peers.members(Capability.ROAMING).stream()
+                .filter(peers::isReachable)
+                .toList();
+        boolean isComplete = !peers.isAnyArriving();
+        Map<String, Title> oldestOpen = new HashMap<>();
+        searches.values().removeIf(search -> {
+            boolean isDecided = !oldestOpen.containsKey(search.title.key()) && decide(search, reachable, isComplete);
+            if (!isDecided) {
+                oldestOpen.putIfAbsent(search.title.key(), search.title);
+            }
+            return isDecided;
+        });
+        unanswered.removeIf(
+                asked -> answer(asked, oldestOpen.get(asked.seek().title().key())));
+        return isMoving || !searches.isEmpty() || !unanswered.isEmpty();
+    }
+
+    private boolean decide(Search search, List<NodeId> reachable, boolean isComplete) {
+        Title title = search.title;
+        Title held = holdings.get(title.key());
+        Outcome outcome = Outcome.GRANTED;
+        if (held != null) {
+            outcome = held.owner().equals(title.owner()) ? Outcome.GRANTED : Outcome.FOREIGN;
+        } else if (search.isForeign) {
+            outcome = Outcome.FOREIGN;
+        } else if (holdings.isLeaving(title.key())
+                || !(search.claim.isAssigned() || ask(search, reachable, isComplete))) {
+            if (search.untilNs - peers.clock().nowNs() > 0) {
+                return false;
+            }
+            outcome = Outcome.UNDECIDED;
+        }
+        if (outcome == Outcome.GRANTED) {
+            holdings.hold(title);
+        }
+        frontend.onDecided(new Decided(search.claim.id(), outcome, title));
+        return true;
+    }
+
+    /** Asks the members that were not asked yet; returns whether all have answered. */
+    private boolean ask(Search search, List<NodeId> reachable, boolean isComplete) {
+        search.awaited.retainAll(reachable);
+        search.asked.retainAll(reachable);
+        for (NodeId node : reachable) {
+            if (!search.awaited.contains(node) && search.asked.add(node)) {
+                search.awaited.add(node);
+                peers.send(node, new Seek(search.title, search.claim.isClean()));
+            }
+        }
+        // A new session need not wait for the start of this node: an earlier one ends when its node gets the titles.
+        return search.awaited.isEmpty() && isComplete && (search.claim.isClean() || peers.isSettled(false));
+    }
+
+    /**
+     * Answers another node, unless the session has to leave first.
+     *
+     * @param own the title of an open search of this node for the same id, or null
+     */
+    private boolean answer(Asked asked, Title own) {
+        Title wanted = asked.seek().title();
+        Title held = holdings.get(wanted.key());
+        boolean isForeign = held != null && !held.owner().equals(wanted.owner());
+        if (holdings.isLeaving(wanted.key()) || (own != null && precedes(own, wanted, asked.by()))) {
+            return false;
+        }
+        boolean isWanted = asked.seek().isClean() || (peers.isMember(asked.by()) && !peers.isDraining(asked.by()));
+        if (held != null && !isForeign && isWanted) {
+            holdings.release(held, asked.seek().isClean() ? Optional.empty() : Optional.of(asked.by()));
+            return false;
+        }
+        String movedTo = holdings.movedTo(wanted.key()).map(NodeId::value).orElse("");
+        peers.send(asked.by(), new Sought(wanted.stamp(), isForeign, movedTo));
+        return true;
+    }
+
+    private boolean precedes(Title own, Title other, NodeId node) {
+        return own.stamp() == other.stamp() ? peers.self().compareTo(node) < 0 : own.stamp() < other.stamp();
+    }
+}

@@ -1,0 +1,87 @@
+package io.nexusd.core.routing;
+
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Membership;
+import io.nexusd.bus.Roaming;
+import io.nexusd.core.roaming.RoamingNode;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.note.Note;
+import io.nexusd.model.note.RoamingNote;
+import io.vertx.core.Future;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects the {@link RoamingNode} to the frontend and the drain. Lives on the event loop of the router. */
+final class RoamingService implements NoteExchange.Protocol, RoamingNode.Frontend {
+    private static final Logger LOG = LoggerFactory.getLogger(RoamingService.class);
+
+    private final Bus bus;
+    private final NoteExchange notes;
+    private final RoamingNode node;
+
+    RoamingService(Bus bus, NoteExchange notes) {
+        this.bus = bus;
+        this.notes = notes;
+        node = new RoamingNode(notes.peers(), this);
+    }
+
+    void listen() {
+        bus.on(Roaming.CLAIM, claim -> {
+            node.onClaim(claim);
+            notes.wake();
+        });
+        bus.on(Roaming.RELEASED, released -> {
+            node.onReleased(released);
+            notes.wake();
+        });
+    }
+
+    /** Completes when other nodes have the sessions of this draining one, or none can take them. */
+    Future<Void> handOver() {
+        return notes.when(() -> !node.isMoving()).onSuccess(v -> {
+            if (node.undelivered() > 0) {
+                LOG.warn("no member can take over the MQTT sessions, they end sessions={}", node.undelivered());
+            }
+        });
+    }
+
+    @Override
+    public void onDecided(Roaming.Decided decided) {
+        bus.publish(Roaming.DECIDED, decided);
+    }
+
+    @Override
+    public void release(Roaming.Release release) {
+        bus.publish(Roaming.RELEASE, release);
+    }
+
+    @Override
+    public void onArrived(RoamingNote.Parcel parcel) {
+        bus.publish(Roaming.ARRIVED, parcel);
+    }
+
+    @Override
+    public void onNote(NodeId from, Note note) {
+        if (note instanceof RoamingNote roaming) {
+            node.onNote(from, roaming);
+        }
+    }
+
+    @Override
+    public void onReset(NodeId peer) {
+        node.onReset(peer);
+    }
+
+    @Override
+    public void onDown(Membership.PeerDown down) {
+        node.onDown(down.id());
+    }
+
+    @Override
+    public boolean advance() {
+        return node.advance();
+    }
+
+    @Override
+    public void tick() {}
+}

@@ -1,0 +1,62 @@
+package io.nexusd.model.note;
+
+import io.nexusd.model.Bytes;
+import io.nexusd.model.Envelope;
+import java.util.List;
+
+/** The notes by which a client id stays unique in the mesh, and its session follows the client. */
+public sealed interface RoamingNote extends Note {
+    /**
+     * The right to a client id.
+     *
+     * @param key a digest of the id
+     * @param owner a digest of the principal
+     * @param stamp the clock of the mesh when the client connected; the later one wins
+     */
+    record Title(String key, String owner, long stamp) {}
+
+    /**
+     * A session between two nodes.
+     *
+     * @param state in the encoding of its frontend
+     * @param messages those that its client has yet to get, in order
+     */
+    record Parcel(Title title, Bytes state, List<Envelope> messages) {
+        public Parcel {
+            messages = List.copyOf(messages);
+        }
+    }
+
+    /**
+     * A client has connected to the sender. The holder of its session disconnects the earlier client.
+     *
+     * @param isClean whether the session ends; otherwise it is sent before the answer
+     */
+    record Seek(Title title, boolean isClean) implements RoamingNote {}
+
+    /**
+     * The answer to the {@link Seek} with this stamp.
+     *
+     * @param isForeign whether the sender has a session of another principal under the id
+     * @param movedTo the node to which the sender has just passed the session, or empty
+     */
+    record Sought(long stamp, boolean isForeign, String movedTo) implements RoamingNote {}
+
+    /**
+     * A piece of a parcel. The last one has the state.
+     *
+     * @param serial ascending for one sender
+     * @param offset the number of messages in the earlier pieces
+     */
+    record Piece(long serial, int offset, boolean isLast, Parcel content) implements RoamingNote {}
+
+    /** The sender has taken the {@link Piece} with this serial. */
+    record Taken(long serial) implements RoamingNote {}
+
+    /** Sessions of the sender, for a node that it has just met. After a partition, both may have one under the same id. */
+    record Titles(List<Title> titles) implements RoamingNote {
+        public Titles {
+            titles = List.copyOf(titles);
+        }
+    }
+}
