@@ -196,6 +196,10 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-resolver-dns</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-mqtt</artifactId>
+    </dependency>
     <!-- The datagram socket for notifications to systemd, loaded only where it asks for them. Connections use NIO. -->
     <dependency>
       <groupId>io.netty</groupId>
@@ -314,6 +318,12 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-protobuf</artifactId>
       <version>${grpc-java.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.hivemq</groupId>
+      <artifactId>hivemq-mqtt-client</artifactId>
+      <version>1.4.2</version>
       <scope>test</scope>
     </dependency>
     <!-- For the bridge only: it is not in the jar of the daemon. Tests also compare the daemon with a NATS server. -->

@@ -106,6 +106,32 @@ app:
     # Value: the path of a file; empty for none. Not set: none.
     key:
 
+mqtt:
+  # Address of the listener for MQTT clients.
+  # Value: an IP address or a host name, without port.
+  bind: 0.0.0.0
+  # TCP port for MQTT, also with TLS and over WebSockets; 0 turns it off.
+  # Value: an integer from 0 to 65535.
+  port: 0
+  # Maximum number of MQTT connections of other hosts, and as many again of this host.
+  # Value: an integer from 1 to 10000000.
+  max-connections: 20000
+  # Maximum number of MQTT connections of one other host, which may be a load balancer.
+  # Value: an integer from 1 to 10000000.
+  max-connections-per-address: 15000
+  # Time limit for the TLS handshake and the CONNECT of a new connection; connections.request-timeout-ms applies too.
+  # Value: an integer from 100 to 3600000.
+  handshake-timeout-ms: 10000
+  # Keep-alive of MQTT 5 clients that ask for a longer one, or for none; 0 leaves the choice to them.
+  # Value: an integer from 0 to 65535.
+  max-keep-alive-s: 0
+  # Number of MQTT sessions, connected or not, from which new ones are refused.
+  # Value: an integer from 1 to 10000000.
+  max-sessions: 20000
+  # Longest time for which the session of a disconnected MQTT client is kept, and that of version 3.1.1.
+  # Value: an integer from 0 to 2147483647.
+  max-session-expiry-s: 86400
+
 # The HTTP server for probes, metrics and views.
 admin:
   # Address of the HTTP server for probes, metrics and views.

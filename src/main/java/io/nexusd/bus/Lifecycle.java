@@ -123,11 +123,12 @@ public final class Lifecycle {
 
     private Lifecycle() {}
 
-    /** The three listeners of a node. */
+    /** The listeners of a node. */
     public enum ListenerRole {
         MESH,
         APP,
-        ADMIN
+        ADMIN,
+        MQTT
     }
 
     /** The address of a bound listener; the port is the real one, never 0. */

@@ -229,7 +229,11 @@ public final class Node implements ProcessSignals.Running {
                 new ConnectionLimits.Port(
                         TimeUnit.MILLISECONDS.toNanos(app.handshakeTimeoutMs()),
                         app.maxConnections(),
-                        app.maxConnectionsPerAddress()));
+                        app.maxConnectionsPerAddress()),
+                new ConnectionLimits.Port(
+                        TimeUnit.MILLISECONDS.toNanos(all.mqtt().handshakeTimeoutMs()),
+                        all.mqtt().maxConnections(),
+                        all.mqtt().maxConnectionsPerAddress()));
     }
 
     private Future<Void> deploy(EffectiveConfig config, Optional<ServiceManager> manager) {

@@ -9,6 +9,7 @@ public record Settings(
         Node node,
         Mesh mesh,
         App app,
+        Mqtt mqtt,
         Admin admin,
         Connections connections,
         Tls tls,
@@ -266,6 +267,22 @@ public record Settings(
             groups = List.copyOf(groups);
         }
     }
+
+    /**
+     * Section {@code mqtt}.
+     *
+     * @param port 0: off
+     * @param maxKeepAliveS 0: as the client chooses
+     */
+    public record Mqtt(
+            String bind,
+            int port,
+            int maxConnections,
+            int maxConnectionsPerAddress,
+            int handshakeTimeoutMs,
+            int maxKeepAliveS,
+            int maxSessions,
+            int maxSessionExpiryS) {}
 
     /** What happens to a job for which the backlog has no room. */
     public enum BacklogPolicy {

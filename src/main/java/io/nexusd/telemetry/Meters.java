@@ -85,7 +85,9 @@ public final class Meters {
         /** No TLS on a port that requires it, or TLS on a port without it. */
         PLAINTEXT,
         /** A failed TLS handshake, or a certificate that is no longer accepted. */
-        UNTRUSTED
+        UNTRUSTED,
+        /** An MQTT packet that is malformed, too large, out of order or refused. */
+        PROTOCOL
     }
 
     /** The reason why a message of another node was refused. */

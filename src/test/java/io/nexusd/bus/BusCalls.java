@@ -137,6 +137,10 @@ final class BusCalls {
 
     private void readCallers(ClassNode type, MethodNode method) {
         String caller = key(type.name, method.name, method.desc);
+        if (type.superName.startsWith("io/netty/") && method.name.equals("<init>")) {
+            // Netty calls a handler on behalf of the component that has created it.
+            type.methods.forEach(callback -> addCaller(key(type.name, callback.name, callback.desc), caller));
+        }
         for (AbstractInsnNode each : method.instructions) {
             if (each instanceof MethodInsnNode call && call.owner.startsWith(root)) {
                 addCaller(key(call.owner, call.name, call.desc), caller);

@@ -195,8 +195,9 @@ class EveryKeyReloadIT {
         fitting.put("node.advertise", "localhost");
         fitting.put("mesh.bind", "0.0.0.0");
         fitting.put("app.bind", "0.0.0.0");
+        fitting.put("mqtt.bind", "127.0.0.1");
         fitting.put("admin.bind", "127.0.0.2");
-        for (String key : List.of("mesh.port", "app.port", "admin.port")) {
+        for (String key : List.of("mesh.port", "app.port", "admin.port", "mqtt.port")) {
             fitting.put(key, String.valueOf(FreePort.tcp()));
         }
         fitting.put("discovery.multicast.interface", "auto");

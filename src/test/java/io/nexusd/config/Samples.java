@@ -25,6 +25,7 @@ final class Samples {
             Map.entry("node.advertise", new String[] {"10.1.1.1", "host.example"}),
             Map.entry("mesh.bind", new String[] {"127.0.0.3", "::1"}),
             Map.entry("app.bind", new String[] {"127.0.0.5", "localhost"}),
+            Map.entry("mqtt.bind", new String[] {"127.0.0.9", "::1"}),
             Map.entry("admin.bind", new String[] {"127.0.0.7", "fe80::1%eth0"}),
             Map.entry("admin.remote", new String[] {"true", "true"}),
             Map.entry("admin.host-names", new String[] {"console.a.example,nexusd-lb", "console.b.example"}),

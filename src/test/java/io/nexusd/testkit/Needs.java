@@ -49,6 +49,8 @@ public enum Needs {
     COMPOSE("docker-compose, Debian's package of that name", () -> succeeds("docker-compose", "--version")),
     NATS_SERVER("nats-server, Debian's package of that name", () -> succeeds("nats-server", "--version")),
     NGINX("nginx, Debian's package nginx-light", () -> succeeds("nginx", "-v")),
+    MOSQUITTO(
+            "mosquitto_pub and mosquitto_sub, Debian's package mosquitto-clients", () -> isInstalled("mosquitto_pub")),
     KCAT("kcat, Debian's package of that name", () -> succeeds("kcat", "-V")),
     OPENSSL("openssl", () -> succeeds("openssl", "version")),
     BORINGSSL("Linux on x86-64 or ARM64, for the library of BoringSSL", OpenSsl::isAvailable),

@@ -42,6 +42,9 @@ public final class CrossRules {
         samePort(values, problems, Keys.APP_BIND, Keys.APP_PORT, Keys.MESH_BIND, Keys.MESH_PORT);
         samePort(values, problems, Keys.ADMIN_BIND, Keys.ADMIN_PORT, Keys.MESH_BIND, Keys.MESH_PORT);
         samePort(values, problems, Keys.ADMIN_BIND, Keys.ADMIN_PORT, Keys.APP_BIND, Keys.APP_PORT);
+        samePort(values, problems, MqttKeys.BIND, MqttKeys.PORT, Keys.MESH_BIND, Keys.MESH_PORT);
+        samePort(values, problems, MqttKeys.BIND, MqttKeys.PORT, Keys.APP_BIND, Keys.APP_PORT);
+        samePort(values, problems, MqttKeys.BIND, MqttKeys.PORT, Keys.ADMIN_BIND, Keys.ADMIN_PORT);
         return problems;
     }
 

@@ -188,6 +188,7 @@ public final class Keys {
             DiscoveryKeys.class,
             HttpKeys.class,
             JobKeys.class,
+            MqttKeys.class,
             SecurityKeys.class));
 
     /** The keys whose values differ between the nodes of a mesh by nature: names, addresses, ports, and the files of one node. */
@@ -198,6 +199,8 @@ public final class Keys {
             MESH_PORT,
             APP_BIND,
             APP_PORT,
+            MqttKeys.BIND,
+            MqttKeys.PORT,
             SecurityKeys.APP_SOCKET,
             SecurityKeys.APP_TLS_CERT,
             SecurityKeys.APP_TLS_KEY,

@@ -12,10 +12,13 @@ import io.nexusd.bus.Lifecycle.ListenerRole;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
 import io.nexusd.bus.SessionOwner;
 import io.nexusd.core.flow.DrainWait;
+import io.nexusd.core.publish.Publisher;
 import io.nexusd.core.session.EndReason;
 import io.nexusd.core.session.Sessions;
 import io.nexusd.frontend.admin.AdminCalls;
 import io.nexusd.frontend.http.Subscriptions;
+import io.nexusd.frontend.mqtt.MqttFrontend;
+import io.nexusd.model.MessageIds;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
 import io.nexusd.proto.sidecar.GetPeersRequest;
@@ -70,6 +73,7 @@ public final class SidecarVerticle extends VerticleBase {
     private AcknowledgeCalls acknowledgements;
     private RebindableListener listener;
     private UnixListener socket;
+    private MqttFrontend mqtt;
     private AdminCalls admin;
     private ReadinessChanged readiness = new ReadinessChanged(false, List.of("the node is starting"));
     private boolean draining;
@@ -88,17 +92,17 @@ public final class SidecarVerticle extends VerticleBase {
         SecureRandom random = new SecureRandom();
         AtomicLong newestId = new AtomicLong();
         EventBatchEncoder encoder = new EventBatchEncoder();
-        sessions = new Sessions(
-                vertx,
-                bus,
-                SessionOwner.GRPC,
-                self,
-                meters,
-                new Sessions.Rules(() -> settings, () -> access, audit),
-                random,
-                encoder);
+        Sessions.Rules rules = new Sessions.Rules(() -> settings, () -> access, audit);
+        sessions = new Sessions(vertx, bus, SessionOwner.GRPC, self, meters, rules, random, encoder);
         sessions.start();
         sessions.useBookmarks();
+        MessageIds ids = new MessageIds(newestId, random.nextLong());
+        mqtt = new MqttFrontend(
+                vertx,
+                bus,
+                sessions,
+                new Publisher(self, ids, rules.settings(), rules.access(), audit, bus.spans()),
+                rules);
         // The maps in a request to resume need these descriptors. Loading them then would stop all subscriptions.
         vertx.setTimer(
                 LOAD_DESCRIPTORS_AFTER_MS,
@@ -107,7 +111,10 @@ public final class SidecarVerticle extends VerticleBase {
         admin = new AdminCalls(vertx, bus, meters, () -> access, audit);
         bus.on(Lifecycle.READINESS_CHANGED, this::onReadiness);
         bus.on(Lifecycle.DRAINING, draining -> onDraining());
-        bus.on(Lifecycle.SEALED, () -> workers.forEach(ConnectionWorker::releasePublishers));
+        bus.on(Lifecycle.SEALED, () -> {
+            workers.forEach(ConnectionWorker::releasePublishers);
+            mqtt.handOver();
+        });
         bus.answer(Lifecycle.FLUSH_PUBLISHES, this::onFlushPublishes);
         bus.answer(Lifecycle.FLUSH_STREAMS, this::onFlushStreams);
         bus.on(
@@ -145,12 +152,13 @@ public final class SidecarVerticle extends VerticleBase {
         socket = new UnixListener(vertx, bus, workers.get(0).serverLoop());
         return listener.open(settings.app().bind(), settings.app().port())
                 .compose(v ->
-                        socket.listen(settings.app().socket(), settings.app().socketMode()));
+                        socket.listen(settings.app().socket(), settings.app().socketMode()))
+                .compose(v -> mqtt.start());
     }
 
     @Override
     public Future<?> stop() {
-        return Future.join(listener.close(), socket.close());
+        return Future.join(listener.close(), socket.close(), mqtt.stop());
     }
 
     /** Applies changed limits and rights, to existing subscriptions too, and a changed address. */
@@ -165,6 +173,7 @@ public final class SidecarVerticle extends VerticleBase {
         sessions.applyLimits();
         listener.move(changed.app().bind(), changed.app().port());
         socket.listen(changed.app().socket(), changed.app().socketMode());
+        mqtt.apply();
     }
 
     /** The methods that are served on the event loop of this verticle. */
@@ -201,6 +210,7 @@ public final class SidecarVerticle extends VerticleBase {
         draining = true;
         health.setServing(false);
         workers.forEach(ConnectionWorker::drain);
+        mqtt.drain();
     }
 
     private Future<Flushed> onFlushPublishes(Flush flush) {

@@ -4,7 +4,7 @@ import io.nexusd.model.BoundedMap;
 import java.util.Map;
 
 /** The number of invalid credentials from each host in the current minute. Not thread-safe. */
-final class FailedAuthentications {
+public final class FailedAuthentications {
     private static final int FREE_PER_MINUTE = 60;
     private static final long MINUTE_MS = 60_000;
     /** With more hosts, the oldest ones are forgotten. */
@@ -18,7 +18,7 @@ final class FailedAuthentications {
      *
      * @return whether the host has exceeded the limit, so that the answer has to be delayed
      */
-    boolean add(String host, long nowMonoMs) {
+    public boolean add(String host, long nowMonoMs) {
         if (nowMonoMs / MINUTE_MS != minute) {
             minute = nowMonoMs / MINUTE_MS;
             countByHost.clear();

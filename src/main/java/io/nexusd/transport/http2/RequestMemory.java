@@ -42,7 +42,7 @@ public final class RequestMemory {
      * @param heldByConnection the memory of the connection after the change
      * @return whether the connection may hold that much
      */
-    boolean change(long heldByConnection, long change) {
+    public boolean change(long heldByConnection, long change) {
         long all = held.addAndGet(change);
         return change <= 0 || heldByConnection <= limit - all || heldByConnection <= SMALL_BYTES && all <= 2 * limit;
     }

@@ -18,6 +18,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.SocketAddress;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.Objects;
 import java.util.Set;
@@ -64,7 +65,8 @@ public final class Callers {
                 && System.currentTimeMillis() < known.caller().expiresAtMs()) {
             return new Result(known.caller(), null);
         }
-        Caller connection = known == null ? establish(request.connection(), channel) : known.connection();
+        Caller connection =
+                known == null ? establish(request.connection().remoteAddress(), channel) : known.connection();
         boolean encrypted = channel != null && PeerCertificates.isEncrypted(channel);
         Access.Authenticated result = access.authenticate(connection, encrypted, authorization);
         if (result.caller().isEmpty()) {
@@ -83,6 +85,24 @@ public final class Callers {
             }
         }
         return new Result(caller, null);
+    }
+
+    /**
+     * Establishes the caller of a TCP connection that states its credential once.
+     *
+     * @param token null for none
+     */
+    public static Result of(Channel channel, String token, Access access, Audit audit) {
+        String authorization = token == null ? null : "Bearer " + token;
+        Caller connection =
+                establish(SocketAddress.inetSocketAddress((InetSocketAddress) channel.remoteAddress()), channel);
+        Access.Authenticated result =
+                access.authenticate(connection, PeerCertificates.isEncrypted(channel), authorization);
+        result.caller()
+                .ifPresentOrElse(
+                        audit::authenticated,
+                        () -> audit.unauthenticated(connection, result.refusal(), kind(connection, authorization)));
+        return new Result(result.caller().orElse(connection), result.refusal());
     }
 
     /** Returns the kind of an invalid credential, for the metrics. */
@@ -108,11 +128,10 @@ public final class Callers {
         }
     }
 
-    private static Caller establish(HttpConnection connection, Channel channel) {
+    private static Caller establish(SocketAddress address, Channel channel) {
         if (channel != null && PeerCertificates.isUnixSocket(channel)) {
             return unixUser(channel);
         }
-        SocketAddress address = connection.remoteAddress();
         String from = text(address);
         boolean local = isLoopback(address);
         X509Certificate[] chain = channel == null ? new X509Certificate[0] : PeerCertificates.chain(channel);

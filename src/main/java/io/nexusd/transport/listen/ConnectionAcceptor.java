@@ -50,7 +50,7 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        if (guards.isEmpty()) {
+        if (open.get() == 0) {
             shared.closed(this);
         }
         ctx.fireChannelInactive();
@@ -82,7 +82,7 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
             open.decrementAndGet();
             addresses.remove(from);
             guards.remove(number);
-            if (guards.isEmpty() && !ctx.channel().isOpen()) {
+            if (open.get() == 0 && !ctx.channel().isOpen()) {
                 shared.closed(this);
             }
         });
@@ -92,15 +92,21 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
     }
 
     private void addHandlers(Channel channel, long number) {
+        if (role != ListenerRole.MQTT) {
+            addHttpGuard(channel, number);
+        }
+        TlsContexts.Listener tls = shared.tls().of(role);
+        if (tls.mode() != TlsMode.OFF && !PeerCertificates.isUnixSocket(channel)) {
+            channel.pipeline().addFirst(new TlsGate(shared, this, tls));
+        }
+    }
+
+    private void addHttpGuard(Channel channel, long number) {
         ConnectionGuard guard = new ConnectionGuard(shared, role, self -> guards.put(number, self));
         channel.pipeline().addFirst(CancelledCalls.INSTANCE);
         channel.pipeline().addFirst(ConnectionGuard.NAME, guard);
         if (role == ListenerRole.APP) {
             UnauthenticatedLimits.apply(channel, guard);
-        }
-        TlsContexts.Listener tls = shared.tls().of(role);
-        if (tls.mode() != TlsMode.OFF && !PeerCertificates.isUnixSocket(channel)) {
-            channel.pipeline().addFirst(new TlsGate(shared, this, tls));
         }
     }
 

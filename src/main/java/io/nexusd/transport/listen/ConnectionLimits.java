@@ -15,6 +15,7 @@ import java.util.Locale;
  * @param maxRequestBytes the memory of the requests of all connections together
  * @param mesh the further limits of the mesh port
  * @param app the further limits of the application port
+ * @param mqtt the further limits of the MQTT port
  */
 public record ConnectionLimits(
         long keepaliveIntervalNs,
@@ -25,7 +26,8 @@ public record ConnectionLimits(
         int maxControlFramesPerSecond,
         long maxRequestBytes,
         Port mesh,
-        Port app) {
+        Port app,
+        Port mqtt) {
     /**
      * The further limits of one port.
      *
@@ -52,6 +54,7 @@ public record ConnectionLimits(
         return switch (listener) {
             case MESH -> mesh;
             case APP -> app;
+            case MQTT -> mqtt;
             case ADMIN -> new Port(requestTimeoutNs, maxPerPort, maxPerPort);
         };
     }

@@ -19,7 +19,9 @@ import io.nexusd.telemetry.SecurityMeters;
 import io.nexusd.transport.http2.RequestMemory;
 import io.nexusd.transport.tls.TlsContexts;
 import io.nexusd.transport.tls.TlsHandshakes;
+import io.vertx.core.Vertx;
 import io.vertx.core.datagram.DatagramSocketOptions;
+import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.TcpConfig;
 import io.vertx.core.spi.transport.Transport;
 import java.net.SocketAddress;
@@ -71,6 +73,11 @@ public final class GuardedTransport implements io.vertx.core.transport.Transport
         }
     }
 
+    /** Returns the transport of a Vert.x instance that was built with one of this class. */
+    public static GuardedTransport of(Vertx vertx) {
+        return ((Guarded) ((VertxInternal) vertx).transport()).owner();
+    }
+
     /** Changes the limits, of open connections too. */
     public void limits(ConnectionLimits changed) {
         limits = changed;
@@ -109,6 +116,13 @@ public final class GuardedTransport implements io.vertx.core.transport.Transport
 
     public ConnectionLimits limits() {
         return limits;
+    }
+
+    /** Applies the limits and the TLS of a listener to the connections of a socket that is about to be opened. */
+    void guard(ServerBootstrap bootstrap, ListenerRole role) {
+        ConnectionAcceptor acceptor = new ConnectionAcceptor(this, role);
+        acceptors.add(acceptor);
+        bootstrap.handler(acceptor);
     }
 
     /** A listening socket is closed. */
@@ -198,12 +212,14 @@ public final class GuardedTransport implements io.vertx.core.transport.Transport
             this.inner = inner;
         }
 
+        GuardedTransport owner() {
+            return GuardedTransport.this;
+        }
+
         @Override
         public void configure(TcpConfig options, boolean domainSocket, ServerBootstrap bootstrap) {
             inner.configure(options, domainSocket, bootstrap);
-            ConnectionAcceptor acceptor = new ConnectionAcceptor(GuardedTransport.this, HttpServers.roleOf(bootstrap));
-            acceptors.add(acceptor);
-            bootstrap.handler(acceptor);
+            guard(bootstrap, HttpServers.roleOf(bootstrap));
         }
 
         @Override

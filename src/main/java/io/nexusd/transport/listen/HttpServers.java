@@ -55,6 +55,7 @@ final class HttpServers {
                     case ADMIN ->
                         common(new Http2Settings().setMaxConcurrentStreams(ADMIN_STREAMS))
                                 .setHttp2ConnectionWindowSize(Http2Settings.DEFAULT_INITIAL_WINDOW_SIZE);
+                    case MQTT -> throw new IllegalArgumentException("the MQTT port has no HTTP server");
                 };
         // The transport adds TLS itself, so Vert.x does not use this value. It identifies the listener there.
         options.setAcceptBacklog(BACKLOG + listener.ordinal());

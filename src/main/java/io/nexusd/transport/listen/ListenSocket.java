@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * One listening socket and the event loops that serve its connections: the first loop alone, or all loops in turn. Owns a server on each
  * of these loops. In: whether to balance. Out: each accepted connection, on its loop. Runs on the first loop.
  */
-final class ListenSocket {
+final class ListenSocket implements BoundSocket {
     private static final Logger LOG = LoggerFactory.getLogger(ListenSocket.class);
 
     /** Calls over a closed socket may last as long as applications need them; this is some twenty days. */
@@ -58,7 +58,7 @@ final class ListenSocket {
      * @param port 0 for any free port, served by the first loop alone; a negative number for any free port that all loops can share,
      *     different for each socket that is open at the same time
      */
-    static Future<ListenSocket> open(Service service, String host, int port) {
+    static Future<BoundSocket> open(Service service, String host, int port) {
         ListenSocket socket = new ListenSocket(service, host, port);
         return socket.serve(service.loops().get(0)).map(server -> {
             socket.first = server;
@@ -66,13 +66,13 @@ final class ListenSocket {
         });
     }
 
-    /** The port that it listens on. */
-    int port() {
+    @Override
+    public int port() {
         return first.actualPort();
     }
 
-    /** Distributes new connections over all loops, or assigns them to the first loop only. */
-    void balance(boolean wanted) {
+    @Override
+    public void balance(boolean wanted) {
         if (retired || balanced == wanted) {
             return;
         }
@@ -95,15 +95,15 @@ final class ListenSocket {
         }
     }
 
-    /** Closes the socket at once; its connections stay open. */
-    void retire() {
+    @Override
+    public void retire() {
         retired = true;
         retire(first);
         others.forEach(ListenSocket::retire);
     }
 
-    /** Closes the socket and its connections. */
-    Future<Void> close() {
+    @Override
+    public Future<Void> close() {
         retired = true;
         List<Future<Void>> closed = new ArrayList<>(List.of(first.close()));
         others.forEach(server -> closed.add(server.close()));

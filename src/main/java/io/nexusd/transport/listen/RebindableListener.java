@@ -1,5 +1,6 @@
 package io.nexusd.transport.listen;
 
+import io.netty.channel.Channel;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Configuration;
 import io.nexusd.bus.Configuration.NotApplied;
@@ -8,6 +9,7 @@ import io.nexusd.bus.Lifecycle.ListenerBound;
 import io.nexusd.bus.Lifecycle.ListenerRole;
 import io.nexusd.transport.EventLoops;
 import io.nexusd.transport.http2.ConnectionWrites;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -20,6 +22,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,7 +55,7 @@ public final class RebindableListener {
     }
 
     /** An accepted connection: the loop that serves it, and the socket that accepted it. */
-    private record Accepted(ServerLoop loop, ListenSocket socket) {}
+    private record Accepted(ServerLoop loop, BoundSocket socket) {}
 
     private final Vertx vertx;
     private final Bus bus;
@@ -62,14 +66,14 @@ public final class RebindableListener {
     private final String keys;
     private final String remedy;
     private final List<ServerLoop> loops;
-    private final ListenSocket.Service service;
     private final Executor home;
     /** The open connections, over the sockets of this and earlier addresses. */
     private final Map<HttpConnection, Accepted> connections = new HashMap<>();
 
+    private BiFunction<String, Integer, Future<BoundSocket>> binder;
     private long noticeMs;
     private Runnable onRetired = () -> {};
-    private ListenSocket socket;
+    private BoundSocket socket;
     private int sharedPorts;
     private BindAddress current;
     private BindAddress wanted;
@@ -92,12 +96,24 @@ public final class RebindableListener {
         this.bus = bus;
         this.listener = listener;
         this.loops = List.copyOf(loops);
-        service = new ListenSocket.Service(vertx, listener, this.loops, this::onConnection);
+        ListenSocket.Service service = new ListenSocket.Service(vertx, listener, this.loops, this::onConnection);
+        binder = (host, port) -> ListenSocket.open(service, host, port);
         home = EventLoops.on(this.loops.get(0).context());
         section = listener.name().toLowerCase(Locale.ROOT);
         keys = section + ".bind:" + section + ".port";
         remedy = "free the port or configure another one"
-                + (listener == ListenerRole.ADMIN ? ", or turn it off with " + section + ".port 0" : "");
+                + (listener == ListenerRole.ADMIN || listener == ListenerRole.MQTT
+                        ? ", or turn it off with " + section + ".port 0"
+                        : "");
+    }
+
+    /** Creates a closed listener for a protocol other than HTTP. The receiver owns each connection, on the calling verticle's event loop. */
+    public static RebindableListener ofChannels(Vertx vertx, Bus bus, ListenerRole role, Consumer<Channel> receiver) {
+        Context context = vertx.getOrCreateContext();
+        RebindableListener created =
+                new RebindableListener(vertx, bus, role, List.of(new ServerLoop(context, request -> {})));
+        created.binder = (host, port) -> ChannelSocket.open(context, role, receiver, host, port);
+        return created;
     }
 
     /**
@@ -189,7 +205,7 @@ public final class RebindableListener {
 
     private void moveNow(BindAddress next) {
         moving = true;
-        ListenSocket before = socket;
+        BoundSocket before = socket;
         boolean samePort = before != null && next.port() == before.port();
         bind(next)
                 .recover(e -> samePort && isTaken(e) ? takeOver(before, next) : Future.failedFuture(e))
@@ -235,7 +251,7 @@ public final class RebindableListener {
     }
 
     /** The old socket is closed first where both addresses need the same port, as 127.0.0.1 and 0.0.0.0 do. */
-    private Future<ListenSocket> takeOver(ListenSocket before, BindAddress next) {
+    private Future<BoundSocket> takeOver(BoundSocket before, BindAddress next) {
         BindAddress old = new BindAddress(current.host(), before.port());
         BindAddress configured = current;
         before.retire();
@@ -247,7 +263,7 @@ public final class RebindableListener {
                 }));
     }
 
-    private Future<ListenSocket> bindWhenFree(BindAddress address, int triesLeft) {
+    private Future<BoundSocket> bindWhenFree(BindAddress address, int triesLeft) {
         return vertx.timer(PORT_FREE_POLL_MS, TimeUnit.MILLISECONDS)
                 .compose(tick -> bind(address))
                 .recover(e ->
@@ -259,14 +275,14 @@ public final class RebindableListener {
         return e instanceof BindException && String.valueOf(e.getMessage()).contains("in use");
     }
 
-    private Future<ListenSocket> bind(BindAddress address) {
+    private Future<BoundSocket> bind(BindAddress address) {
         int port = address.port();
         if (port == 0 && loops.size() > 1) {
             // Vert.x shares any free port among servers that ask for the same negative one.
             sharedPorts++;
             port = -sharedPorts;
         }
-        return ListenSocket.open(service, address.host(), port);
+        return binder.apply(address.host(), port);
     }
 
     /** Called on the event loop of the connection. */
@@ -291,13 +307,13 @@ public final class RebindableListener {
         }
     }
 
-    private void use(BindAddress address, ListenSocket fresh) {
+    private void use(BindAddress address, BoundSocket fresh) {
         socket = fresh;
         current = address;
         bus.publish(Lifecycle.LISTENER_BOUND, new ListenerBound(listener, address.host(), fresh.port()));
     }
 
-    private void retireAfterNotice(ListenSocket old) {
+    private void retireAfterNotice(BoundSocket old) {
         if (noticeMs == 0) {
             onRetired.run();
             old.retire();

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * The first handler of an accepted connection on a port with TLS. The first byte shows whether the client begins a TLS handshake. Then this
  * handler is replaced by that of TLS, or removed. Where TLS is required, a client without it gets the reason in its own protocol; only the
- * admin port serves such a client, because probes need no TLS.
+ * admin port serves such a client, because probes need no TLS. The MQTT frontend refuses it itself.
  */
 final class TlsGate extends ChannelInboundHandlerAdapter {
     private final GuardedTransport shared;
@@ -46,7 +46,7 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
             ctx.pipeline().addAfter(NettyChannels.SSL, TlsConnection.NAME, new TlsConnection(shared, acceptor, tls));
             ctx.fireChannelRead(message);
             ctx.pipeline().remove(this);
-        } else if (tls.mode() == TlsMode.REQUIRED && role != ListenerRole.ADMIN) {
+        } else if (tls.mode() == TlsMode.REQUIRED && role != ListenerRole.ADMIN && role != ListenerRole.MQTT) {
             shared.closed(ctx.channel(), Closed.PLAINTEXT, PlaintextRefusal.REASON);
             ctx.pipeline().addAfter(ctx.name(), null, new PlaintextRefusal());
             ctx.fireChannelRead(message);

@@ -99,7 +99,7 @@ public record TlsContexts(Listener mesh, Listener app, Listener admin) {
     public Listener of(ListenerRole role) {
         return switch (role) {
             case MESH -> mesh;
-            case APP -> app;
+            case APP, MQTT -> app;
             case ADMIN -> admin;
         };
     }

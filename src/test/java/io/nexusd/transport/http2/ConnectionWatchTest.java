@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 class ConnectionWatchTest {
     private static final long MS = 1_000_000L;
     private static final ConnectionLimits.Port PORT = new ConnectionLimits.Port(30_000 * MS, 100, 100);
-    private static final ConnectionLimits LIMITS =
-            new ConnectionLimits(10_000 * MS, 20_000 * MS, 30_000 * MS, 3_600_000 * MS, 100, 1000, 1 << 20, PORT, PORT);
+    private static final ConnectionLimits LIMITS = new ConnectionLimits(
+            10_000 * MS, 20_000 * MS, 30_000 * MS, 3_600_000 * MS, 100, 1000, 1 << 20, PORT, PORT, PORT);
 
     private final ConnectionWatch watch = new ConnectionWatch(0, ListenerRole.APP);
     private long nowMs;

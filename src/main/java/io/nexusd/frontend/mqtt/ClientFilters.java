@@ -1,0 +1,185 @@
+package io.nexusd.frontend.mqtt;
+
+import io.nexusd.core.session.AcknowledgementRules;
+import io.nexusd.core.session.HeldSubscription;
+import io.nexusd.core.session.SessionException;
+import io.nexusd.core.session.SubscribeOptions;
+import io.nexusd.model.SharedFilter;
+import io.vertx.core.Future;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The subscriptions of one session. All that are not shared are one subscription of the core, which keeps their messages while the client
+ * is away. Each shared one is a member of a group, for as long as the client is connected.
+ */
+final class ClientFilters {
+    /** The jobs that a member of a group takes at most. More would wait for it while other members are free. */
+    private static final int SHARED_WINDOW = 32;
+
+    private final ClientSession session;
+    private final FilterSet own = new FilterSet();
+    private final Map<String, Filter> shared = new LinkedHashMap<>(2);
+    private final Map<String, Feed> members = new HashMap<>(2);
+    /** Null until the first filter that is not shared. */
+    private Feed feed;
+
+    ClientFilters(ClientSession session) {
+        this.session = session;
+    }
+
+    List<Filter> all() {
+        return Stream.concat(own.all().stream(), shared.values().stream()).toList();
+    }
+
+    boolean hasNoLocal() {
+        return own.hasNoLocal();
+    }
+
+    /** Continues the subscriptions that another node had. */
+    void restore(List<Filter> filters, HeldSubscription.Remainder moved) {
+        for (Filter filter : filters) {
+            if (filter.isShared()) {
+                shared.put(filter.text(), filter);
+            } else {
+                own.put(filter);
+            }
+        }
+        if (!own.all().isEmpty() || !moved.messages().isEmpty()) {
+            openFeed(moved);
+        }
+    }
+
+    /**
+     * Adds or replaces a subscription. Unless it is shared, it takes effect with {@link #apply}.
+     *
+     * @return whether it is new
+     * @throws Violation if a limit is reached
+     */
+    boolean put(Filter filter) {
+        Filter before = filter.isShared() ? shared.get(filter.text()) : own.get(filter.topics());
+        int limit = session.node().settings().app().maxTopicsPerSubscription();
+        if (before == null && own.all().size() + shared.size() >= limit) {
+            throw new Violation(
+                    Reason.QUOTA_EXCEEDED,
+                    "the client has " + limit + " filters, as many as are allowed (app.max-topics-per-subscription)");
+        }
+        try {
+            if (filter.isShared()) {
+                remove(filter.text());
+                join(filter);
+                shared.put(filter.text(), filter);
+            } else {
+                if (feed == null) {
+                    openFeed(HeldSubscription.Remainder.NONE);
+                }
+                own.put(before == null ? filter : filter.since(before.since()));
+            }
+        } catch (SessionException e) {
+            throw new Violation(Reason.QUOTA_EXCEEDED, e.getMessage());
+        }
+        return before == null;
+    }
+
+    /** Removes a subscription, and returns whether it existed. Unless it is shared, this takes effect with {@link #apply}. */
+    boolean remove(String text) {
+        Feed member = members.remove(text);
+        if (member != null) {
+            member.flush();
+            member.subscription().end(true);
+        }
+        return SharedFilter.isShared(text) ? shared.remove(text) != null : own.remove(MqttTopics.toMesh(text));
+    }
+
+    /** Passes the changes to the router, and adds the retained messages of some filters. */
+    Future<?> apply(List<String> retainedOf) {
+        if (feed == null) {
+            return Future.succeededFuture();
+        }
+        return feed.subscription().setFilters(own.topics(), retainedOf).onSuccess(clock -> {
+            for (Filter filter : List.copyOf(own.all())) {
+                if (filter.since() == 0) {
+                    own.put(filter.since(clock));
+                }
+            }
+        });
+    }
+
+    private void openFeed(HeldSubscription.Remainder moved) {
+        feed = new Feed(session, own, options(own.topics(), "", AcknowledgementRules.MAX_IN_FLIGHT), moved);
+    }
+
+    private void join(Filter filter) {
+        FilterSet single = new FilterSet();
+        single.put(filter);
+        int window = filter.qos() == 0
+                ? 0
+                : Math.min(SHARED_WINDOW, session.connection().window());
+        members.put(
+                filter.text(),
+                new Feed(
+                        session,
+                        single,
+                        options(single.topics(), filter.group(), window),
+                        HeldSubscription.Remainder.NONE));
+    }
+
+    /** Options with this many deliveries in flight, or without acknowledgements for 0. */
+    private SubscribeOptions options(List<String> topics, String group, int window) {
+        return new SubscribeOptions(
+                "mqtt:" + session.name(),
+                topics,
+                group,
+                0,
+                false,
+                group.isEmpty(),
+                window == 0 ? Optional.empty() : Optional.of(new AcknowledgementRules(window, 0, 0, "")),
+                Optional.empty(),
+                0);
+    }
+
+    /**
+     * The client has connected.
+     *
+     * @throws SessionException if the node has no room for its shared subscriptions
+     */
+    void onConnected() {
+        if (feed != null) {
+            feed.subscription().restart(session.caller());
+        }
+        shared.values().forEach(this::join);
+    }
+
+    /** The client has left. Other members of its groups get what it has not acknowledged. */
+    void onDisconnected() {
+        flush();
+        members.values().forEach(member -> member.subscription().end(false));
+        members.clear();
+    }
+
+    /** Reports acknowledgements, and writes what the client accepts. */
+    void flush() {
+        if (feed != null) {
+            feed.flush();
+        }
+        members.values().forEach(Feed::flush);
+    }
+
+    /** Ends the subscriptions of a client that is away. */
+    void end(boolean isWanted) {
+        if (feed != null) {
+            feed.subscription().end(isWanted);
+        }
+    }
+
+    /** Ends the subscriptions of a client that is away, so that another node can continue them. */
+    HeldSubscription.Remainder leave() {
+        return feed == null
+                ? HeldSubscription.Remainder.NONE
+                : feed.subscription().leave();
+    }
+}

@@ -1,0 +1,313 @@
+package io.nexusd.frontend.mqtt;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.codec.mqtt.MqttConnectMessage;
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import io.netty.handler.codec.mqtt.MqttReasonCodeAndPropertiesVariableHeader;
+import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
+import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
+import io.netty.util.ReferenceCountUtil;
+import io.nexusd.bus.Lifecycle.ListenerRole;
+import io.nexusd.core.session.SessionException;
+import io.nexusd.security.Caller;
+import io.nexusd.telemetry.Meters.Closed;
+import io.nexusd.telemetry.SafeText;
+import io.nexusd.transport.listen.ConnectionLimits;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One connection of an MQTT client, from its CONNECT to its end. In: decoded packets, ticks. Runs on the event loop of the sessions. */
+final class Connection extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+    private static final long NS_PER_S = 1_000_000_000L;
+
+    private final MqttNode node;
+    private final MqttFrontend frontend;
+    private final Wire wire;
+    private final PacketWriter writer;
+    /** These two are null until the CONNECT is read. */
+    private ConnectRequest request;
+
+    private Caller caller;
+    /** These three are null until the CONNACK is sent. */
+    private ClientSession session;
+
+    private Publishes publishes;
+    private Subscribes subscribes;
+    private long expiryS;
+    private boolean hasWill = true;
+    private boolean hasAcknowledgements;
+    private boolean hasEnded;
+
+    Connection(MqttNode node, MqttFrontend frontend, Channel channel) {
+        this.node = node;
+        this.frontend = frontend;
+        wire = new Wire(node, channel);
+        writer = new PacketWriter(wire);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        wire.onPacket();
+        try {
+            MqttMessage packet = (MqttMessage) message;
+            if (packet.decoderResult().isFailure()) {
+                throw new Violation(
+                        Reason.MALFORMED, describe(packet.decoderResult().cause()));
+            }
+            onPacket(packet);
+        } catch (Violation violation) {
+            fail(violation.reason(), violation.getMessage());
+        } finally {
+            ReferenceCountUtil.release(message);
+        }
+    }
+
+    private static String describe(Throwable cause) {
+        return "malformed packet: " + SafeText.excerpt(String.valueOf(cause.getMessage()));
+    }
+
+    private void onPacket(MqttMessage packet) {
+        if (packet instanceof MqttPublishMessage publish) {
+            publishes.onPublish(publish);
+        } else if (packet instanceof MqttConnectMessage connect) {
+            onConnect(connect);
+        } else if (packet instanceof MqttSubscribeMessage subscribe) {
+            publishes.flush();
+            subscribes.onSubscribe(subscribe);
+        } else if (packet instanceof MqttUnsubscribeMessage unsubscribe) {
+            publishes.flush();
+            subscribes.onUnsubscribe(unsubscribe);
+        } else if (packet.variableHeader() instanceof MqttPubReplyMessageVariableHeader reply) {
+            onReply(packet.fixedHeader().messageType(), reply.messageId(), reply.reasonCode() < 0);
+        } else if (packet.variableHeader() instanceof MqttReasonCodeAndPropertiesVariableHeader farewell) {
+            onDisconnect(farewell);
+        } else {
+            wire.answer(MqttMessage.PINGRESP);
+        }
+    }
+
+    private void onConnect(MqttConnectMessage packet) {
+        wire.pause(Wire.Pause.REQUEST);
+        request = ConnectRequest.of(packet, wire.isV5(), node);
+        writer.setRequest(request);
+        expiryS = request.expiryS();
+        frontend.admit(this);
+    }
+
+    /** The caller may connect, and waits for its session. */
+    void setCaller(Caller admitted) {
+        caller = admitted;
+    }
+
+    /** Sends the CONNACK, and what the session has for the client. */
+    void accept(ClientSession granted, boolean isPresent) {
+        session = granted;
+        publishes = new Publishes(this, granted);
+        subscribes = new Subscribes(this, granted);
+        writer.connAck(isPresent);
+        try {
+            granted.onConnected(this, caller);
+        } catch (SessionException e) {
+            fail(Reason.QUOTA_EXCEEDED, e.getMessage());
+        }
+        proceed();
+    }
+
+    /** Continues after the answer to a request. */
+    void proceed() {
+        wire.flush();
+        deliver();
+        wire.resume(Wire.Pause.REQUEST);
+    }
+
+    private void deliver() {
+        if (session != null && !hasEnded) {
+            session.filters().flush();
+        }
+    }
+
+    /** An answer for an id that is not in use is no error: the client may have it from a session that has ended. */
+    private void onReply(MqttMessageType type, int packetId, boolean isFailure) {
+        if (type == MqttMessageType.PUBREL) {
+            publishes.onRelease(packetId);
+            return;
+        }
+        PacketIds.Packet packet = session.packets().get(packetId);
+        if (packet == null) {
+            if (type == MqttMessageType.PUBREC && !isFailure) {
+                writer.reply(MqttMessageType.PUBREL, packetId, Reason.UNKNOWN_PACKET_ID, "");
+            }
+            return;
+        }
+        if ((type == MqttMessageType.PUBACK) != (packet.qos == 1)
+                || (type == MqttMessageType.PUBCOMP && packet.state == PacketIds.State.SENT)) {
+            throw new Violation(
+                    Reason.PROTOCOL_ERROR,
+                    type + " is not the next step for packet " + packetId + " with QoS " + packet.qos);
+        }
+        if (packet.state == PacketIds.State.INTERRUPTED) {
+            // It is about to be sent again, and will be answered again.
+            return;
+        }
+        if (packet.state == PacketIds.State.SENT) {
+            packet.feed.acknowledge(packet.deliveryId);
+        }
+        hasAcknowledgements = true;
+        if (type == MqttMessageType.PUBREC && !isFailure) {
+            packet.state = PacketIds.State.RELEASED;
+            writer.release(packet);
+        } else {
+            session.packets().end(packet);
+        }
+    }
+
+    private void onDisconnect(MqttReasonCodeAndPropertiesVariableHeader farewell) {
+        long wantedS = Properties.number(farewell.properties(), MqttProperties.SESSION_EXPIRY_INTERVAL, expiryS);
+        if (expiryS == 0 && wantedS > 0 && node.settings().mqtt().maxSessionExpiryS() > 0) {
+            throw new Violation(Reason.PROTOCOL_ERROR, "a session whose expiry interval was 0 cannot get another one");
+        }
+        expiryS = Math.min(wantedS, node.settings().mqtt().maxSessionExpiryS());
+        hasWill = farewell.reasonCode() != 0;
+        wire.close(null);
+        end();
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) {
+        if (publishes != null) {
+            publishes.flush();
+        }
+        if (hasAcknowledgements) {
+            hasAcknowledgements = false;
+            deliver();
+        }
+        wire.flush();
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (wire.isWritable()) {
+            node.later(this::deliver);
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        end();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (cause instanceof Violation violation) {
+            fail(violation.reason(), violation.getMessage());
+        } else if (cause instanceof DecoderException) {
+            fail(Reason.MALFORMED, describe(cause));
+        } else {
+            if (!(cause instanceof IOException)) {
+                LOG.error("MQTT connection failed from={}", wire.channel().remoteAddress(), cause);
+            }
+            // A write can fail while the core is calling the sink.
+            node.later(() -> close(Reason.UNSPECIFIED, ""));
+        }
+    }
+
+    /** Closes a connection that is overdue. */
+    void tick(long nowNs, ConnectionLimits limits) {
+        long silentNs = wire.silentNs(nowNs);
+        if (wire.isClosed()) {
+            end();
+        } else if (request == null && wire.ageNs(nowNs) > limits.openingNs(ListenerRole.MQTT)) {
+            fail(
+                    Closed.UNFINISHED,
+                    Reason.PROTOCOL_ERROR,
+                    "no CONNECT in time (" + limits.openingKey(ListenerRole.MQTT) + ")");
+        } else if (wire.hasIncompletePacket() && silentNs > limits.requestTimeoutNs()) {
+            fail(Closed.UNFINISHED, Reason.UNSPECIFIED, "a packet makes no progress (connections.request-timeout-ms)");
+        } else if (request != null && request.keepAliveS() > 0 && silentNs > request.keepAliveS() * NS_PER_S * 3 / 2) {
+            fail(
+                    Closed.SILENT,
+                    Reason.KEEP_ALIVE_TIMEOUT,
+                    "silent for 1.5 times its keep-alive of " + request.keepAliveS() + " s");
+        }
+    }
+
+    /** Ends the connection because of the client's fault or a limit, which is counted and logged. */
+    void fail(Reason reason, String text) {
+        fail(Closed.PROTOCOL, reason, text);
+    }
+
+    /** As {@link #fail(Reason, String)}, under another kind. */
+    void fail(Closed kind, Reason reason, String text) {
+        if (!wire.isClosed()) {
+            wire.report(kind, text);
+        }
+        close(reason, text);
+    }
+
+    /** Ends the connection, with the reason where the protocol can state it. */
+    void close(Reason reason, String text) {
+        if (!wire.isClosed()) {
+            wire.close(session == null ? writer.refusal(reason, text) : writer.disconnect(reason, text));
+        }
+        end();
+    }
+
+    private void end() {
+        if (hasEnded) {
+            return;
+        }
+        hasEnded = true;
+        frontend.onEnded(this);
+        if (session != null) {
+            publishes.flush();
+            session.onDisconnected(
+                    expiryS * NS_PER_S, hasWill ? request.will() : null, request.willDelayS() * NS_PER_S);
+        }
+    }
+
+    boolean acceptsMessages() {
+        return wire.isWritable() && !subscribes.isPending() && !isDraining();
+    }
+
+    boolean isDraining() {
+        return frontend.isDraining();
+    }
+
+    boolean isAccepted() {
+        return session != null;
+    }
+
+    boolean isClosed() {
+        return wire.isClosed();
+    }
+
+    int window() {
+        return request.window();
+    }
+
+    ConnectRequest request() {
+        return request;
+    }
+
+    /** Null until the client is admitted. */
+    Caller caller() {
+        return caller;
+    }
+
+    Wire wire() {
+        return wire;
+    }
+
+    PacketWriter writer() {
+        return writer;
+    }
+}

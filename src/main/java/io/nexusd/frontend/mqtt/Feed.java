@@ -1,0 +1,151 @@
+package io.nexusd.frontend.mqtt;
+
+import io.nexusd.core.session.EndReason;
+import io.nexusd.core.session.HeldSubscription;
+import io.nexusd.core.session.Notice;
+import io.nexusd.core.session.QueuedMessage;
+import io.nexusd.core.session.SubscribeOptions;
+import io.nexusd.core.session.SubscriberEvent;
+import io.nexusd.core.session.SubscriberSink;
+import io.nexusd.model.Envelope;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * One subscription of the core, as the sink that writes its messages to a client. While the client is away, the sink takes messages of QoS 1
+ * and 2 without writing them, so that they wait in the core as unacknowledged deliveries.
+ */
+final class Feed implements SubscriberSink {
+    private final ClientSession session;
+    private final FilterSet filters;
+    private final boolean isShared;
+    private final List<Long> acknowledged = new ArrayList<>();
+    private final HeldSubscription subscription;
+
+    /**
+     * Opens the subscription.
+     *
+     * @throws io.nexusd.core.session.SessionException if the node has as many subscriptions as are allowed
+     */
+    Feed(ClientSession session, FilterSet filters, SubscribeOptions options, HeldSubscription.Remainder moved) {
+        this.session = session;
+        this.filters = filters;
+        isShared = !options.group().isEmpty();
+        subscription = session.node().sessions().hold(session.caller(), options, this, moved);
+    }
+
+    HeldSubscription subscription() {
+        return subscription;
+    }
+
+    boolean isShared() {
+        return isShared;
+    }
+
+    /** Notes that the client has a message. The next {@link #flush} reports it. */
+    void acknowledge(long deliveryId) {
+        acknowledged.add(deliveryId);
+    }
+
+    /** Reports the acknowledgements, and writes what the client accepts. */
+    void flush() {
+        if (acknowledged.isEmpty()) {
+            subscription.flush();
+        } else {
+            List<Long> ids = List.copyOf(acknowledged);
+            acknowledged.clear();
+            subscription.acknowledge(ids);
+        }
+    }
+
+    @Override
+    public void open(SubscribeOptions options, Listener listener) {}
+
+    @Override
+    public boolean isAway() {
+        return session.connection() == null;
+    }
+
+    @Override
+    public boolean writable() {
+        return isAway() ? !isShared : session.connection().acceptsMessages();
+    }
+
+    @Override
+    public int freeDeliveries() {
+        return isAway()
+                ? Integer.MAX_VALUE
+                : session.connection().window() - session.packets().open();
+    }
+
+    @Override
+    public boolean awaitsAcknowledgement(QueuedMessage message) {
+        FilterSet.Match match = filters.match(message, session.sender());
+        return (match != null && match.qos() > 0)
+                || (!isShared
+                        && session.packets().isInterrupted(message.envelope().messageId()));
+    }
+
+    @Override
+    public void write(List<QueuedMessage> messages) {
+        if (!isAway()) {
+            long nowNs = System.nanoTime();
+            messages.forEach(message -> send(message, nowNs));
+            session.connection().wire().flush();
+        }
+    }
+
+    @Override
+    public void writeBacklog(List<SubscriberEvent> events) {
+        write(events.stream()
+                .filter(QueuedMessage.class::isInstance)
+                .map(QueuedMessage.class::cast)
+                .toList());
+    }
+
+    private void send(QueuedMessage message, long nowNs) {
+        PacketWriter writer = session.connection().writer();
+        PacketIds packets = session.packets();
+        Envelope envelope = message.envelope();
+        FilterSet.Match match = filters.match(message, session.sender());
+        if (message.deliveryId() == 0) {
+            if (match != null) {
+                writer.publish(envelope, match, null, false, nowNs);
+            }
+            return;
+        }
+        PacketIds.Packet packet = isShared ? null : packets.resume(envelope.messageId(), writer::release);
+        boolean isRepeated = packet != null;
+        match = match == null ? new FilterSet.Match(1, false, List.of()) : match;
+        packet = isRepeated ? packet : packets.begin(Math.max(1, match.qos()), envelope.messageId());
+        packet.feed = this;
+        packet.deliveryId = message.deliveryId();
+        if (!writer.publish(envelope, match, packet, isRepeated, nowNs)) {
+            packets.end(packet);
+            acknowledge(message.deliveryId());
+            session.node().later(this::flush);
+        }
+    }
+
+    @Override
+    public void notice(Notice notice) {
+        if (notice instanceof Notice.BackpressureWarning warning && warning.dropped() > 0) {
+            session.warn(
+                    warning.cause() == Notice.BackpressureWarning.Cause.GAP
+                            ? "messages are missing, see nexusd_gaps_total"
+                            : warning.dropped()
+                                    + " messages were dropped because its queue is full (delivery.subscriber-queue-limit)");
+        } else if (notice instanceof Notice.SubscriptionInfo info && info.gapDetected()) {
+            session.warn("messages were lost while its session moved, see nexusd_gaps_total");
+        }
+    }
+
+    @Override
+    public Future<Void> end(EndReason reason, String detail) {
+        session.node()
+                .later(() -> session.end(
+                        reason == EndReason.ACCESS_DENIED ? Reason.NOT_AUTHORIZED : Reason.SHUTTING_DOWN, detail));
+        return Future.succeededFuture();
+    }
+}

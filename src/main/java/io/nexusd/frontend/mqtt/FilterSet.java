@@ -1,0 +1,95 @@
+package io.nexusd.frontend.mqtt;
+
+import io.nexusd.core.session.QueuedMessage;
+import io.nexusd.model.Topic;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The filters that feed one subscription of the core. A message that matches several is sent once, with their highest QoS. */
+final class FilterSet {
+    /** How a message is sent to a client. */
+    record Match(int qos, boolean retain, List<Integer> identifiers) {}
+
+    private final Map<String, Filter> byTopics = new LinkedHashMap<>(2);
+    private String lastTopic = "";
+    /** Most messages follow one on the same topic. */
+    private List<Filter> lastMatching = List.of();
+
+    private List<Filter> wildcards = List.of();
+    private boolean hasNoLocal;
+    private boolean isChanged;
+
+    /** Adds a filter, or replaces the one for the same topics. */
+    void put(Filter filter) {
+        byTopics.put(filter.topics(), filter);
+        isChanged = true;
+    }
+
+    boolean remove(String topics) {
+        isChanged = true;
+        return byTopics.remove(topics) != null;
+    }
+
+    /** Null if there is no filter for exactly these topics. */
+    Filter get(String topics) {
+        return byTopics.get(topics);
+    }
+
+    Collection<Filter> all() {
+        return byTopics.values();
+    }
+
+    List<String> topics() {
+        return List.copyOf(byTopics.keySet());
+    }
+
+    boolean hasNoLocal() {
+        refresh();
+        return hasNoLocal;
+    }
+
+    private void refresh() {
+        if (isChanged) {
+            isChanged = false;
+            lastTopic = "";
+            wildcards = all().stream()
+                    .filter(one -> Topic.hasWildcard(one.topics()))
+                    .toList();
+            hasNoLocal = all().stream().anyMatch(Filter::noLocal);
+        }
+    }
+
+    /** Null if the client does not want the message. */
+    Match match(QueuedMessage message, String sender) {
+        int qos = -1;
+        boolean retain = message.kind() == QueuedMessage.Kind.RETAINED;
+        List<Integer> identifiers = List.of();
+        for (Filter filter : matching(message.envelope().topic())) {
+            if (filter.wants(message, sender)) {
+                qos = Math.max(qos, filter.qos());
+                retain |= filter.retainAsPublished() && message.envelope().retain();
+                if (filter.identifier() != 0) {
+                    identifiers = identifiers.isEmpty() ? new ArrayList<>() : identifiers;
+                    identifiers.add(filter.identifier());
+                }
+            }
+        }
+        return qos < 0 ? null : new Match(Math.min(qos, MessageMapping.qos(message.envelope())), retain, identifiers);
+    }
+
+    private List<Filter> matching(String topic) {
+        refresh();
+        if (!topic.equals(lastTopic)) {
+            lastTopic = topic;
+            lastMatching = Stream.concat(
+                            Stream.ofNullable(byTopics.get(topic)),
+                            wildcards.stream().filter(one -> MqttTopics.matches(one.topics(), topic)))
+                    .toList();
+        }
+        return lastMatching;
+    }
+}

@@ -1,0 +1,209 @@
+package io.nexusd.frontend.mqtt;
+
+import io.netty.channel.Channel;
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Lifecycle.ListenerRole;
+import io.nexusd.core.publish.PublishRefusal;
+import io.nexusd.core.publish.Publisher;
+import io.nexusd.core.session.Sessions;
+import io.nexusd.model.MonotonicClock;
+import io.nexusd.model.Settings;
+import io.nexusd.security.Access;
+import io.nexusd.security.Caller;
+import io.nexusd.security.Refusal;
+import io.nexusd.security.Requirement;
+import io.nexusd.telemetry.Meters.Closed;
+import io.nexusd.telemetry.RateLimitedLog;
+import io.nexusd.transport.grpc.FailedAuthentications;
+import io.nexusd.transport.listen.Callers;
+import io.nexusd.transport.listen.ConnectionLimits;
+import io.nexusd.transport.listen.RebindableListener;
+import io.nexusd.transport.tls.TlsContexts;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.net.InetSocketAddress;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * MQTT 3.1.1 and 5: the listener, the admission of its connections, and their end when rights are revoked or the node drains. Messages are
+ * routed and queued by the core. Runs on the event loop of the sessions, and has no timer while it has neither connections nor sessions.
+ */
+public final class MqttFrontend {
+    private static final Logger LOG = LoggerFactory.getLogger(MqttFrontend.class);
+    private static final long TICK_MS = 500;
+    private static final long NO_TIMER = -1;
+    private static final long GUESS_DELAY_MS = 1000;
+    private static final String DRAINING = "this node is draining; connect to another one or try again";
+
+    private final MqttNode node;
+    private final SessionTable sessions;
+    private final RebindableListener listener;
+    private final Set<Connection> connections = new LinkedHashSet<>();
+    private final FailedAuthentications failures = new FailedAuthentications();
+    private long timer = NO_TIMER;
+    private Access judgedAccess;
+    private TlsContexts judgedTls;
+    private boolean isDraining;
+
+    /** Creates the frontend. To be called on the event loop of the sessions. */
+    public MqttFrontend(Vertx vertx, Bus bus, Sessions core, Publisher publisher, Sessions.Rules rules) {
+        RateLimitedLog log = new RateLimitedLog(
+                vertx, 10, 60_000, suppressed -> LOG.warn("more problems of MQTT clients count={}", suppressed));
+        node = new MqttNode(vertx, bus, core, publisher, rules, log);
+        sessions = new SessionTable(node, this::startTicks);
+        listener = RebindableListener.ofChannels(vertx, bus, ListenerRole.MQTT, this::onConnection);
+    }
+
+    /** Opens the port, if one is configured. A node without one still takes over the sessions of a draining node. */
+    public Future<Void> start() {
+        sessions.listen();
+        Settings.Mqtt settings = node.settings().mqtt();
+        return settings.port() == 0 ? Future.succeededFuture() : listener.open(settings.bind(), settings.port());
+    }
+
+    public Future<Void> stop() {
+        return listener.close();
+    }
+
+    /** Applies changed settings and rights. Connections over an earlier address stay open, unless the port is turned off. */
+    public void apply() {
+        Settings.Mqtt settings = node.settings().mqtt();
+        if (settings.port() == 0) {
+            listener.turnOff();
+            closeAll("MQTT was turned off on this node (mqtt.port); connect to another one");
+        } else if (!isDraining) {
+            listener.move(settings.bind(), settings.port());
+        }
+        if (!connections.isEmpty()) {
+            judge();
+        }
+    }
+
+    /** Accepts no further connections and delivers nothing more, so that the open exchanges can end. */
+    public void drain() {
+        isDraining = true;
+        listener.turnOff();
+    }
+
+    /** Disconnects the clients of a draining node, and passes their sessions to other nodes. */
+    public void handOver() {
+        closeAll(DRAINING);
+        sessions.handOver(DRAINING);
+    }
+
+    private void closeAll(String text) {
+        for (Connection connection : List.copyOf(connections)) {
+            connection.close(connection.isAccepted() ? Reason.SHUTTING_DOWN : Reason.UNAVAILABLE, text);
+        }
+    }
+
+    private void onConnection(Channel channel) {
+        Connection connection = new Connection(node, this, channel);
+        connections.add(connection);
+        connection.wire().open(connection);
+        startTicks();
+    }
+
+    void onEnded(Connection connection) {
+        connections.remove(connection);
+    }
+
+    boolean isDraining() {
+        return isDraining;
+    }
+
+    /** Checks the credential and the will of a connection that has sent its CONNECT, and looks for its session. */
+    void admit(Connection connection) {
+        Channel channel = connection.wire().channel();
+        Optional<String> tlsProblem = node.transport().tls().app().problemWith(channel, ListenerRole.MQTT);
+        if (tlsProblem.isPresent()) {
+            connection.fail(Closed.PLAINTEXT, Reason.NOT_AUTHORIZED, tlsProblem.get() + " (app.tls.mode)");
+            return;
+        }
+        ConnectRequest request = connection.request();
+        Callers.Result identified = Callers.of(channel, request.token(), node.access(), node.audit());
+        Caller caller = identified.caller();
+        if (identified.refusal() != null) {
+            refuseCredential(connection, identified);
+            return;
+        }
+        Optional<Refusal> refusal = node.access().refusal(caller, Requirement.IDENTITY);
+        if (refusal.isPresent()) {
+            node.audit().refused(caller, refusal.get());
+            connection.close(
+                    Reason.NOT_AUTHORIZED, "no credential; send a token as the password, or a client certificate");
+            return;
+        }
+        Optional<PublishRefusal> ofWill = Optional.ofNullable(request.will())
+                .flatMap(will -> node.publisher().refusal(caller, will));
+        if (ofWill.isPresent()) {
+            connection.fail(
+                    Reason.of(ofWill.get()),
+                    "the will is refused: " + ofWill.get().text());
+        } else if (isDraining) {
+            connection.close(Reason.UNAVAILABLE, DRAINING);
+        } else {
+            connection.setCaller(caller);
+            sessions.claim(connection);
+        }
+    }
+
+    /** Delays the answer to other hosts that have sent many invalid credentials, so that they cannot try them fast. */
+    private void refuseCredential(Connection connection, Callers.Result identified) {
+        Reason reason = connection.request().token() == null ? Reason.NOT_AUTHORIZED : Reason.BAD_PASSWORD;
+        InetSocketAddress from = (InetSocketAddress) connection.wire().channel().remoteAddress();
+        boolean isDelayed = !identified.caller().local()
+                && failures.add(from.getAddress().getHostAddress(), MonotonicClock.nowMs());
+        node.vertx()
+                .setTimer(
+                        isDelayed ? GUESS_DELAY_MS : 1,
+                        id -> connection.close(reason, identified.refusal().text()));
+    }
+
+    private void startTicks() {
+        if (timer == NO_TIMER) {
+            timer = node.vertx().setPeriodic(TICK_MS, id -> tick());
+        }
+    }
+
+    private void tick() {
+        long nowNs = System.nanoTime();
+        ConnectionLimits limits = node.transport().limits();
+        List.copyOf(connections).forEach(connection -> connection.tick(nowNs, limits));
+        judge();
+        sessions.tick(nowNs);
+        if (connections.isEmpty() && sessions.isEmpty()) {
+            node.vertx().cancelTimer(timer);
+            timer = NO_TIMER;
+        }
+    }
+
+    /** Closes the connections whose credentials have expired, or that changed rules or settings of TLS do not allow. */
+    private void judge() {
+        Access access = node.access();
+        TlsContexts tls = node.transport().tls();
+        boolean isAccessNew = access != judgedAccess;
+        boolean isTlsNew = !tls.equals(judgedTls);
+        judgedAccess = access;
+        judgedTls = tls;
+        for (Connection connection : List.copyOf(connections)) {
+            Caller caller = connection.caller();
+            if (caller != null && (isAccessNew || access.canExpire(caller))) {
+                access.revocation(caller, Requirement.IDENTITY).ifPresent(refusal -> {
+                    node.audit().revoked(caller, refusal);
+                    connection.close(Reason.NOT_AUTHORIZED, refusal.text());
+                });
+            }
+            if (caller != null && isTlsNew) {
+                tls.app()
+                        .problemWith(connection.wire().channel(), ListenerRole.MQTT)
+                        .ifPresent(problem -> connection.fail(Closed.UNTRUSTED, Reason.NOT_AUTHORIZED, problem));
+            }
+        }
+    }
+}

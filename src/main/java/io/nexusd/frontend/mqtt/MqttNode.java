@@ -1,0 +1,56 @@
+package io.nexusd.frontend.mqtt;
+
+import io.nexusd.bus.Bus;
+import io.nexusd.core.publish.Publisher;
+import io.nexusd.core.session.Sessions;
+import io.nexusd.model.Settings;
+import io.nexusd.security.Access;
+import io.nexusd.security.Audit;
+import io.nexusd.telemetry.LogValue;
+import io.nexusd.telemetry.RateLimitedLog;
+import io.nexusd.transport.listen.GuardedTransport;
+import io.vertx.core.Vertx;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The parts of the node that all MQTT connections and sessions use. They live on the event loop of the sessions. */
+record MqttNode(
+        Vertx vertx, Bus bus, Sessions sessions, Publisher publisher, Sessions.Rules rules, RateLimitedLog log) {
+    /** The room for the topic and the properties of a PUBLISH. */
+    private static final int HEAD_BYTES = 64 * 1024;
+
+    private static final int LARGEST_PACKET_BYTES = 268_435_455;
+    private static final Logger LOG = LoggerFactory.getLogger(MqttNode.class);
+
+    Settings settings() {
+        return rules.settings().get();
+    }
+
+    Access access() {
+        return rules.access().get();
+    }
+
+    Audit audit() {
+        return rules.audit();
+    }
+
+    GuardedTransport transport() {
+        return GuardedTransport.of(vertx);
+    }
+
+    int maxPacketBytes() {
+        return Math.min(LARGEST_PACKET_BYTES, settings().app().maxPayloadBytes() + HEAD_BYTES);
+    }
+
+    /** Logs what MQTT has no way to report to a client. */
+    void warn(String clientId, String problem) {
+        if (log.tryAcquire()) {
+            LOG.warn("MQTT client={}: {}", new LogValue(clientId), LogValue.withoutFields(problem));
+        }
+    }
+
+    /** Runs an action after the present call from the core or from Netty has returned. */
+    void later(Runnable action) {
+        vertx.runOnContext(v -> action.run());
+    }
+}

@@ -1,0 +1,56 @@
+package io.nexusd.frontend.mqtt;
+
+import io.nexusd.model.Topic;
+import java.util.Arrays;
+
+/**
+ * The names of MQTT topics in the mesh, which has no empty levels and keeps topics with a leading {@code $} for itself. Such a level gets a
+ * {@code %} in front, and so does one that would be mistaken for it. All other topics are the same on both sides.
+ */
+final class MqttTopics {
+    private static final char ESCAPE = '%';
+
+    private MqttTopics() {}
+
+    /** The mesh's name of a topic or a filter. */
+    static String toMesh(String topic) {
+        boolean isPlain = !topic.isEmpty()
+                && topic.indexOf(ESCAPE) < 0
+                && topic.charAt(0) != '$'
+                && topic.charAt(0) != '/'
+                && !topic.endsWith("/")
+                && !topic.contains("//");
+        if (isPlain) {
+            return topic;
+        }
+        String[] levels = topic.split("/", -1);
+        Arrays.setAll(levels, i -> isSpecial(levels[i], i) ? ESCAPE + levels[i] : levels[i]);
+        return String.join("/", levels);
+    }
+
+    /** The name by which MQTT clients know a topic. No client can name the topic that is a single escape, so it stays as it is. */
+    static String fromMesh(String topic) {
+        if (topic.indexOf(ESCAPE) < 0 || topic.length() == 1) {
+            return topic;
+        }
+        String[] levels = topic.split("/", -1);
+        Arrays.setAll(
+                levels,
+                i -> levels[i].indexOf(ESCAPE) == 0 && isSpecial(levels[i], i) ? levels[i].substring(1) : levels[i]);
+        return String.join("/", levels);
+    }
+
+    private static boolean isSpecial(String level, int index) {
+        int at = 0;
+        while (at < level.length() && level.charAt(at) == ESCAPE) {
+            at++;
+        }
+        return at == level.length() || (index == 0 && level.charAt(at) == '$');
+    }
+
+    /** Whether a filter matches a topic, both under their names in the mesh. A leading wildcard matches no topic with a leading {@code $}. */
+    static boolean matches(String filter, String topic) {
+        boolean isHidden = topic.startsWith("%$") && (filter.charAt(0) == '+' || filter.charAt(0) == '#');
+        return !isHidden && Topic.matches(filter, topic);
+    }
+}

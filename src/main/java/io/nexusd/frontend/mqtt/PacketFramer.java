@@ -1,0 +1,142 @@
+package io.nexusd.frontend.mqtt;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.ByteToMessageDecoder;
+
+/**
+ * Cuts the bytes of a client into packets for Netty's decoder. It refuses a packet by its first bytes if it is too large or out of order,
+ * and passes on nothing while the connection is paused.
+ */
+final class PacketFramer extends ChannelInboundHandlerAdapter {
+    /** The limit of all packets but PUBLISH. It has room for the longest password and will. */
+    static final int MAX_CONTROL_BYTES = 256 * 1024;
+
+    private static final int LEVEL_3_1_1 = 4;
+    private static final int LEVEL_5 = 5;
+    private static final int MQTT_IN_ASCII = 0x4D515454;
+    /** The protocol name with its length, and the level. */
+    private static final int PROTOCOL_BYTES = 7;
+
+    private final Wire wire;
+    private ChannelHandlerContext context;
+    private ByteBuf pending = Unpooled.EMPTY_BUFFER;
+    private boolean hasConnect;
+    private boolean isCutting;
+
+    PacketFramer(Wire wire) {
+        this.wire = wire;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        context = ctx;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        pending = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), pending, (ByteBuf) message);
+        cut();
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext ctx) {
+        discard();
+    }
+
+    /** The number of received bytes that were not passed on. */
+    int pendingBytes() {
+        return pending.readableBytes();
+    }
+
+    /** Passes on the complete packets. */
+    void cut() {
+        if (isCutting) {
+            return;
+        }
+        isCutting = true;
+        try {
+            boolean isComplete = true;
+            while (isComplete && wire.isReading() && pending.isReadable()) {
+                isComplete = cutOne();
+            }
+        } catch (Violation violation) {
+            context.fireExceptionCaught(violation);
+        } finally {
+            isCutting = false;
+        }
+        if (wire.isClosed() || !pending.isReadable()) {
+            discard();
+        } else if (pending.refCnt() == 1) {
+            pending.discardSomeReadBytes();
+        }
+    }
+
+    private boolean cutOne() {
+        int start = pending.readerIndex();
+        int header = pending.getUnsignedByte(start);
+        boolean isConnect = header >> 4 == PacketRules.CONNECT;
+        if (isConnect == hasConnect) {
+            throw new Violation(Reason.PROTOCOL_ERROR, "CONNECT must be the first packet, and come only once");
+        }
+        int length = 0;
+        int headBytes = 1;
+        for (int digit = -1; digit < 0; headBytes++) {
+            if (headBytes > Integer.BYTES) {
+                throw new Violation(Reason.MALFORMED, "the length of a packet has more than four bytes");
+            }
+            if (headBytes == pending.readableBytes()) {
+                return false;
+            }
+            digit = pending.getByte(start + headBytes);
+            length |= (digit & 0x7F) << (7 * (headBytes - 1));
+        }
+        if (isConnect && pending.readableBytes() < headBytes + Math.min(length, PROTOCOL_BYTES)) {
+            return false;
+        }
+        if (isConnect) {
+            readProtocol(pending.slice(start + headBytes, Math.min(length, PROTOCOL_BYTES)));
+        }
+        int bytes = headBytes + length;
+        checkSize(header >> 4 == PacketRules.PUBLISH, bytes);
+        if (pending.readableBytes() < bytes) {
+            return false;
+        }
+        PacketRules.check(header, pending.slice(start + headBytes, length), wire.isV5());
+        hasConnect = true;
+        long before = wire.packets();
+        context.fireChannelRead(pending.readRetainedSlice(bytes));
+        if (wire.packets() != before + 1) {
+            throw new Violation(Reason.MALFORMED, "a field of a packet is longer than the packet");
+        }
+        return true;
+    }
+
+    private void readProtocol(ByteBuf head) {
+        boolean isMqtt =
+                head.readableBytes() == PROTOCOL_BYTES && head.getShort(0) == 4 && head.getInt(2) == MQTT_IN_ASCII;
+        int level = isMqtt ? head.getUnsignedByte(PROTOCOL_BYTES - 1) : 0;
+        if (level != LEVEL_3_1_1 && level != LEVEL_5) {
+            throw new Violation(
+                    Reason.UNSUPPORTED_VERSION, "the client does not speak MQTT 3.1.1 or 5; choose one of them");
+        }
+        wire.setV5(level == LEVEL_5);
+    }
+
+    private void checkSize(boolean isPublish, int bytes) {
+        int limit = isPublish ? wire.node().maxPacketBytes() : MAX_CONTROL_BYTES;
+        if (bytes > limit) {
+            throw new Violation(
+                    Reason.TOO_LARGE,
+                    "a packet has " + bytes + " bytes; at most " + limit + " are allowed"
+                            + (isPublish ? " (app.max-payload-bytes, and room for topic and properties)" : ""));
+        }
+    }
+
+    private void discard() {
+        pending.release();
+        pending = Unpooled.EMPTY_BUFFER;
+    }
+}

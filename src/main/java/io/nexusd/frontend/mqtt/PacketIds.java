@@ -1,0 +1,134 @@
+package io.nexusd.frontend.mqtt;
+
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * The exchanges of QoS 1 and 2 with a client that are not complete, by packet id. The core has their messages, and delivers them again in
+ * the same order after a reconnection; each then gets its id back. Does no I/O.
+ */
+final class PacketIds {
+    private static final int MAX_ID = 65_535;
+
+    /** The steps of an exchange. */
+    enum State {
+        SENT,
+        /** It was sent on an earlier connection. */
+        INTERRUPTED,
+        /** The client has the message, and PUBREL is due or sent. */
+        RELEASED
+    }
+
+    /** One exchange. */
+    static final class Packet {
+        final int id;
+        final int qos;
+        final String messageId;
+        State state;
+        /** The subscription and its delivery, while the state is {@link State#SENT}. */
+        Feed feed;
+
+        long deliveryId;
+
+        Packet(int id, int qos, String messageId, State state) {
+            this.id = id;
+            this.qos = qos;
+            this.messageId = messageId;
+            this.state = state;
+        }
+    }
+
+    /** The oldest first. */
+    private final Map<Integer, Packet> byId = new LinkedHashMap<>(2);
+
+    private final Map<String, Packet> interrupted = new LinkedHashMap<>(2);
+    private int lastId;
+
+    /** The number of exchanges that count against the Receive Maximum of the client. */
+    int open() {
+        return byId.size() - interrupted.size();
+    }
+
+    Collection<Packet> all() {
+        return byId.values();
+    }
+
+    /** Null for an id that is not in use. */
+    Packet get(int id) {
+        return byId.get(id);
+    }
+
+    Packet begin(int qos, String messageId) {
+        do {
+            lastId = lastId % MAX_ID + 1;
+        } while (byId.containsKey(lastId));
+        return add(new Packet(lastId, qos, messageId, State.SENT));
+    }
+
+    /** Adds an exchange that has begun on another node. */
+    Packet add(Packet packet) {
+        byId.put(packet.id, packet);
+        if (packet.state == State.INTERRUPTED && interrupted.putIfAbsent(packet.messageId, packet) != null) {
+            abandon(packet);
+        }
+        return packet;
+    }
+
+    void end(Packet packet) {
+        byId.remove(packet.id);
+    }
+
+    boolean isInterrupted(String messageId) {
+        return !interrupted.isEmpty() && interrupted.containsKey(messageId);
+    }
+
+    /**
+     * Returns the interrupted exchange of the next message that the core delivers, or null if the message is new. The earlier ones will not
+     * come again, because their messages have expired.
+     *
+     * @param release gets each of those that the client may still count as received
+     */
+    Packet resume(String messageId, Consumer<Packet> release) {
+        for (Iterator<Packet> all = interrupted.values().iterator(); all.hasNext(); ) {
+            Packet packet = all.next();
+            all.remove();
+            if (packet.messageId.equals(messageId)) {
+                packet.state = State.SENT;
+                return packet;
+            }
+            if (abandon(packet)) {
+                release.accept(packet);
+            }
+        }
+        return null;
+    }
+
+    /** Notes the end of a connection. The messages of shared subscriptions go to other clients. */
+    void interrupt(Predicate<Feed> isShared) {
+        List<Packet> packets = List.copyOf(byId.values());
+        byId.clear();
+        interrupted.clear();
+        for (Packet packet : packets) {
+            boolean isLeft = packet.state == State.SENT && isShared.test(packet.feed);
+            packet.feed = null;
+            packet.state = isLeft || packet.state == State.RELEASED ? State.RELEASED : State.INTERRUPTED;
+            if (packet.state == State.INTERRUPTED || packet.qos == 2) {
+                add(packet);
+            }
+        }
+    }
+
+    /** Gives up a message; returns whether its id stays in use until the client has confirmed its release. */
+    boolean abandon(Packet packet) {
+        packet.state = State.RELEASED;
+        if (packet.qos == 1) {
+            end(packet);
+        }
+        return packet.qos == 2;
+    }
+}

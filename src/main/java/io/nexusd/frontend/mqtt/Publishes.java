@@ -1,0 +1,217 @@
+package io.nexusd.frontend.mqtt;
+
+import io.netty.buffer.ByteBufUtil;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
+import io.nexusd.bus.Routing;
+import io.nexusd.core.publish.PlainPublication;
+import io.nexusd.core.publish.PublishRefusal;
+import io.nexusd.model.Envelope;
+import io.nexusd.model.Topic;
+import io.nexusd.telemetry.Spans;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The PUBLISH packets of one connection. Those that arrive together go to the router together, and are acknowledged in order when it has
+ * accepted them. While the router holds many back, the connection is not read.
+ */
+final class Publishes {
+    private static final int MAX_UNROUTED_BYTES = 1024 * 1024;
+    private static final int ANSWER_BYTES = 100;
+
+    /** The answer to a packet; for an accepted one, {@code index} is that of its message in the burst. */
+    private record Answer(int packetId, int qos, int index, Reason reason, String text) {}
+
+    /** The packets between two flushes. */
+    private static final class Burst {
+        private final List<Envelope> messages = new ArrayList<>();
+        private final List<Answer> answers = new ArrayList<>();
+        private final List<Spans.Span> spans = new ArrayList<>();
+        private long bytes;
+    }
+
+    private final Connection connection;
+    private final ClientSession session;
+    private final MqttNode node;
+    private final Map<Long, String> aliases = new HashMap<>(2);
+    /** Null between bursts. */
+    private Burst burst;
+
+    private Future<?> answered = Future.succeededFuture();
+    private long unroutedBytes;
+    private int unacknowledged;
+
+    Publishes(Connection connection, ClientSession session) {
+        this.connection = connection;
+        this.session = session;
+        node = session.node();
+    }
+
+    /**
+     * Takes a packet.
+     *
+     * @throws Violation if it breaks the protocol, or is refused and has no acknowledgement that could say so
+     */
+    void onPublish(MqttPublishMessage packet) {
+        MqttPublishVariableHeader header = packet.variableHeader();
+        int qos = packet.fixedHeader().qosLevel().value();
+        int id = header.packetId();
+        String topic = topic(header);
+        if (qos == 0 && packet.fixedHeader().isDup()) {
+            throw new Violation(Reason.PROTOCOL_ERROR, "a PUBLISH with QoS 0 must not have the flag DUP");
+        }
+        if (qos > 0 && connection.isDraining()) {
+            // The client sends it again on its next connection.
+            return;
+        }
+        burst = burst == null ? new Burst() : burst;
+        if (qos == 2 && session.unreleased().contains(id)) {
+            add(new Answer(id, qos, -1, Reason.SUCCESS, ""));
+            return;
+        }
+        if (qos > 0
+                && connection.wire().isV5()
+                && unacknowledged + session.unreleased().size() >= ConnectRequest.WINDOW) {
+            throw new Violation(
+                    Reason.RECEIVE_MAXIMUM_EXCEEDED,
+                    "more than " + ConnectRequest.WINDOW
+                            + " packets with QoS 1 and 2 are open; wait for their answers");
+        }
+        PlainPublication publication = MessageMapping.toMesh(
+                topic,
+                ByteBufUtil.getBytes(packet.payload()),
+                qos,
+                packet.fixedHeader().isRetain(),
+                header.properties(),
+                session.filters().hasNoLocal() ? session.sender() : "");
+        Optional<PublishRefusal> refusal = node.publisher().refusal(connection.caller(), publication);
+        if (refusal.isPresent()) {
+            add(new Answer(id, qos, -1, Reason.of(refusal.get()), refusal.get().text()));
+            if (qos == 0 || !connection.wire().isV5()) {
+                // The connection ends when the earlier packets are answered.
+                connection.wire().pause(Wire.Pause.REQUEST);
+            }
+            return;
+        }
+        if (qos > 0) {
+            add(new Answer(id, qos, burst.messages.size(), Reason.SUCCESS, ""));
+        }
+        if (qos == 2) {
+            session.unreleased().add(id);
+        }
+        node.publisher().accept(publication, System.currentTimeMillis(), System.nanoTime(), this::onAccepted);
+    }
+
+    private void add(Answer answer) {
+        burst.answers.add(answer);
+        unacknowledged += answer.qos() == 1 ? 1 : 0;
+        count(ANSWER_BYTES);
+    }
+
+    private void onAccepted(Envelope message, Spans.Span span) {
+        burst.messages.add(message);
+        if (span != null) {
+            burst.spans.add(span);
+        }
+        count(message.memoryBytes());
+    }
+
+    private void count(int bytes) {
+        burst.bytes += bytes;
+        unroutedBytes += bytes;
+        if (unroutedBytes > MAX_UNROUTED_BYTES) {
+            connection.wire().pause(Wire.Pause.PUBLISHES);
+        }
+    }
+
+    private String topic(MqttPublishVariableHeader header) {
+        String topic = header.topicName();
+        long alias = Properties.number(header.properties(), MqttProperties.TOPIC_ALIAS, -1);
+        if (alias == 0 || alias > ConnectRequest.TOPIC_ALIASES) {
+            throw new Violation(
+                    Reason.INVALID_TOPIC_ALIAS,
+                    "the topic alias is " + alias + "; it must be 1 to " + ConnectRequest.TOPIC_ALIASES);
+        }
+        if (alias > 0 && topic.isEmpty()) {
+            topic = aliases.getOrDefault(alias, "");
+        } else if (alias > 0) {
+            // Longer topics are refused anyway.
+            aliases.put(alias, topic.substring(0, Math.min(topic.length(), Topic.MAX_BYTES + 1)));
+        }
+        if (topic.isEmpty()) {
+            throw new Violation(Reason.PROTOCOL_ERROR, "a PUBLISH needs a topic, or an alias that was sent with one");
+        }
+        return topic;
+    }
+
+    /** Completes the exchange of a QoS 2 packet. */
+    void onRelease(int packetId) {
+        boolean isKnown = session.unreleased().remove(packetId);
+        connection
+                .writer()
+                .reply(MqttMessageType.PUBCOMP, packetId, isKnown ? Reason.SUCCESS : Reason.UNKNOWN_PACKET_ID, "");
+    }
+
+    /** Routes the messages that were taken since the last call. */
+    void flush() {
+        Burst sent = burst;
+        burst = null;
+        if (sent == null) {
+            return;
+        }
+        Future<List<Routing.Refused>> routed = sent.messages.isEmpty()
+                ? Future.succeededFuture(List.of())
+                : node.bus()
+                        .request(Routing.PUBLISH, new Routing.Publish(sent.messages))
+                        .map(Routing.Published::refused);
+        answered = answered.transform(earlier -> routed)
+                .andThen(result -> sent.spans.forEach(Spans.Span::end))
+                .andThen(result -> {
+                    if (result.succeeded()) {
+                        answer(sent, result.result());
+                    } else {
+                        connection.fail(Reason.BUSY, "the node is starting or stopping; connect again");
+                    }
+                });
+    }
+
+    private void answer(Burst sent, List<Routing.Refused> refused) {
+        Map<Integer, String> full = new HashMap<>();
+        refused.forEach(one -> full.put(one.index(), one.reason()));
+        for (Answer answer : sent.answers) {
+            String problem = full.remove(answer.index());
+            if (problem != null && answer.qos() == 2) {
+                session.unreleased().remove(answer.packetId());
+            }
+            unacknowledged -= answer.qos() == 1 ? 1 : 0;
+            reply(
+                    answer,
+                    problem == null ? answer.reason() : Reason.QUOTA_EXCEEDED,
+                    problem == null ? answer.text() : problem);
+        }
+        full.values().stream().findAny().ifPresent(problem -> connection.fail(Reason.QUOTA_EXCEEDED, problem));
+        unroutedBytes -= sent.bytes;
+        if (!sent.answers.isEmpty()) {
+            connection.wire().flush();
+        }
+        if (unroutedBytes <= MAX_UNROUTED_BYTES / 2 && !connection.wire().isReading()) {
+            node.later(() -> connection.wire().resume(Wire.Pause.PUBLISHES));
+        }
+    }
+
+    private void reply(Answer answer, Reason reason, String text) {
+        if (reason != Reason.SUCCESS && (answer.qos() == 0 || !connection.wire().isV5())) {
+            connection.fail(reason, text);
+        } else {
+            MqttMessageType type = answer.qos() == 1 ? MqttMessageType.PUBACK : MqttMessageType.PUBREC;
+            connection.writer().reply(type, answer.packetId(), reason, text);
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package io.nexusd.frontend.mqtt;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.nexusd.core.publish.PlainPublication;
+import io.nexusd.core.session.HeldSubscription;
+import io.nexusd.core.session.QueuedMessage;
+import io.nexusd.model.Bytes;
+import io.nexusd.model.Position;
+import io.nexusd.model.note.RoamingNote.Parcel;
+import io.nexusd.proto.mqtt.Stored;
+import io.nexusd.security.Caller;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/** The form in which a session moves to another node. */
+final class SessionCodec {
+    private static final long NS_PER_MS = 1_000_000;
+
+    private SessionCodec() {}
+
+    static Parcel pack(ClientSession session, HeldSubscription.Remainder rest, long nowNs) {
+        Stored.Session.Builder out = Stored.Session.newBuilder()
+                .setClientId(session.name())
+                .setCaller(toStored(session.caller()))
+                .setExpiresInMs((session.endsNs() - nowNs) / NS_PER_MS)
+                .setPosition(rest.position().map(Position::text).orElse(""))
+                .addAllUnreleased(session.unreleased());
+        for (Filter filter : session.filters().all()) {
+            out.addFiltersBuilder()
+                    .setText(filter.text())
+                    .setQos(filter.qos())
+                    .setNoLocal(filter.noLocal())
+                    .setRetainAsPublished(filter.retainAsPublished())
+                    .setWantsRetained(filter.wantsRetained())
+                    .setIdentifier(filter.identifier())
+                    .setSince(filter.since());
+        }
+        for (PacketIds.Packet packet : session.packets().all()) {
+            out.addPacketsBuilder()
+                    .setId(packet.id)
+                    .setQos(packet.qos)
+                    .setMessageId(packet.state == PacketIds.State.RELEASED ? "" : packet.messageId);
+        }
+        IntStream.range(0, rest.messages().size())
+                .filter(i -> rest.messages().get(i).kind() == QueuedMessage.Kind.RETAINED)
+                .forEach(out::addRetained);
+        if (session.will() != null) {
+            out.setWill(toStored(session.will()).setDueInMs((session.willNs() - nowNs) / NS_PER_MS));
+        }
+        return new Parcel(
+                session.title(),
+                Bytes.wrap(out.build().toByteArray()),
+                rest.messages().stream().map(QueuedMessage::envelope).toList());
+    }
+
+    /**
+     * Continues a session on this node. Its client is away.
+     *
+     * @throws InvalidProtocolBufferException for bytes that no valid node sends
+     * @throws io.nexusd.core.session.SessionException if the node has as many subscriptions as are allowed
+     */
+    static ClientSession unpack(Parcel parcel, MqttNode node, Consumer<ClientSession> onEnded, long nowNs)
+            throws InvalidProtocolBufferException {
+        Bytes state = parcel.state();
+        Stored.Session in = Stored.Session.parser().parseFrom(state.array(), state.offset(), state.size());
+        ClientSession session =
+                new ClientSession(node, parcel.title(), in.getClientId(), fromStored(in.getCaller()), onEnded);
+        session.await(
+                nowNs + in.getExpiresInMs() * NS_PER_MS,
+                in.hasWill() ? fromStored(in.getWill()) : null,
+                nowNs + in.getWill().getDueInMs() * NS_PER_MS);
+        session.unreleased().addAll(in.getUnreleasedList());
+        for (Stored.Packet packet : in.getPacketsList()) {
+            PacketIds.State step =
+                    packet.getMessageId().isEmpty() ? PacketIds.State.RELEASED : PacketIds.State.INTERRUPTED;
+            session.packets().add(new PacketIds.Packet(packet.getId(), packet.getQos(), packet.getMessageId(), step));
+        }
+        Set<Integer> retained = Set.copyOf(in.getRetainedList());
+        List<QueuedMessage> messages = IntStream.range(0, parcel.messages().size())
+                .mapToObj(i -> new QueuedMessage(
+                        parcel.messages().get(i),
+                        0,
+                        retained.contains(i) ? QueuedMessage.Kind.RETAINED : QueuedMessage.Kind.LIVE,
+                        true,
+                        nowNs))
+                .toList();
+        Optional<Position> position =
+                Optional.of(in.getPosition()).filter(text -> !text.isEmpty()).map(Position::parse);
+        session.filters()
+                .restore(
+                        in.getFiltersList().stream()
+                                .map(SessionCodec::fromStored)
+                                .toList(),
+                        new HeldSubscription.Remainder(messages, position));
+        return session;
+    }
+
+    private static Filter fromStored(Stored.Filter in) {
+        return Filter.of(
+                        in.getText(),
+                        in.getQos(),
+                        in.getNoLocal(),
+                        in.getRetainAsPublished(),
+                        in.getWantsRetained(),
+                        in.getIdentifier())
+                .since(in.getSince());
+    }
+
+    private static Caller fromStored(Stored.Caller in) {
+        return new Caller(
+                in.getPrincipal(),
+                Caller.Proof.valueOf(in.getProof()),
+                in.getAddress(),
+                in.getLocal(),
+                Set.copyOf(in.getRolesList()),
+                in.getCredential(),
+                in.getExpiresAtMs());
+    }
+
+    private static PlainPublication fromStored(Stored.Will in) {
+        return new PlainPublication(
+                in.getTopic(),
+                Bytes.wrap(in.getPayload().toByteArray()),
+                in.getContentType(),
+                in.getRetain(),
+                in.getCorrelationId(),
+                in.getTtlMs(),
+                in.getHeadersMap());
+    }
+
+    private static Stored.Caller.Builder toStored(Caller caller) {
+        return Stored.Caller.newBuilder()
+                .setPrincipal(caller.principal())
+                .setProof(caller.proof().name())
+                .setAddress(caller.address())
+                .setLocal(caller.local())
+                .addAllRoles(caller.roles())
+                .setCredential(caller.credential())
+                .setExpiresAtMs(caller.expiresAtMs());
+    }
+
+    private static Stored.Will.Builder toStored(PlainPublication will) {
+        Bytes payload = will.payload();
+        return Stored.Will.newBuilder()
+                .setTopic(will.topic())
+                .setPayload(ByteString.copyFrom(payload.array(), payload.offset(), payload.size()))
+                .setContentType(will.contentType())
+                .setRetain(will.retain())
+                .setCorrelationId(will.correlationId())
+                .setTtlMs(will.ttlMs())
+                .putAllHeaders(will.headers());
+    }
+}

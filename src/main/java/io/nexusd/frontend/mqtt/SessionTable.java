@@ -1,0 +1,184 @@
+package io.nexusd.frontend.mqtt;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.nexusd.bus.Roaming;
+import io.nexusd.core.session.SessionException;
+import io.nexusd.model.note.RoamingNote.Parcel;
+import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.security.Action;
+import io.nexusd.security.Refusal;
+import io.nexusd.security.Sha256;
+import io.nexusd.telemetry.SafeText;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The sessions that this node holds. In: connections that want one, and the decisions of the router about client ids. Out: claims, and the
+ * sessions that end or leave.
+ */
+final class SessionTable {
+    private static final String TAKEN_OVER = "another connection has the same client id";
+
+    private final MqttNode node;
+    private final Map<String, ClientSession> byKey = new HashMap<>();
+    /** One for each connection that waits for its CONNACK. */
+    private final Map<Long, Connection> claims = new HashMap<>();
+
+    private final Runnable onUsed;
+    private long lastClaim;
+    private boolean isSealed;
+
+    /** Creates an empty table. It calls {@code onUsed} when a session arrives, which needs ticks even if the port is off. */
+    SessionTable(MqttNode node, Runnable onUsed) {
+        this.node = node;
+        this.onUsed = onUsed;
+    }
+
+    void listen() {
+        node.bus().on(Roaming.DECIDED, this::onDecided);
+        node.bus().on(Roaming.RELEASE, this::onRelease);
+        node.bus().on(Roaming.ARRIVED, this::onArrived);
+    }
+
+    /** Finds or creates the session of a connection, which is then accepted or refused. */
+    void claim(Connection connection) {
+        ConnectRequest request = connection.request();
+        claims.put(++lastClaim, connection);
+        node.bus()
+                .publish(
+                        Roaming.CLAIM,
+                        new Roaming.Claim(
+                                lastClaim,
+                                digest(request.clientId()),
+                                digest(connection.caller().principal()),
+                                request.isClean(),
+                                request.isAssigned()));
+    }
+
+    private static String digest(String text) {
+        return Sha256.hex(text).substring(0, 32);
+    }
+
+    private void onDecided(Roaming.Decided decided) {
+        Connection connection = claims.remove(decided.id());
+        switch (decided.outcome()) {
+            case GRANTED -> grant(connection, decided.title());
+            case FOREIGN -> {
+                String text = "the client id '"
+                        + SafeText.excerpt(connection.request().clientId())
+                        + "' belongs to another principal; choose another one";
+                node.audit()
+                        .refused(
+                                connection.caller(),
+                                new Refusal(
+                                        Refusal.Kind.DENIED,
+                                        text,
+                                        Action.SUBSCRIBE.text(),
+                                        connection.request().clientId(),
+                                        "client-id"));
+                connection.close(Reason.NOT_AUTHORIZED, text);
+            }
+            case UNDECIDED ->
+                connection.fail(Reason.BUSY, "the node that may have the session does not answer; try again");
+        }
+    }
+
+    private void grant(Connection connection, Title title) {
+        ConnectRequest request = connection.request();
+        ClientSession known = byKey.get(title.key());
+        if (known != null && !connection.isClosed()) {
+            known.disconnect(Reason.TAKEN_OVER, TAKEN_OVER);
+            known.tick(System.nanoTime());
+            if (request.isClean() || !known.isAllowedTo(connection.caller())) {
+                known.end(Reason.TAKEN_OVER, TAKEN_OVER);
+            }
+        }
+        boolean isPresent = known != null && !known.hasEnded();
+        int limit = node.settings().mqtt().maxSessions();
+        if (!isPresent && byKey.size() >= limit) {
+            connection.fail(
+                    Reason.QUOTA_EXCEEDED,
+                    "this node has " + limit
+                            + " sessions, as many as are allowed (mqtt.max-sessions); use another node");
+        }
+        if (isPresent) {
+            known.setTitle(title);
+        } else if (connection.isClosed()) {
+            release(title, Optional.empty());
+        } else {
+            byKey.put(
+                    title.key(),
+                    new ClientSession(
+                            node, title, SafeText.of(request.clientId()), connection.caller(), this::onEnded));
+        }
+        if (!connection.isClosed()) {
+            connection.accept(byKey.get(title.key()), isPresent);
+        }
+    }
+
+    private void onEnded(ClientSession session) {
+        byKey.remove(session.title().key());
+        release(session.title(), Optional.empty());
+    }
+
+    private void onRelease(Roaming.Release release) {
+        ClientSession session = byKey.get(release.title().key());
+        if (session == null) {
+            // A drain has given the session up already, and the router takes that as the answer.
+            if (!isSealed) {
+                release(release.title(), Optional.empty());
+            }
+        } else if (release.moves()) {
+            send(session, Reason.TAKEN_OVER, TAKEN_OVER);
+        } else {
+            session.end(Reason.TAKEN_OVER, TAKEN_OVER);
+        }
+    }
+
+    private void send(ClientSession session, Reason reason, String text) {
+        session.disconnect(reason, text);
+        if (!session.hasEnded()) {
+            byKey.remove(session.title().key());
+            release(session.title(), Optional.of(session.leave()));
+        }
+    }
+
+    private void release(Title title, Optional<Parcel> parcel) {
+        node.bus().publish(Roaming.RELEASED, new Roaming.Released(title, parcel));
+    }
+
+    private void onArrived(Parcel parcel) {
+        if (isSealed) {
+            release(parcel.title(), Optional.of(parcel));
+            return;
+        }
+        Optional.ofNullable(byKey.get(parcel.title().key()))
+                .ifPresent(older -> older.end(Reason.TAKEN_OVER, TAKEN_OVER));
+        try {
+            byKey.put(parcel.title().key(), SessionCodec.unpack(parcel, node, this::onEnded, System.nanoTime()));
+            onUsed.run();
+        } catch (InvalidProtocolBufferException | IllegalArgumentException | SessionException | Violation e) {
+            node.warn(
+                    parcel.title().key(),
+                    "its session ends with " + parcel.messages().size()
+                            + " messages, because this node cannot take it over: " + e.getMessage());
+            release(parcel.title(), Optional.empty());
+        }
+    }
+
+    /** Disconnects every client, and gives up the sessions so that other nodes continue them. */
+    void handOver(String text) {
+        isSealed = true;
+        List.copyOf(byKey.values()).forEach(session -> send(session, Reason.SHUTTING_DOWN, text));
+    }
+
+    void tick(long nowNs) {
+        List.copyOf(byKey.values()).forEach(session -> session.tick(nowNs));
+    }
+
+    boolean isEmpty() {
+        return byKey.isEmpty();
+    }
+}

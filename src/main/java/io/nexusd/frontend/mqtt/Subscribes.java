@@ -1,0 +1,112 @@
+package io.nexusd.frontend.mqtt;
+
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
+import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
+import io.netty.handler.codec.mqtt.MqttSubscriptionOption.RetainedHandlingPolicy;
+import io.netty.handler.codec.mqtt.MqttTopicSubscription;
+import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
+import io.nexusd.bus.Membership;
+import io.nexusd.model.SharedFilter;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The SUBSCRIBE and UNSUBSCRIBE packets of one connection. */
+final class Subscribes {
+    /** A SUBACK waits this long for nodes that do not confirm the subscription. */
+    private static final int AWAIT_INTEREST_MS = 1000;
+
+    private final Connection connection;
+    private final ClientSession session;
+    private final MqttNode node;
+    private boolean isPending;
+
+    Subscribes(Connection connection, ClientSession session) {
+        this.connection = connection;
+        this.session = session;
+        node = session.node();
+    }
+
+    /** Whether a SUBACK is due, which messages must not precede. */
+    boolean isPending() {
+        return isPending;
+    }
+
+    /** Answers when the other nodes know the filters, so that the client gets what is published anywhere after its SUBACK. */
+    void onSubscribe(MqttSubscribeMessage packet) {
+        int identifier = (int) Properties.number(
+                packet.idAndPropertiesVariableHeader().properties(), MqttProperties.SUBSCRIPTION_IDENTIFIER, 0);
+        List<MqttTopicSubscription> wanted = packet.payload().topicSubscriptions();
+        if (wanted.stream().anyMatch(one -> one.option().isNoLocal() && SharedFilter.isShared(one.topicFilter()))) {
+            throw new Violation(Reason.PROTOCOL_ERROR, "a shared subscription must not have the option No Local");
+        }
+        isPending = true;
+        connection.wire().pause(Wire.Pause.REQUEST);
+        List<Integer> codes = new ArrayList<>();
+        List<String> retainedOf = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
+        for (MqttTopicSubscription one : wanted) {
+            try {
+                add(one, identifier, retainedOf);
+                codes.add(one.qualityOfService().value());
+            } catch (Violation refused) {
+                codes.add(refused.reason().code);
+                problems.add(refused.getMessage());
+            }
+        }
+        String problem = problems.stream().findFirst().orElse("");
+        if (!problem.isEmpty()) {
+            session.warn("a subscription is refused: " + problem);
+        }
+        int packetId = packet.variableHeader().messageId();
+        session.filters()
+                .apply(retainedOf)
+                .compose(applied ->
+                        node.bus().request(Membership.AWAIT_INTEREST, new Membership.AwaitInterest(AWAIT_INTEREST_MS)))
+                .onFailure(e -> connection.fail(Reason.BUSY, "the node is starting or stopping; connect again"))
+                .onSuccess(informed -> {
+                    isPending = false;
+                    connection.writer().subAck(packetId, codes, problem);
+                    connection.proceed();
+                });
+    }
+
+    private void add(MqttTopicSubscription wanted, int identifier, List<String> retainedOf) {
+        MqttSubscriptionOption option = wanted.option();
+        RetainedHandlingPolicy handling = option.retainHandling();
+        Filter filter = Filter.of(
+                wanted.topicFilter(),
+                option.qos().value(),
+                option.isNoLocal(),
+                option.isRetainAsPublished(),
+                handling != RetainedHandlingPolicy.DONT_SEND_AT_SUBSCRIBE,
+                identifier);
+        node.access()
+                .subscription(connection.caller(), List.of(filter.topics()), filter.group())
+                .ifPresent(refusal -> {
+                    node.audit().refused(connection.caller(), refusal);
+                    // The interoperability tests of Eclipse Paho require this code, which both versions have.
+                    throw new Violation(Reason.UNSPECIFIED, refusal.text());
+                });
+        boolean isNew = session.filters().put(filter);
+        if (!filter.isShared()
+                && filter.wantsRetained()
+                && (isNew || handling == RetainedHandlingPolicy.SEND_AT_SUBSCRIBE)) {
+            retainedOf.add(filter.topics());
+        }
+    }
+
+    void onUnsubscribe(MqttUnsubscribeMessage packet) {
+        List<Reason> reasons = packet.payload().topics().stream()
+                .map(text -> session.filters().remove(text) ? Reason.SUCCESS : Reason.NO_SUBSCRIPTION)
+                .toList();
+        int packetId = packet.variableHeader().messageId();
+        connection.wire().pause(Wire.Pause.REQUEST);
+        session.filters()
+                .apply(List.of())
+                .onComplete(applied -> node.later(() -> {
+                    connection.writer().unsubAck(packetId, reasons);
+                    connection.proceed();
+                }));
+    }
+}

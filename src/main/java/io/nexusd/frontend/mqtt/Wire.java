@@ -1,0 +1,232 @@
+package io.nexusd.frontend.mqtt;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.codec.mqtt.MqttDecoder;
+import io.netty.handler.codec.mqtt.MqttEncoder;
+import io.netty.util.ReferenceCountUtil;
+import io.nexusd.telemetry.Meters.Closed;
+import io.nexusd.telemetry.SafeText;
+import io.nexusd.transport.tls.PeerCertificates;
+import java.util.EnumSet;
+import java.util.Set;
+
+/** The bytes of one connection: when they are read, how much memory they hold, and how the connection ends. */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, which the connection notices.
+final class Wire extends ChannelInboundHandlerAdapter {
+    /** Answers that a client has not read. Beyond this number, it has to read before it may send more. */
+    private static final int MAX_UNREAD_ANSWERS = 2048;
+    /** Closing a socket with unread input resets it, and the client may then lose the reason. */
+    private static final long LINGER_MS = 2000;
+
+    /** The reasons for which nothing is read. */
+    enum Pause {
+        /** A CONNECT or SUBSCRIBE is not answered yet. */
+        REQUEST,
+        PUBLISHES,
+        UNREAD_ANSWERS
+    }
+
+    private final MqttNode node;
+    private final Channel channel;
+    private final PacketFramer framer = new PacketFramer(this);
+    private final Set<Pause> pauses = EnumSet.noneOf(Pause.class);
+    private final long openedNs = System.nanoTime();
+    private WebSocketTunnel tunnel;
+    private long heardNs = openedNs;
+    private long packets;
+    private long heldBytes;
+    private int unreadAnswers;
+    private boolean hasBytes;
+    private boolean isV5;
+    private boolean isClosed;
+
+    Wire(MqttNode node, Channel channel) {
+        this.node = node;
+        this.channel = channel;
+    }
+
+    /** Begins to pass decoded packets to a handler. */
+    void open(ChannelInboundHandlerAdapter handler) {
+        MqttDecoder decoder = new MqttDecoder(Integer.MAX_VALUE);
+        channel.pipeline().addLast(this, framer, decoder, MqttEncoder.INSTANCE, handler);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        ByteBuf bytes = (ByteBuf) message;
+        if (isClosed || !bytes.isReadable()) {
+            bytes.release();
+            return;
+        }
+        heardNs = System.nanoTime();
+        // No MQTT connection begins with the letter of GET.
+        if (!hasBytes && bytes.getByte(bytes.readerIndex()) == 'G') {
+            tunnel = WebSocketTunnel.after(ctx, this);
+        }
+        hasBytes = true;
+        if (tunnel != null) {
+            tunnel.onBytes(bytes.readableBytes());
+        }
+        ctx.fireChannelRead(bytes);
+        account(ctx);
+    }
+
+    /** Counts incomplete packets in the memory that all requests of the node share. */
+    private void account(ChannelHandlerContext ctx) {
+        long bytes = isClosed ? 0 : framer.pendingBytes() + (tunnel == null ? 0L : tunnel.pendingBytes());
+        if (packets == 0 && bytes > 2L * PacketFramer.MAX_CONTROL_BYTES) {
+            ctx.fireExceptionCaught(new Violation(Reason.TOO_LARGE, bytes + " bytes have come without a CONNECT"));
+        } else if (!hold(bytes)) {
+            ctx.fireExceptionCaught(new Violation(
+                    Reason.QUOTA_EXCEEDED,
+                    "incomplete requests hold too much memory (connections.max-request-bytes); send again later"));
+        }
+    }
+
+    private boolean hold(long bytes) {
+        long change = bytes - heldBytes;
+        heldBytes = bytes;
+        return change == 0 || node.transport().memory().change(bytes, change);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        isClosed = true;
+        hold(0);
+        ctx.fireChannelInactive();
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (channel.isWritable()) {
+            unreadAnswers = 0;
+            node.later(() -> resume(Pause.UNREAD_ANSWERS));
+        }
+        ctx.fireChannelWritabilityChanged();
+    }
+
+    void pause(Pause reason) {
+        pauses.add(reason);
+        channel.config().setAutoRead(isClosed);
+    }
+
+    /** Ends a pause. If it was the last one, the packets that have waited are passed on before this method returns. */
+    void resume(Pause reason) {
+        if (pauses.remove(reason) && isReading()) {
+            heardNs = System.nanoTime();
+            channel.config().setAutoRead(true);
+            framer.cut();
+            hold(Math.min(heldBytes, framer.pendingBytes()));
+            channel.pipeline().fireChannelReadComplete();
+        }
+    }
+
+    boolean isReading() {
+        return pauses.isEmpty() && !isClosed;
+    }
+
+    /** The time for which the client has sent nothing although this side would have read it, or has not read its answers. */
+    long silentNs(long nowNs) {
+        return pauses.contains(Pause.REQUEST) || pauses.contains(Pause.PUBLISHES) ? 0 : nowNs - heardNs;
+    }
+
+    long ageNs(long nowNs) {
+        return nowNs - openedNs;
+    }
+
+    boolean hasIncompletePacket() {
+        return heldBytes > 0;
+    }
+
+    boolean isWritable() {
+        return !isClosed && channel.isWritable();
+    }
+
+    /** Writes a packet that the caller has checked {@link #isWritable} for, without a flush. */
+    void write(Object packet) {
+        channel.write(packet, channel.voidPromise());
+    }
+
+    /** Writes a packet that the client has caused, without a flush. */
+    void answer(Object packet) {
+        if (isClosed) {
+            ReferenceCountUtil.release(packet);
+            return;
+        }
+        write(packet);
+        if (!channel.isWritable() && ++unreadAnswers > MAX_UNREAD_ANSWERS) {
+            pause(Pause.UNREAD_ANSWERS);
+        }
+    }
+
+    void flush() {
+        channel.flush();
+    }
+
+    /**
+     * Ends the connection. Further input is discarded.
+     *
+     * @param last the packet with the reason, or null
+     */
+    void close(Object last) {
+        if (isClosed) {
+            ReferenceCountUtil.release(last);
+            return;
+        }
+        isClosed = true;
+        hold(0);
+        channel.config().setAutoRead(true);
+        if (last != null) {
+            channel.write(last);
+        }
+        boolean isPlainTcp = tunnel == null && !PeerCertificates.isEncrypted(channel);
+        channel.writeAndFlush(tunnel == null ? Unpooled.EMPTY_BUFFER : tunnel.end())
+                .addListener(written -> {
+                    if (isPlainTcp && written.isSuccess() && channel instanceof DuplexChannel socket) {
+                        socket.shutdownOutput();
+                    } else {
+                        channel.close();
+                    }
+                });
+        node.vertx().setTimer(LINGER_MS, timer -> channel.close());
+    }
+
+    /** Counts and logs that this side ends the connection. */
+    void report(Closed kind, String text) {
+        node.transport().closed(channel, kind, SafeText.escaped(text));
+    }
+
+    /** Counts a decoded packet. */
+    void onPacket() {
+        packets++;
+    }
+
+    long packets() {
+        return packets;
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    boolean isV5() {
+        return isV5;
+    }
+
+    void setV5(boolean v5) {
+        isV5 = v5;
+    }
+
+    Channel channel() {
+        return channel;
+    }
+
+    MqttNode node() {
+        return node;
+    }
+}

@@ -1,0 +1,153 @@
+package io.nexusd.bench;
+
+import com.hivemq.client.mqtt.MqttClient;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt3.Mqtt3AsyncClient;
+import com.hivemq.client.mqtt.mqtt3.message.publish.Mqtt3Publish;
+import io.nexusd.testkit.CpuTicks;
+import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.Median;
+import io.nexusd.testkit.TestDaemon;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/** Compares the MQTT port of a daemon with Mosquitto, through HiveMQ's client of version 3.1.1, in turns. Prints a Markdown table. */
+public final class MqttRace {
+    private static final int UNCONFIRMED = 1000;
+    /** The publisher stays this many deliveries ahead at most, so that neither server has to drop any. */
+    private static final int AHEAD = 20_000;
+
+    private static final int WARM_UP_ROUNDS = Integer.getInteger("nexusd.warm-up-rounds", 6);
+    private static final int ROUNDS = 7;
+    private static final long TURN_NS = 1_000_000_000L;
+
+    private record Turn(double perSecond, double cpuTicksEach) {}
+
+    private MqttRace() {}
+
+    /** Runs the comparison. */
+    public static void main(String[] args) throws Exception {
+        int ownPort = FreePort.tcp();
+        int otherPort = FreePort.tcp();
+        // By default, Mosquitto drops what exceeds 1,000 queued messages, and has 20 in flight.
+        Path config = Files.writeString(
+                TestDaemon.logDirectory().resolve("mosquitto.conf"),
+                "listener " + otherPort
+                        + " 127.0.0.1\nallow_anonymous true\nmax_queued_messages 100000\nmax_inflight_messages 1024\nset_tcp_nodelay true\n");
+        try (TestDaemon own = TestDaemon.onLoopback("mqtt-race")
+                        .command(List.of(
+                                Path.of("bin/nexusd").toAbsolutePath().toString(),
+                                "--mqtt-bind",
+                                "127.0.0.1",
+                                "--mqtt-port",
+                                String.valueOf(ownPort)))
+                        .start()
+                        .awaitReady();
+                TestDaemon other = TestDaemon.builder("mosquitto")
+                        .command(List.of("/usr/sbin/mosquitto", "-c", config.toString()))
+                        .reachedAt("127.0.0.1", otherPort, 0)
+                        .start()
+                        .awaitServing()) {
+            System.out.println(
+                    "| | NexusD, deliveries/s | Mosquitto, deliveries/s | ratio | server CPU per delivery, ratio |");
+            System.out.println("|---|---:|---:|---|---|");
+            for (int subscribers : List.of(1, 100)) {
+                for (MqttQos qos : List.of(MqttQos.AT_MOST_ONCE, MqttQos.AT_LEAST_ONCE)) {
+                    try (Load first = new Load(ownPort, own.pid(), subscribers, qos);
+                            Load second = new Load(otherPort, other.pid(), subscribers, qos)) {
+                        compare("one to " + subscribers + ", QoS " + qos.getCode(), first, second);
+                    }
+                }
+            }
+        }
+        System.exit(0);
+    }
+
+    private static void compare(String name, Load own, Load other) throws InterruptedException {
+        List<List<Turn>> rounds = new ArrayList<>();
+        for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
+            rounds.add(List.of(own.turn(), other.turn()));
+        }
+        rounds.subList(0, WARM_UP_ROUNDS).clear();
+        System.out.printf(
+                Locale.ROOT,
+                "| %s | %,.0f | %,.0f | %s | %.2f |%n",
+                name,
+                Median.of(rounds, round -> round.get(0).perSecond()),
+                Median.of(rounds, round -> round.get(1).perSecond()),
+                Median.withRange(rounds.stream()
+                        .mapToDouble(
+                                round -> round.get(0).perSecond() / round.get(1).perSecond())
+                        .toArray()),
+                Median.of(
+                        rounds,
+                        round -> round.get(0).cpuTicksEach() / round.get(1).cpuTicksEach()));
+    }
+
+    /** One publisher and its subscribers at one server. */
+    private static final class Load implements AutoCloseable {
+        private final List<Mqtt3AsyncClient> clients = new ArrayList<>();
+        private final Semaphore ahead = new Semaphore(AHEAD);
+        private final Semaphore unconfirmed = new Semaphore(UNCONFIRMED);
+        private final Mqtt3Publish message;
+        private final long pid;
+
+        Load(int port, long pid, int subscribers, MqttQos qos) {
+            this.pid = pid;
+            message = Mqtt3Publish.builder()
+                    .topic("bench/topic")
+                    .payload(new byte[256])
+                    .qos(qos)
+                    .build();
+            for (int i = 0; i <= subscribers; i++) {
+                Mqtt3AsyncClient client = MqttClient.builder()
+                        .useMqttVersion3()
+                        .serverHost("127.0.0.1")
+                        .serverPort(port)
+                        .buildAsync();
+                client.connect().join();
+                clients.add(client);
+            }
+            for (Mqtt3AsyncClient client : clients.subList(1, clients.size())) {
+                client.subscribeWith()
+                        .topicFilter("bench/topic")
+                        .qos(qos)
+                        .callback(received -> ahead.release())
+                        .send()
+                        .join();
+            }
+        }
+
+        Turn turn() throws InterruptedException {
+            int subscribers = clients.size() - 1;
+            long ticks = CpuTicks.of(pid);
+            long startNs = System.nanoTime();
+            long deliveries = 0;
+            for (; System.nanoTime() - startNs < TURN_NS; deliveries += subscribers) {
+                acquire(ahead, subscribers);
+                acquire(unconfirmed, 1);
+                var unused = clients.get(0).publish(message).whenComplete((sent, failure) -> unconfirmed.release());
+            }
+            acquire(ahead, AHEAD);
+            ahead.release(AHEAD);
+            return new Turn(
+                    deliveries * 1e9 / (System.nanoTime() - startNs), (double) (CpuTicks.of(pid) - ticks) / deliveries);
+        }
+
+        private static void acquire(Semaphore room, int permits) throws InterruptedException {
+            if (!room.tryAcquire(permits, 1, TimeUnit.MINUTES)) {
+                throw new IllegalStateException("messages were lost");
+            }
+        }
+
+        @Override
+        public void close() {
+            clients.forEach(client -> client.disconnect().join());
+        }
+    }
+}
