@@ -44,7 +44,7 @@ app.kubernetes.io/part-of: nexusd
 
 {{/* A port of the configuration, or the default of the daemon if it is not set: (dict "root" $ "of" "mesh"). */}}
 {{- define "nexusd.port" -}}
-{{- $defaults := dict "mesh" 5671 "app" 5672 "admin" 9090 }}
+{{- $defaults := dict "mesh" 5671 "app" 5672 "admin" 9090 "mqtt" 0 }}
 {{- dig .of "port" (get $defaults .of) .root.Values.config | int }}
 {{- end }}
 

@@ -23,6 +23,10 @@ spec:
     - ports:
         - protocol: TCP
           port: app
+        {{- if include "nexusd.port" (dict "root" . "of" "mqtt") | int }}
+        - protocol: TCP
+          port: mqtt
+        {{- end }}
       {{- with .Values.networkPolicy.appFrom }}
       from:
         {{- toYaml . | nindent 8 }}

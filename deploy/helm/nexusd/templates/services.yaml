@@ -45,3 +45,9 @@ spec:
       targetPort: app
       protocol: TCP
       appProtocol: kubernetes.io/h2c
+    {{- with include "nexusd.port" (dict "root" . "of" "mqtt") | int }}
+    - name: mqtt
+      port: {{ . }}
+      targetPort: mqtt
+      protocol: TCP
+    {{- end }}

@@ -110,7 +110,11 @@ spec:
             {{- toYaml . | nindent 12 }}
             {{- end }}
           ports:
-            {{- range list "mesh" "app" "admin" }}
+            {{- $listeners := list "mesh" "app" "admin" }}
+            {{- if include "nexusd.port" (dict "root" . "of" "mqtt") | int }}
+            {{- $listeners = append $listeners "mqtt" }}
+            {{- end }}
+            {{- range $listeners }}
             {{- $port := include "nexusd.port" (dict "root" $ "of" .) }}
             - name: {{ . }}
               containerPort: {{ $port }}
