@@ -59,6 +59,8 @@ const checkOptions = checks.options<ClientOptions>({
 /** The longest wait of the first request until all nodes know where its reply goes. */
 const REPLY_INTEREST_MS = 2000;
 
+const NO_OPTIONS: PublishOptions = {};
+
 type Filters = string | readonly string[];
 
 /** A connection was lost, or could not be made. The client tries again. */
@@ -135,7 +137,7 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
    * Publishes a message. Returns when the daemon has accepted it. Messages of one client on one topic keep their order. Many can be
    * published without awaiting each; they are sent in batches.
    */
-  publish(topic: string, payload: Payload, options: PublishOptions = {}): Promise<PublishReceipt> {
+  publish(topic: string, payload: Payload, options: PublishOptions = NO_OPTIONS): Promise<PublishReceipt> {
     return this.#publish(topic, payload, options);
   }
 
@@ -249,6 +251,9 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
   #publish(topic: string, payload: Payload, options: PublishOptions, defaultType?: string): Promise<PublishReceipt> {
     try {
       this.#checkOpen();
+      if (options === NO_OPTIONS) {
+        return this.#publisher.publishPlain(topic, payload, this.#timeoutMs);
+      }
       const request = toRequest(topic, payload, options);
       if (defaultType !== undefined) {
         request.contentType ??= defaultType;

@@ -1,5 +1,6 @@
 import { type ClientReadableStream, type StatusObject, status } from '@grpc/grpc-js';
 import { Acknowledgements, type SettlementListener } from './acknowledgements.js';
+import type { BatchedMessage } from './batched-message.js';
 import type { Connector } from './connector.js';
 import type { Deliveries } from './deliveries.js';
 import { NexusdError, isDraining, isPassing, isPositionRefused } from './errors.js';
@@ -7,8 +8,9 @@ import type { Int64 } from './int64.js';
 import type { Link } from './link.js';
 import { MeshPosition } from './mesh-position.js';
 import { Message, type MessageKind } from './message.js';
-import { Position } from './position.js';
-import { resume, sidecar, subscribe, unsubscribe } from './rpc.js';
+import { Position, RECENT_MESSAGES } from './position.js';
+import { RecentIds } from './recent-ids.js';
+import { type StreamEvent, resume, sidecar, subscribe, unsubscribe } from './rpc.js';
 import { endsBy } from './timers.js';
 
 /** Receives the events of a subscription. */
@@ -39,12 +41,16 @@ const REMEMBERED_ACKNOWLEDGED = 16_384;
 
 const CLOSED = { code: status.OK, details: '' };
 
-type EventStream = ClientReadableStream<sidecar.MessageEvent>;
+type EventStream = ClientReadableStream<StreamEvent>;
 
 /** The streams of one subscription, one after the other: when one breaks, the subscription is resumed where it was. */
 export class Feed implements SettlementListener {
   readonly #position: Position;
   readonly #inMesh = new MeshPosition();
+  /** The messages that the position in the mesh covers, and that the other one learns of when the stream ends. */
+  readonly #recent = new RecentIds(RECENT_MESSAGES);
+  /** The number of live messages that are still compared with those of earlier streams. */
+  #mayBeRepeated = 0;
   /** Whether the application acknowledges messages. */
   readonly isAcknowledged: boolean;
   #id = '';
@@ -157,11 +163,13 @@ export class Feed implements SettlementListener {
       stream.cancel();
     }
     return new Promise((resolve) => {
-      stream.on('data', (event: sidecar.MessageEvent) => this.#onEvent(link, event));
+      stream.on('data', (event: StreamEvent) => (Array.isArray(event) ? this.#onBatch(event) : this.#onEvent(link, event)));
       stream.on('status', (ended: StatusObject) => {
         // Reading emits what has arrived, also while the stream is paused.
         while (stream.read() !== null);
         this.#stream = undefined;
+        this.#position.pass(this.#recent.take());
+        this.#mayBeRepeated = RECENT_MESSAGES;
         if (this.isAcknowledged) {
           if (!isDraining(ended)) {
             this.#acknowledgements?.close();
@@ -201,10 +209,21 @@ export class Feed implements SettlementListener {
     return isPassing(ended) || (isPassingLater && this.#id !== '');
   }
 
+  #onBatch(batch: readonly BatchedMessage[]): void {
+    if (this.isAcknowledged || this.#inMesh.token === '' || this.#mayBeRepeated > 0) {
+      this.#mayBeRepeated -= batch.length;
+      batch.forEach((raw) => this.#onMessage(raw, 'live'));
+      return;
+    }
+    for (const raw of batch) {
+      this.#inMesh.reach(raw.sourceNodeId, raw.sourceSequence as Int64);
+      this.#recent.add(raw);
+      this.listener.onMessage(new Message(raw, 'live', undefined));
+    }
+  }
+
   #onEvent(link: Link, event: sidecar.IMessageEvent): void {
-    if (event.messageBatch) {
-      event.messageBatch.messages?.forEach((message) => this.#onMessage(message, 'live'));
-    } else if (event.message) {
+    if (event.message) {
       this.#onMessage(event.message, 'live');
     } else if (event.replayMessage) {
       this.#onMessage(event.replayMessage, 'replayed');

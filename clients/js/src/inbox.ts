@@ -34,7 +34,7 @@ export class Inbox {
   }
 
   add(message: Message): void {
-    const reader = this.#readers.shift();
+    const reader = this.#readers.length > 0 ? this.#readers.shift() : undefined;
     if (reader !== undefined) {
       reader.resolve(message);
       return;
@@ -45,13 +45,19 @@ export class Inbox {
     }
   }
 
+  /** Returns the next message if it is there. */
+  poll(): Message | undefined {
+    const message = this.#messages.shift();
+    if (message !== undefined && (this.#messages.size === READ_AGAIN_AT || this.#messages.size === 0)) {
+      this.onFull(false);
+    }
+    return message;
+  }
+
   /** Returns the next message, or undefined when there will be none. Fails when the subscription has failed. */
   take(): Promise<Message | undefined> {
-    const message = this.#messages.shift();
+    const message = this.poll();
     if (message !== undefined) {
-      if (this.#messages.size === READ_AGAIN_AT || this.#messages.size === 0) {
-        this.onFull(false);
-      }
       return Promise.resolve(message);
     }
     if (this.#isEnded) {

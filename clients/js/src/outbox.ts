@@ -1,3 +1,4 @@
+import type { Element } from './encoder.js';
 import { NexusdError } from './errors.js';
 import { Fifo } from './fifo.js';
 import type { PublishReceipt } from './publish.js';
@@ -5,7 +6,9 @@ import type { sidecar } from './rpc.js';
 
 /** A message that waits for the answer of a daemon. */
 export interface PendingPublish {
-  readonly request: sidecar.IPublishRequest;
+  readonly element: Element;
+  /** The request of a message that waits for its delivery in a call of its own. */
+  readonly alone: sidecar.IPublishRequest | undefined;
   readonly bytes: number;
   /** Whether it may be sent again when it is not known whether a daemon has accepted it. */
   readonly resend: boolean;
@@ -41,7 +44,11 @@ export class Outbox {
   #onSpace: (() => void)[] = [];
   #onEmpty: (() => void)[] = [];
 
-  constructor(private readonly limits: OutboxLimits) {}
+  /** @param onRefused gets a message for which there is no room, or that makes room for a newer one */
+  constructor(
+    private readonly limits: OutboxLimits,
+    private readonly onRefused: (publish: PendingPublish, reason: NexusdError) => void,
+  ) {}
 
   get hasWaiting(): boolean {
     return this.#waiting.size > 0;
@@ -52,11 +59,11 @@ export class Outbox {
     while (this.#isFullFor(publish.bytes)) {
       const oldest = this.limits.whenFull === 'drop-oldest' ? this.#waiting.shift() : undefined;
       if (oldest === undefined) {
-        publish.reject(this.#full('this one was not accepted'));
+        this.onRefused(publish, this.#full('this one was not accepted'));
         return;
       }
       this.settled(oldest);
-      oldest.reject(this.#full('this one was dropped for a newer one'));
+      this.onRefused(oldest, this.#full('this one was dropped for a newer one'));
     }
     this.#waiting.push(publish);
     this.#messages++;

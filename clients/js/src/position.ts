@@ -4,7 +4,7 @@ import { type Int64, isZero } from './int64.js';
 const MAX_TOPICS = 10_000;
 
 /** The number of messages by which repeated ones are recognized. */
-const RECENT_MESSAGES = 4096;
+export const RECENT_MESSAGES = 4096;
 
 /**
  * The number of messages that are requested again from another node. Messages of several publishers may have arrived there in another
@@ -49,6 +49,17 @@ export class Position {
     this.#sequences.set(topic, sequence);
     if (this.#sequences.size > MAX_TOPICS) {
       this.#sequences.delete(this.#sequences.keys().next().value as string);
+    }
+  }
+
+  /** Notes live messages whose numbers were not kept. */
+  pass(messageIds: readonly string[]): void {
+    for (const messageId of messageIds) {
+      this.#remember(messageId, true);
+      this.#lastMessageId = messageId;
+    }
+    if (messageIds.length > 0) {
+      this.#sequences.clear();
     }
   }
 

@@ -59,9 +59,6 @@ export interface PublishStatistics {
   readonly failed: number;
 }
 
-/** An allowance for everything but payload and topic. */
-const ENVELOPE_BYTES = 64;
-
 const OUTCOMES = {
   [sidecar.ReceiptOutcome.RECEIPT_DELIVERED]: 'delivered',
   [sidecar.ReceiptOutcome.RECEIPT_DROPPED]: 'dropped',
@@ -79,9 +76,10 @@ const checkOptions = checks.options<PublishOptions>({
   awaitDeliveryMs: checks.number(0),
 });
 
-const checkPayload = checks.rule(
+/** @internal */
+export const checkPayload = checks.rule(
   'a string, a Buffer or a Uint8Array; use publishJson for other values, and new Uint8Array(buffer) for an ArrayBuffer',
-  (value) => typeof value === 'string' || isUint8Array(value),
+  (value) => typeof value === 'string' || value instanceof Uint8Array || isUint8Array(value),
 );
 
 /** @internal */
@@ -119,16 +117,6 @@ export function toRequest(topic: string, payload: Payload, options: PublishOptio
       waitTimeoutMs: options.awaitDeliveryMs,
     }),
   };
-}
-
-/** Returns the size of a request, exact but for its headers' encoding. @internal */
-export function sizeOf(request: sidecar.IPublishRequest): number {
-  let bytes = ENVELOPE_BYTES + (request.payload?.length ?? 0) + (request.topic?.length ?? 0);
-  bytes += (request.contentType?.length ?? 0) + (request.correlationId?.length ?? 0);
-  for (const [name, value] of Object.entries(request.headers ?? {})) {
-    bytes += name.length + value.length;
-  }
-  return bytes;
 }
 
 /** @internal */

@@ -1,23 +1,22 @@
 import type { StatusObject } from '@grpc/grpc-js';
+import * as checks from './checks.js';
 import type { Connector } from './connector.js';
+import { type Element, Encoder, joined } from './encoder.js';
 import { NexusdError, isDraining, isPassing, textOf } from './errors.js';
 import type { Link } from './link.js';
 import { Outbox, type OutboxLimits, type PendingPublish, isLarge } from './outbox.js';
-import {
-  type PublishReceipt,
-  type PublishStatistics,
-  sizeOf,
-  toReceipt,
-} from './publish.js';
+import { type Payload, type PublishReceipt, type PublishStatistics, checkPayload, toReceipt } from './publish.js';
+import { receiptsOf } from './receipts.js';
 import { type Exchange, publish as publishOne, publishBatches, sidecar } from './rpc.js';
 
 /** The number of batches without an answer at which messages wait, and so form larger batches. */
 const WINDOW = 4;
 
 const EXPIRY_CHECK_MS = 100;
+const MESSAGES_PER_CLOCK_READING = 64;
 const TOKEN_CHECK_MS = 1000;
 
-type BatchStream = Exchange<sidecar.IPublishBatch, sidecar.PublishBatchResponse>;
+type BatchStream = Exchange<Buffer, Buffer>;
 
 /**
  * Publishes the messages of a client in batches over one stream. What is published in one turn of the event loop, or while earlier
@@ -25,6 +24,9 @@ type BatchStream = Exchange<sidecar.IPublishBatch, sidecar.PublishBatchResponse>
  */
 export class Publisher {
   readonly #outbox: Outbox;
+  readonly #encoder = new Encoder();
+  /** A recent time of `performance.now()`, which is too slow to be read for each message. */
+  #nowMs = 0;
   /** The batches that were sent and are not answered, in order. */
   #sent: PendingPublish[][] = [];
   /** The messages that wait for their delivery, each in a call of its own: the answers of a stream are in order. */
@@ -47,7 +49,7 @@ export class Publisher {
     private readonly connector: Connector,
     limits: OutboxLimits,
   ) {
-    this.#outbox = new Outbox(limits);
+    this.#outbox = new Outbox(limits, (publish, reason) => this.#fail(publish, reason));
   }
 
   get statistics(): PublishStatistics {
@@ -55,23 +57,27 @@ export class Publisher {
   }
 
   publish(request: sidecar.IPublishRequest, resend: boolean, timeoutMs: number): Promise<PublishReceipt> {
-    this.#published++;
+    const alone = request.waitFor === sidecar.WaitFor.WAIT_DELIVERED ? request : undefined;
+    return this.#add(this.#encoder.request(request), alone, resend, timeoutMs);
+  }
+
+  /** Checks and publishes a message without options. */
+  publishPlain(topic: string, payload: Payload, timeoutMs: number): Promise<PublishReceipt> {
+    if (!this.#encoder.knows(topic)) {
+      checks.text('the topic', topic);
+    }
+    checkPayload('the payload', payload);
+    return this.#add(this.#encoder.plain(topic, payload), undefined, false, timeoutMs);
+  }
+
+  #add(element: Element, alone: PendingPublish['alone'], resend: boolean, timeoutMs: number): Promise<PublishReceipt> {
+    if (this.#published++ % MESSAGES_PER_CLOCK_READING === 0 || !this.#isScheduled) {
+      this.#nowMs = performance.now();
+    }
+    this.#schedule();
     return new Promise<PublishReceipt>((resolve, reject) => {
-      this.#outbox.add({
-        request,
-        bytes: sizeOf(request),
-        resend,
-        deadlineMs: performance.now() + timeoutMs,
-        resolve: (receipt) => {
-          this.#confirmed++;
-          resolve(receipt);
-        },
-        reject: (error) => {
-          this.#failed++;
-          reject(error);
-        },
-      });
-      this.#schedule();
+      const bytes = element.end - element.start;
+      this.#outbox.add({ element, alone, bytes, resend, deadlineMs: this.#nowMs + timeoutMs, resolve, reject });
     });
   }
 
@@ -159,7 +165,7 @@ export class Publisher {
       taken.filter(awaitsDelivery).forEach((publish) => void this.#sendAlone(link, publish));
       if (batch.length > 0) {
         this.#sent.push(batch);
-        this.#stream.write({ requests: batch.map((publish) => publish.request) });
+        this.#stream.write(joined(batch));
       }
     }
   }
@@ -167,9 +173,9 @@ export class Publisher {
   async #sendAlone(link: Link, publish: PendingPublish): Promise<void> {
     this.#awaiting.add(publish);
     try {
-      const answer = await link.ask(publishOne(publish.request));
+      const answer = await link.ask(publishOne(publish.alone as sidecar.IPublishRequest));
       if (this.#awaiting.delete(publish)) {
-        this.#settle(publish, answer);
+        this.#settle(publish, answer.success ? toReceipt(answer) : new NexusdError('REFUSED', answer.errorMessage));
       }
     } catch (error) {
       if (this.#awaiting.delete(publish)) {
@@ -210,29 +216,36 @@ export class Publisher {
     }
     this.#isConfirmed = false;
     this.#token = { value: token, checkedMs: performance.now(), isReplaced: false };
-    stream.on('data', (response: sidecar.PublishBatchResponse) => this.#onAnswered(link, response));
+    stream.on('data', (response: Buffer) => this.#onAnswered(link, response));
     stream.on('status', (ended: StatusObject) => this.#onEnded(link, stream, ended));
     this.#stream = stream;
     this.#link = link;
   }
 
-  #onAnswered(link: Link, response: sidecar.PublishBatchResponse): void {
+  #onAnswered(link: Link, response: Buffer): void {
     this.connector.confirm(link);
     this.#isConfirmed = true;
     const batch = this.#sent.shift() ?? [];
+    const outcomes = receiptsOf(response);
     batch.forEach((publish, index) => {
-      this.#settle(publish, response.responses[index]);
+      this.#settle(publish, outcomes[index] ?? new NexusdError('REFUSED', 'the daemon gave no answer'));
     });
     this.#send();
   }
 
-  #settle(publish: PendingPublish, answer: sidecar.IPublishResponse | undefined): void {
+  #settle(publish: PendingPublish, outcome: PublishReceipt | NexusdError): void {
     this.#outbox.settled(publish);
-    if (answer?.success) {
-      publish.resolve(toReceipt(answer));
+    if (outcome instanceof NexusdError) {
+      this.#fail(publish, outcome);
     } else {
-      publish.reject(new NexusdError('REFUSED', answer?.errorMessage ?? 'the daemon gave no answer'));
+      this.#confirmed++;
+      publish.resolve(outcome);
     }
+  }
+
+  #fail(publish: PendingPublish, reason: NexusdError): void {
+    this.#failed++;
+    publish.reject(reason);
   }
 
   #onEnded(link: Link, stream: BatchStream, ended: StatusObject): void {
@@ -272,13 +285,10 @@ export class Publisher {
   }
 
   #giveUp(publishes: readonly PendingPublish[], reason: NexusdError): void {
-    for (const publish of publishes) {
-      this.#outbox.settled(publish);
-      publish.reject(reason);
-    }
+    publishes.forEach((publish) => this.#settle(publish, reason));
   }
 }
 
 function awaitsDelivery(publish: PendingPublish): boolean {
-  return publish.request.waitFor === sidecar.WaitFor.WAIT_DELIVERED;
+  return publish.alone !== undefined;
 }

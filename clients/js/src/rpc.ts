@@ -7,6 +7,8 @@ import {
   type requestCallback,
 } from '@grpc/grpc-js';
 import type { Writer } from 'protobufjs';
+import { BatchedMessage } from './batched-message.js';
+import { Fields } from './fields.js';
 import { nexusd } from './generated/sidecar.js';
 
 /** The messages of the protocol. */
@@ -30,16 +32,27 @@ function deserializer<T>(type: Decoder<T>): (bytes: Buffer) => T {
   return (bytes) => type.decode(bytes);
 }
 
+/** An event of a subscription, or a batch of its live messages. */
+export type StreamEvent = sidecar.MessageEvent | BatchedMessage[];
+
+const MESSAGE_BATCH = 8;
+
+function eventOf(bytes: Buffer): StreamEvent {
+  const first = new Fields(bytes);
+  const isBatch = first.next() && first.number === MESSAGE_BATCH;
+  return isBatch ? BatchedMessage.allOf(bytes, first) : sidecar.MessageEvent.decode(bytes);
+}
+
 /** Opens the stream of a new subscription. */
 export function subscribe(
   client: Client,
   request: sidecar.ISubscribeRequest,
   metadata: Metadata,
-): ClientReadableStream<sidecar.MessageEvent> {
+): ClientReadableStream<StreamEvent> {
   return client.makeServerStreamRequest(
     `${SERVICE}Subscribe`,
     serializer(sidecar.SubscribeRequest),
-    deserializer(sidecar.MessageEvent),
+    eventOf,
     request,
     metadata,
   );
@@ -50,11 +63,11 @@ export function resume(
   client: Client,
   request: sidecar.IResumeSubscribeRequest,
   metadata: Metadata,
-): ClientReadableStream<sidecar.MessageEvent> {
+): ClientReadableStream<StreamEvent> {
   return client.makeServerStreamRequest(
     `${SERVICE}ResumeSubscribe`,
     serializer(sidecar.ResumeSubscribeRequest),
-    deserializer(sidecar.MessageEvent),
+    eventOf,
     request,
     metadata,
   );
@@ -93,16 +106,10 @@ export function unsubscribe(request: sidecar.IUnsubscribeRequest, deadlineMs: nu
 /** A stream of requests with one response for each, in their order. */
 export type Exchange<Request, Response> = ClientDuplexStream<Request, Response>;
 
-export function publishBatches(
-  client: Client,
-  metadata: Metadata,
-): Exchange<sidecar.IPublishBatch, sidecar.PublishBatchResponse> {
-  return client.makeBidiStreamRequest(
-    `${SERVICE}PublishBatchStream`,
-    serializer(sidecar.PublishBatch),
-    deserializer(sidecar.PublishBatchResponse),
-    metadata,
-  );
+/** Opens a stream of encoded batches and their encoded responses. */
+export function publishBatches(client: Client, metadata: Metadata): Exchange<Buffer, Buffer> {
+  const asItIs = (bytes: Buffer): Buffer => bytes;
+  return client.makeBidiStreamRequest(`${SERVICE}PublishBatchStream`, asItIs, asItIs, metadata);
 }
 
 export function acknowledge(

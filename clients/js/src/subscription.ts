@@ -164,7 +164,7 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
   async *[Symbol.asyncIterator](): AsyncGenerator<Message, void, undefined> {
     this.#deliveries.addReaders(1);
     try {
-      for (let message = await this.#next(); message !== undefined; message = await this.#next()) {
+      for (let message = await this.#next(); message !== undefined; message = this.#poll() ?? (await this.#next())) {
         const endStep = this.#feed.isAcknowledged ? this.#beginStep(message) : undefined;
         try {
           yield message;
@@ -276,12 +276,15 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
   }
 
   async #work(handler: Handler, isAwaited: boolean, onError: (message: Message, error: unknown) => void): Promise<void> {
-    for (let message = await this.#next(); message !== undefined; message = await this.#next()) {
+    for (let message = await this.#next(); message !== undefined; message = this.#poll() ?? (await this.#next())) {
       if (isAwaited) {
         this.#deliveries.started(message);
       }
       try {
-        await (isAwaited ? handled.run(message, handler, message) : handler(message));
+        const result = isAwaited ? handled.run(message, handler, message) : handler(message);
+        if (isAwaited || result !== undefined) {
+          await result;
+        }
         message.ack();
       } catch (error) {
         onError(message, error);
@@ -289,6 +292,13 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
         this.#unwrittenMs += isAwaited ? this.#deliveries.finished(message) : 0;
       }
     }
+  }
+
+  /** Returns a waiting message of a subscription for which nothing has to be written or checked first. */
+  #poll(): Message | undefined {
+    const message = this.#feed.isAcknowledged || this.#unwrittenMs > 0 ? undefined : this.#inbox.poll();
+    this.#counts.received += message === undefined ? 0 : 1;
+    return message;
   }
 
   /** Returns the next message that was not processed before. */

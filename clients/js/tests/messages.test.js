@@ -64,6 +64,24 @@ test('should deliver many messages once and in order', async () => {
   assert.equal(subscription.statistics.received, count);
 });
 
+test('should deliver the properties and all sizes of messages that come in batches', async () => {
+  const subscription = await client.subscribe('batched/#');
+  const sizes = [0, 1, 127, 128, 16_383, 16_384, 70_000, 3];
+  const sent = sizes.flatMap((size, index) => [
+    ['batched/ä', Buffer.alloc(size, index), undefined],
+    ['batched/ö', 'ü'.repeat(size), undefined],
+    [`batched/${index}`, 'x', { headers: { size: `${size}` }, contentType: 'text/plain', correlationId: `${index}` }],
+  ]);
+  const receipts = await Promise.all(sent.map((message) => client.publish(...message)));
+  let index = 0;
+  for await (const { id, topic, payload, headers, contentType, correlationId } of subscription) {
+    const [sentTopic, sentPayload, options] = sent[index];
+    assert.deepEqual([id, topic, payload], [receipts[index].messageId, sentTopic, Buffer.from(sentPayload)]);
+    assert.deepEqual({ headers, contentType, correlationId }, options ?? { headers: {}, contentType: '', correlationId: '' });
+    if (++index === sent.length) break;
+  }
+});
+
 test('should deliver the kept message of a topic first', async () => {
   await client.publish('state', '{"on":true}', { retain: true });
   const [message] = await take(await client.subscribe('state', { retained: true }), 1);
