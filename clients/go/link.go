@@ -77,7 +77,8 @@ func (l *link) acquire() *link {
 
 func (l *link) release() {
 	if l.users.Add(-1) == 0 {
-		_ = l.conn.Close()
+		// It waits for seconds if a frozen daemon does not read.
+		go l.conn.Close()
 	}
 }
 

@@ -19,6 +19,9 @@ log = logging.getLogger("nexusd")
 
 _UNSUBSCRIBE_S = 2.0
 
+# The time that workers without a message get to end, also after the limit.
+_IDLE_END_S = 0.05
+
 # The time for the last calls when handlers have used up the limit.
 LAST_CALL_S = 0.2
 
@@ -132,7 +135,8 @@ class Consumer:
         deliveries = self._deliveries
         if deliveries is None:
             self.feed.close(self._call_deadline(deadline))
-        is_idle = self._idle.block(lambda: self._workers == 0, deadline)
+            self.inbox.end(ClosedError("the subscription is closed"))
+        is_idle = self._idle.block(lambda: self._workers == 0, max(deadline, monotonic() + _IDLE_END_S))
         if not is_idle or not (deliveries is None or deliveries.await_held(deadline)):
             log.warning("a handler for %s was still running at the time limit of close", self.inbox.name)
             self.on_overdue()

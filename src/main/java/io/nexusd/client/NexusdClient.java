@@ -10,7 +10,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -187,7 +186,7 @@ public final class NexusdClient implements AutoCloseable {
         if (closed.isDone() || !loop.run(() -> restore(call))) {
             call.completeExceptionally(new NexusdException(Reason.CLOSED, "the client is closed"));
         }
-        return call.orTimeout(settings.timeoutMs(), TimeUnit.MILLISECONDS);
+        return call;
     }
 
     private void restore(RestoreCall call) {
@@ -195,6 +194,12 @@ public final class NexusdClient implements AutoCloseable {
             call.completeExceptionally(new NexusdException(Reason.CLOSED, "the client is closed"));
         } else {
             connections.whenConnected(call, call::send);
+            loop.runUnlessDone(
+                    call,
+                    settings.timeoutMs(),
+                    () -> call.completeExceptionally(new NexusdException(
+                            Reason.UNAVAILABLE,
+                            "no answer within " + settings.timeoutMs() + " ms; last state: " + connection())));
         }
     }
 

@@ -123,6 +123,15 @@ class ClientCallsIT {
     }
 
     @Test
+    void shouldSayWhyNothingIsRestoredWithoutADaemon() {
+        try (NexusdClient lonely = NexusdClient.builder("127.0.0.1:" + FreePort.tcp())
+                .timeout(Duration.ofMillis(100))
+                .connect()) {
+            assertThat(reasonOf(lonely.restoreAsync(List.of()))).isEqualTo(Reason.UNAVAILABLE);
+        }
+    }
+
+    @Test
     void shouldEndCallsWithoutADaemonAndAfterClosing() {
         NexusdClient lonely = NexusdClient.builder("127.0.0.1:" + FreePort.tcp())
                 .timeout(NEVER)
