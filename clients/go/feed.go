@@ -254,7 +254,9 @@ func (f *feed) report(stream context.Context, l *link, abort context.CancelCause
 		f.connector.retire(l, end)
 	}
 	if isBroken && sleep(stream, ownEndTime) {
-		f.inbox.logger.Warn("nexusd: acknowledgements have failed, resuming", "reason", end.String())
+		if !end.isPassing() {
+			f.inbox.logger.Warn("nexusd: acknowledgements have failed, resuming", "reason", end.String())
+		}
 		abort(errReportsBroken)
 	}
 }

@@ -182,6 +182,7 @@ class Feed:
         if status.is_passing:
             self._connector.retire(link, status)
         if not self._closing.sleep(_OWN_END_S) and self._current == (link, stream):
-            log.warning("acknowledgements for %s have failed, resuming: %s", self._inbox.name, status)
+            level = logging.DEBUG if status.is_passing else logging.WARNING
+            log.log(level, "acknowledgements for %s have failed, resuming: %s", self._inbox.name, status)
             self._cancelled = stream
             stream.cancel()

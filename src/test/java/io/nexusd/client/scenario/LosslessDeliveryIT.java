@@ -59,6 +59,7 @@ class LosslessDeliveryIT {
             numbers.listen("127.0.0.1:" + balancer.port());
             numbers.publish(mesh.at(1, 2, 0));
             for (int node = 0; node < 3; node++) {
+                numbers.awaitSubscribers();
                 mesh.stop(node);
                 mesh.restart();
             }

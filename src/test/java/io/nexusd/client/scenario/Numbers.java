@@ -23,32 +23,40 @@ final class Numbers implements AutoCloseable {
         this.topic = topic;
     }
 
-    /** Each application subscribes to all publishers, and with acknowledgements to that of the next one. */
+    /** Each application subscribes to a pair of publishers, and with acknowledgements to that of the next application. */
     void listen(String where) {
         List<Integer> all = IntStream.range(0, applications.size()).boxed().toList();
         for (int i : all) {
+            int pair = (i + 2) % all.size() / 2;
             int next = (i + 1) % all.size();
-            subscribers.put(send(i, "listen topic=" + topic + "/# at=" + where), all);
-            subscribers.put(send(i, "listen ack=true topic=" + topic + "/" + next + " at=" + where), List.of(next));
+            subscribers.put(
+                    send(i, "listen topic=" + topic + "/" + pair + "/# at=" + where),
+                    all.stream().filter(index -> index / 2 == pair).toList());
+            subscribers.put(send(i, "listen ack=true topic=" + topicOf(next) + " at=" + where), List.of(next));
         }
     }
 
     void publish(String where) {
         subscribers.keySet().forEach(subscriber -> subscriber.awaitEvents("did", 1));
         for (int i = 0; i < applications.size(); i++) {
-            publishers.add(send(i, "publish topic=" + topic + "/" + i + " at=" + where));
+            publishers.add(send(i, "publish topic=" + topicOf(i) + " at=" + where));
         }
         subscribers.keySet().forEach(subscriber -> subscriber.awaitEvents("got", 200));
     }
 
     /** Waits until each publisher has this many further confirmations. */
     void awaitMore(int count) {
-        List<Integer> before = publishers.stream()
-                .map(publisher -> publisher.events("confirmed").size())
-                .toList();
+        List<Integer> before = confirmations();
         for (int i = 0; i < publishers.size(); i++) {
             publishers.get(i).awaitEvents("confirmed", before.get(i) + count);
         }
+    }
+
+    /** Waits until the subscribers have what is confirmed by now. On a busy machine, a backlog would outlast the time of a drain. */
+    void awaitSubscribers() {
+        List<Integer> confirmed = confirmations();
+        subscribers.forEach((subscriber, indexes) ->
+                indexes.forEach(index -> awaitReceived(subscriber, publishers.get(index), confirmed.get(index))));
     }
 
     void awaitResumes() {
@@ -89,14 +97,29 @@ final class Numbers implements AutoCloseable {
         return role;
     }
 
-    private static void assertReceived(Role subscriber, Role publisher) {
-        int confirmed = publisher.events("confirmed").size();
+    private String topicOf(int publisher) {
+        return topic + "/" + publisher / 2 + "/" + publisher;
+    }
+
+    private List<Integer> confirmations() {
+        return publishers.stream()
+                .map(publisher -> publisher.events("confirmed").size())
+                .toList();
+    }
+
+    private static void awaitReceived(Role subscriber, Role publisher, int count) {
         subscriber
                 .application()
                 .expect(
-                        "the last message of " + publisher + " at " + subscriber,
-                        () -> numbers(subscriber, publisher).contains(confirmed - 1)
+                        count + " messages of " + publisher + " at " + subscriber,
+                        () -> count == 0
+                                || numbers(subscriber, publisher).contains(count - 1)
                                 || !subscriber.events("problem").isEmpty());
+    }
+
+    private static void assertReceived(Role subscriber, Role publisher) {
+        int confirmed = publisher.events("confirmed").size();
+        awaitReceived(subscriber, publisher, confirmed);
         List<String> problems = new ArrayList<>(subscriber.events("problem"));
         int previous = -1;
         for (int number : numbers(subscriber, publisher)) {
