@@ -12,7 +12,7 @@ import time
 from collections.abc import Iterator
 
 WORK = "target/client-loads"
-JAVA_WARM_UP_S = 8
+JAVA_WARM_UP_S = 10
 PYTHON = f"{WORK}/venv/bin/python scripts/client-loads/load.py {{client}} {{address}} {{warm_up}} {{duration}}"
 NODE = f"node {WORK}/load.mjs {{client}} {{address}} {{warm_up}} {{duration}}"
 GO = f"{WORK}/load {{client}} {{address}} {{warm_up}} {{duration}}"
