@@ -41,7 +41,7 @@ def free_port() -> int:
 @contextlib.contextmanager
 def server(command: str) -> Iterator[str]:
     port = free_port()
-    with subprocess.Popen(command.format(port=port).split(), stderr=subprocess.DEVNULL) as process:
+    with subprocess.Popen(command.format(port=port).split()) as process:
         try:
             while process.poll() is None:
                 with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", port)):
@@ -84,7 +84,7 @@ def main() -> None:
         "java -Xmx512m -jar target/nexusd.jar --bind 127.0.0.1 --advertise 127.0.0.1 --multicast false --admin-port 0"
         f" --cluster bench-{os.getpid()} --log-level WARN --mesh-port {free_port()} --app-port {{port}}"
     )
-    with server(daemon_command) as daemon, server("nats-server -a 127.0.0.1 -p {port}") as nats:
+    with server(daemon_command) as daemon, server("nats-server -l /dev/null -a 127.0.0.1 -p {port}") as nats:
         run(CLIENTS["go"][0], daemon, options.settle)
         print("| client | messages/s | beside | messages/s | ratio | µs of the clients' CPU for a message |")
         print("|---|---:|---|---:|---|---|")
