@@ -51,6 +51,14 @@ class MessagesTest(ClientTest):
         self.assertEqual(numbers, list(range(5000)))
         self.assertRaises(TimeoutError, subscription.receive, 0)
 
+    def test_delivers_payloads_of_all_sizes(self) -> None:
+        topic = f"{self.topic}/{'ä' * 60}"
+        subscription = self.client.subscribe(topic)
+        payloads = [bytes([size % 256]) * size for size in (*range(140), *range(3900, 4100), 20_000)]
+        for payload in payloads:
+            self.client.enqueue(topic, payload)
+        self.assertEqual([subscription.receive(LIMIT_S).payload for _ in payloads], payloads)
+
     def test_refuses_wrong_arguments(self) -> None:
         async def coroutine(_: object) -> None: ...
 

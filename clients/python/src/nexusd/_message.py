@@ -118,22 +118,23 @@ def encode(topic: str, payload: Payload, options: PublishOptions) -> bytes:
         checks.text("the topic", topic)
     if type(payload) is not bytes:
         payload = _to_bytes(payload)
-    if options:
-        checks.options(options, PUBLISH_RULES)
-        request = pb.PublishRequest(
-            topic=topic,
-            payload=payload,
-            content_type=options.get("content_type"),
-            correlation_id=options.get("correlation_id"),
-            headers=dict(options.get("headers") or {}),
-            retain=bool(options.get("retain")),
-            ttl_ms=checks.milliseconds(options.get("ttl")),
-        )
-    else:
-        request = pb.PublishRequest(topic=topic, payload=payload)
-    body = request.SerializeToString()
-    size = len(body)
-    return (_SHORT_HEADS[size] if size < len(_SHORT_HEADS) else _head(size)) + body
+    if not options:
+        # Creating a message of protobuf takes several times as long.
+        name = topic.encode()
+        if len(name) + len(payload) < _SHORT_BYTES:
+            start = _FIRST_HEADS[len(name)] + name + _SECOND_HEADS[len(payload)]
+            return _FIRST_HEADS[len(start) + len(payload)] + start + payload
+    checks.options(options, PUBLISH_RULES)
+    body = pb.PublishRequest(
+        topic=topic,
+        payload=payload,
+        content_type=options.get("content_type"),
+        correlation_id=options.get("correlation_id"),
+        headers=dict(options.get("headers") or {}),
+        retain=bool(options.get("retain")),
+        ttl_ms=checks.milliseconds(options.get("ttl")),
+    ).SerializeToString()
+    return _head(1, len(body)) + body
 
 
 def _to_bytes(payload: object) -> bytes:
@@ -145,9 +146,9 @@ def _to_bytes(payload: object) -> bytes:
     raise checks.wrong_type("the payload", payload, "bytes or a str; encode other values, for example with json.dumps")
 
 
-def _head(size: int) -> bytes:
-    """Returns the tag of PublishBatch.requests, followed by a size as a varint."""
-    head = bytearray(b"\n")
+def _head(field: int, size: int) -> bytes:
+    """Returns the tag of a field with a length, followed by that as a varint."""
+    head = bytearray([field << 3 | 2])
     while size >= 0x80:
         head.append(size & 0x7F | 0x80)
         size >>= 7
@@ -155,4 +156,7 @@ def _head(size: int) -> bytes:
     return bytes(head)
 
 
-_SHORT_HEADS = [_head(size) for size in range(2048)]
+# Field 1 is the topic of a request, and a request of a batch. Field 2 is the payload. Their heads add up to 6 bytes.
+_SHORT_BYTES = 4096
+_FIRST_HEADS = [_head(1, size) for size in range(_SHORT_BYTES + 6)]
+_SECOND_HEADS = [_head(2, size) for size in range(_SHORT_BYTES)]
