@@ -4,9 +4,11 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Lifecycle.Flush;
 import io.nexusd.bus.Lifecycle.Flushed;
+import io.nexusd.bus.Query;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,54 +25,55 @@ final class DrainPlan {
     /** The longest time for each of the two steps during which publishers can neither publish here nor move. */
     private static final int SEAL_MS = 250;
 
-    /** A request to one component to flush its messages. */
-    private interface Flusher {
-        Future<Flushed> flush(Flush limit);
-    }
+    /** The share of the whole time that the steps before the handover leave, since only the handover saves what they cannot deliver. */
+    private static final double RESERVED = 0.3;
 
     private final Vertx vertx;
     private final Bus bus;
+    private final LongSupplier clockNs;
+    private final long handoverNs;
     private final long deadlineNs;
 
-    DrainPlan(Vertx vertx, Bus bus, long deadlineNs) {
+    DrainPlan(Vertx vertx, Bus bus, LongSupplier clockNs, long deadlineNs) {
         this.vertx = vertx;
         this.bus = bus;
+        this.clockNs = clockNs;
         this.deadlineNs = deadlineNs;
+        handoverNs = deadlineNs - (long) (RESERVED * (deadlineNs - clockNs.getAsLong()));
     }
 
     /** Runs all steps; never fails. */
     Future<Void> run() {
-        return flush("publishes", 0.25, limit -> bus.request(Lifecycle.FLUSH_PUBLISHES, limit))
-                .compose(v -> flush("routes", 0.25, limit -> bus.request(Lifecycle.FLUSH_ROUTES, limit)))
+        return flush("publishes", share(0.35, handoverNs), Lifecycle.FLUSH_PUBLISHES)
+                .compose(v -> flush("routes", share(0.35, handoverNs), Lifecycle.FLUSH_ROUTES))
                 .compose(v -> bus.request(Lifecycle.FLUSH_LINKS, brief()).otherwiseEmpty())
                 .compose(v -> bus.request(Lifecycle.SEAL, brief()).otherwiseEmpty())
                 .andThen(v -> bus.publish(Lifecycle.SEALED))
                 .compose(v -> vertx.timer(PEERS_NOTICE_MS, TimeUnit.MILLISECONDS))
                 // Without a member to take them over, jobs are done here while there is time.
-                .compose(v -> flush("jobs", 0.6, limit -> bus.request(Lifecycle.FLUSH_ROUTES, limit)))
-                .compose(v -> flush("streams", 0.7, limit -> bus.request(Lifecycle.FLUSH_STREAMS, limit)))
-                .compose(v -> flush("handover", 0.8, limit -> bus.request(Lifecycle.HAND_OVER, limit)))
+                .compose(v -> flush("jobs", share(0.85, handoverNs), Lifecycle.FLUSH_ROUTES))
+                .compose(v -> flush("streams", share(1, handoverNs), Lifecycle.FLUSH_STREAMS))
+                .compose(v -> flush("handover", share(0.8, deadlineNs), Lifecycle.HAND_OVER))
                 .andThen(v -> bus.publish(Lifecycle.LEAVING))
                 .compose(v -> vertx.timer(PEERS_NOTICE_MS, TimeUnit.MILLISECONDS))
                 // Messages that members of groups have not processed are now sent to other nodes.
-                .compose(v -> flush("routes", 0.5, limit -> bus.request(Lifecycle.FLUSH_ROUTES, limit)))
-                .compose(v -> flush("links", 1, limit -> bus.request(Lifecycle.FLUSH_LINKS, limit)));
+                .compose(v -> flush("routes", share(0.5, deadlineNs), Lifecycle.FLUSH_ROUTES))
+                .compose(v -> flush("links", share(1, deadlineNs), Lifecycle.FLUSH_LINKS));
     }
 
     private Flush brief() {
-        return new Flush((int) Math.max(0, Math.min(SEAL_MS, (deadlineNs - System.nanoTime()) / 10_000_000)));
+        return new Flush(Math.min(SEAL_MS, share(0.15, handoverNs).withinMs()));
     }
 
-    /**
-     * Runs one step.
-     *
-     * @param what the flushed component, for the log
-     * @param share the share of the remaining time that the step may take, up to 1
-     */
-    private Future<Void> flush(String what, double share, Flusher flusher) {
-        long leftMs = (deadlineNs - System.nanoTime()) / 1_000_000;
-        int withinMs = (int) Math.max(0, leftMs * share);
-        return flusher.flush(new Flush(withinMs))
+    /** A share, up to 1, of the time that remains until a moment. */
+    private Flush share(double share, long untilNs) {
+        long leftMs = (untilNs - clockNs.getAsLong()) / 1_000_000;
+        return new Flush((int) Math.max(0, leftMs * share));
+    }
+
+    /** Runs one step. {@code what} names the flushed component in the log. */
+    private Future<Void> flush(String what, Flush limit, Query<Flush, Flushed> step) {
+        return bus.request(step, limit)
                 .onSuccess(flushed -> {
                     if (flushed.messagesLeft() > 0) {
                         LOG.warn("drain left messages behind what={} messages={}", what, flushed.messagesLeft());

@@ -190,7 +190,7 @@ public final class Node implements ProcessSignals.Running {
                 Lifecycle.DRAINING, new Lifecycle.Draining(settings.delivery().drainTimeoutMs()));
         // Without a context, since the event loops have ended when this promise completes.
         Promise<Void> stopped = Promise.promise();
-        new DrainPlan(vertx, bus, deadlineNs - CLOSE_RESERVE_NS)
+        new DrainPlan(vertx, bus, System::nanoTime, deadlineNs - CLOSE_RESERVE_NS)
                 .run()
                 .onComplete(v -> vertx.close().onComplete(closed -> {
                     LOG.info("stopped");

@@ -155,8 +155,8 @@ final class ReplayService implements NoteExchange.Protocol {
 
     /** Completes when another node has the logs, or none can take them. */
     Future<?> handOver(Vertx vertx, int withinMs) {
-        long delayMs = hasTrail && notes.peers().hasMet() && node.bytes() > SMALL_LOG_BYTES
-                ? Math.min(RESUME_MS, withinMs / 4)
+        long delayMs = hasTrail && notes.peers().hasMet() && node.bytes() > SMALL_LOG_BYTES && withinMs >= 4 * RESUME_MS
+                ? RESUME_MS
                 : 0;
         return vertx.timer(Math.max(1, delayMs), TimeUnit.MILLISECONDS)
                 .compose(v -> notes.ask(node::handOver))
