@@ -3,6 +3,7 @@ package io.nexusd.certs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.security.Pem;
+import io.nexusd.testkit.Rounds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -196,7 +197,7 @@ class CertsCommandTest {
                 .getEncoded();
         String pem = Pem.encode(Pem.CERTIFICATE, der);
         Path file = temporary.resolve("damaged.pem");
-        for (int i = 0; i < 3000; i++) {
+        for (int i = 0; i < Rounds.of(3000); i++) {
             byte[] damaged = der.clone();
             for (int j = random.nextInt(4); j >= 0; j--) {
                 damaged[random.nextInt(damaged.length)] = (byte) random.nextInt(256);

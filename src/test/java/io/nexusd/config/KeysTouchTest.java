@@ -3,9 +3,9 @@ package io.nexusd.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.nexusd.bus.Component;
@@ -16,6 +16,7 @@ import java.lang.reflect.RecordComponent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,22 +74,15 @@ class KeysTouchTest {
         accessors(Settings.class, accessors);
         assertThat(accessors).as("a value for each key, in their order").hasSize(Keys.ALL.size());
         Map<String, Set<String>> readers = new LinkedHashMap<>();
+        Map<String, Set<JavaClass>> callers = new HashMap<>();
+        for (JavaClass type : production) {
+            Stream.concat(type.getMethodCallsFromSelf().stream(), type.getMethodReferencesFromSelf().stream())
+                    .forEach(use -> callers.computeIfAbsent(name(use), method -> new HashSet<>())
+                            .add(type));
+        }
         for (int i = 0; i < accessors.size(); i++) {
-            String accessor = accessors.get(i);
             Set<String> components = new TreeSet<>();
-            for (JavaClass type : production) {
-                boolean reads = type.getMethodCallsFromSelf().stream()
-                                .map(KeysTouchTest::name)
-                                .anyMatch(accessor::equals)
-                        || type.getMethodReferencesFromSelf().stream()
-                                .anyMatch(
-                                        reference -> (reference.getTargetOwner().getName() + "."
-                                                        + reference.getTarget().getName())
-                                                .equals(accessor));
-                if (reads) {
-                    components.addAll(components(type));
-                }
-            }
+            callers.getOrDefault(accessors.get(i), Set.of()).forEach(type -> components.addAll(components(type)));
             readers.put(Keys.ALL.get(i).path(), components);
         }
         addIndirect(readers);
@@ -126,7 +120,7 @@ class KeysTouchTest {
         }
     }
 
-    private static String name(JavaMethodCall call) {
+    private static String name(JavaAccess<?> call) {
         return call.getTargetOwner().getName() + "." + call.getTarget().getName();
     }
 

@@ -118,7 +118,7 @@ public enum Needs {
         return Optional.of(test + " needs " + description);
     }
 
-    private static String mode() {
+    static String mode() {
         return System.getProperty("nexusd.lab", "auto");
     }
 

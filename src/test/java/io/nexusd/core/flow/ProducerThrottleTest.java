@@ -6,13 +6,14 @@ import io.nexusd.core.flow.BoundedQueue.Offered;
 import io.nexusd.core.flow.BoundedQueue.WaitingProducer;
 import io.nexusd.core.flow.ProducerThrottle.OtherReceivers;
 import io.nexusd.model.Settings.BackpressurePolicy;
+import io.nexusd.testkit.Rounds;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class ProducerThrottleTest {
     private static final long MS = 1_000_000;
-    private static final int SEEDS = 200;
+    private static final int SEEDS = Rounds.of(200);
     private static final OtherReceivers IDLE = () -> true;
 
     @Test

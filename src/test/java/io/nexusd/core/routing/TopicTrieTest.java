@@ -2,6 +2,7 @@ package io.nexusd.core.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.testkit.Rounds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -48,7 +49,7 @@ class TopicTrieTest {
         Random random = new Random(seed);
         TopicTrie<Integer> trie = new TopicTrie<>();
         Map<Integer, Set<String>> reference = new HashMap<>();
-        for (int step = 0; step < 20_000; step++) {
+        for (int step = 0; step < Rounds.of(20_000); step++) {
             int holder = random.nextInt(20);
             Set<String> held = reference.computeIfAbsent(holder, h -> new HashSet<>());
             String filter = randomFilter(random);

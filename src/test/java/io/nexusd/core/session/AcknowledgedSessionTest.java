@@ -14,6 +14,7 @@ import io.nexusd.security.Caller;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.Meters.Dropped;
 import io.nexusd.telemetry.Meters.Redelivered;
+import io.nexusd.testkit.Rounds;
 import io.nexusd.testkit.TestSettings;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /** In any order of events, an acknowledged message is not delivered again, and no other message is lost. */
 class AcknowledgedSessionTest {
-    private static final int SEEDS = 3_000;
+    private static final int SEEDS = Rounds.of(3_000);
     private static final int STEPS = 120;
     private static final Caller CALLER = Caller.anonymous("127.0.0.1:1", true);
     private static final String SHARED = "$share/g/#";

@@ -16,6 +16,7 @@ import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.BackpressurePolicy;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.Meters;
+import io.nexusd.testkit.Rounds;
 import io.nexusd.testkit.TestSettings;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** In any order of events, a message for a subscription is delivered, dropped, missed or still queued. */
 class SessionTest {
-    private static final int SEEDS = 1_000;
+    private static final int SEEDS = Rounds.of(1_000);
     private static final int STEPS = 80;
     private static final Caller CALLER = Caller.anonymous("127.0.0.1:1", true);
 
