@@ -2,17 +2,37 @@ package io.nexusd.transport;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.EventExecutor;
+import io.vertx.core.Closeable;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /** Access to event loops. Vert.x lets no public method choose the event loop of a context. */
 public final class EventLoops {
+    private static final int KEEP_MS = 1000;
+
     private EventLoops() {}
+
+    /** Makes the closing of Vert.x wait for work that needs its event loops, for a second at most. */
+    public static void keepUntil(Vertx vertx, Future<?> work) {
+        CloseFuture closing = ((VertxInternal) vertx).closeFuture();
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        Closeable hook = waiting ->
+                done.completeOnTimeout(null, KEEP_MS, TimeUnit.MILLISECONDS).thenRun(waiting::succeed);
+        closing.add(hook);
+        work.onComplete(result -> {
+            closing.remove(hook);
+            done.complete(null);
+        });
+    }
 
     /** An executor that runs actions on the event loop of a context, in order. */
     public static Executor on(Context context) {

@@ -23,6 +23,7 @@ class VertxInternalsTest {
             Set.of("io.vertx.core.net.impl.pkcs1.PrivateKeyParser"),
             "io.nexusd.transport.EventLoops",
             Set.of(
+                    "io.vertx.core.internal.CloseFuture",
                     "io.vertx.core.internal.ContextBuilder",
                     "io.vertx.core.internal.ContextInternal",
                     "io.vertx.core.internal.VertxInternal"),

@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.IpAddress;
+import io.nexusd.transport.EventLoops;
 import io.nexusd.transport.NettyChannels;
 import io.nexusd.transport.tls.ClientKey;
 import io.nexusd.transport.tls.TlsFailures;
@@ -81,9 +82,12 @@ public final class Connector {
 
     /** Closes the client and its connections. */
     public synchronized Future<Void> close() {
-        return jdkClient == null
+        Future<Void> closed = jdkClient == null
                 ? client.close()
                 : Future.join(client.close(), jdkClient.close()).mapEmpty();
+        // Vert.x does not wait for a client that is closing already, which then logs an error.
+        EventLoops.keepUntil(vertx, closed);
+        return closed;
     }
 
     private synchronized HttpClientAgent jdkClient() {
