@@ -48,7 +48,7 @@ public final class Roaming {
         GRANTED,
         /** Another principal has a session under the id. */
         FOREIGN,
-        /** A node that may have the session has not answered in time. */
+        /** A node that may have the session has not answered in time, or this one drains. */
         UNDECIDED
     }
 

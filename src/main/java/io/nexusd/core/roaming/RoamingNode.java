@@ -183,6 +183,9 @@ public final class RoamingNode {
             outcome = held.owner().equals(title.owner()) ? Outcome.GRANTED : Outcome.FOREIGN;
         } else if (search.isForeign) {
             outcome = Outcome.FOREIGN;
+        } else if (peers.isDraining(peers.self())) {
+            // The holder keeps the session and answers like a node without one. A new one would replace it.
+            outcome = Outcome.UNDECIDED;
         } else if (holdings.isLeaving(title.key())
                 || !(search.claim.isAssigned() || ask(search, reachable, isComplete))) {
             if (search.untilNs - peers.clock().nowNs() > 0) {

@@ -61,15 +61,16 @@ final class Transfers {
     private final Listener listener;
     private final Map<NodeId, Outgoing> outgoing = new LinkedHashMap<>();
     private final Map<NodeId, List<Envelope>> incoming = new HashMap<>();
-    /** Sessions that have shared a message on the sender share it here too. */
+    /** Sessions that have shared a message on the sender share it here too. It is cleared regularly, because it does not limit their size. */
     private final Map<String, Envelope> shared = new BoundedMap<>(SHARED_MESSAGES);
 
     private long lastSerial;
-    private long receivedNs;
+    private long clearedNs;
 
     Transfers(NotePeers peers, Listener listener) {
         this.peers = peers;
         this.listener = listener;
+        clearedNs = peers.clock().nowNs();
     }
 
     void send(NodeId to, Parcel parcel) {
@@ -102,7 +103,6 @@ final class Transfers {
                 || peers.isDraining(peers.self())) {
             return Optional.empty();
         }
-        receivedNs = peers.clock().nowNs();
         Parcel content = piece.content();
         for (Envelope message : content.messages()) {
             messages.add(shared.computeIfAbsent(message.messageId(), id -> message));
@@ -142,7 +142,8 @@ final class Transfers {
             return queue.pieces.isEmpty();
         });
         failed.forEach(listener::onFailed);
-        if (nowNs - receivedNs > NotePeers.PATIENCE_NS) {
+        if (nowNs - clearedNs > NotePeers.PATIENCE_NS) {
+            clearedNs = nowNs;
             shared.clear();
         }
         return !outgoing.isEmpty();

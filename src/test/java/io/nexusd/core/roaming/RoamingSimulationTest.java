@@ -129,21 +129,12 @@ class RoamingSimulationTest {
         first.sessions.replaceAll((key, session) -> new Parcel(
                 session.title(),
                 Bytes.EMPTY,
-                IntStream.range(0, MESSAGES)
-                        .mapToObj(i -> new Envelope(
-                                key + i,
-                                "t",
-                                Bytes.wrap(new byte[1000]),
-                                "",
-                                0,
-                                "n",
-                                false,
-                                "",
-                                0,
-                                Map.of(),
-                                Envelope.NEVER))
-                        .toList()));
+                IntStream.range(0, MESSAGES).mapToObj(i -> message(key + i)).toList()));
         return mesh;
+    }
+
+    private static Envelope message(String id) {
+        return new Envelope(id, "t", Bytes.wrap(new byte[1000]), "", 0, "n", false, "", 0, Map.of(), Envelope.NEVER);
     }
 
     private static void connectSome(SimulatedMesh mesh, long forNs) {
@@ -209,5 +200,37 @@ class RoamingSimulationTest {
         mesh.run(3 * SECOND, () -> {});
         running(mesh).forEach(node -> assertThat(node.outcomes).endsWith(Roaming.Outcome.FOREIGN));
         assertThat(((Node) mesh.nodes.get(0)).sessions.get("a").messages()).hasSize(MESSAGES);
+    }
+
+    @Test
+    void shouldNotBeginASecondSessionOnANodeThatDrainsWhileItAsks() {
+        SimulatedMesh mesh = start(1);
+        Node asking = (Node) mesh.nodes.get(1);
+        asking.connect("a", "owner");
+        asking.drain();
+        mesh.run(3 * SECOND, () -> {});
+        assertThat(asking.outcomes).containsExactly(Roaming.Outcome.UNDECIDED);
+        assertThat(sessionsOf(mesh, "a"))
+                .singleElement()
+                .satisfies(session -> assertThat(session.messages()).hasSize(MESSAGES));
+    }
+
+    @Test
+    void shouldForgetTheMessagesOfEarlierMovesWhileOthersKeepArriving() {
+        SimulatedMesh mesh = start(1);
+        Node one = (Node) mesh.nodes.get(1);
+        Node other = (Node) mesh.nodes.get(2);
+        one.connect("a", "owner");
+        mesh.run(2 * SECOND, () -> {});
+        Envelope first = one.sessions.get("a").messages().get(0);
+        other.connect("a", "owner");
+        for (int i = 0; i < 8; i++) {
+            (i % 2 == 0 ? one : other).connect("b", "owner");
+            mesh.run(SECOND, () -> {});
+        }
+        other.sessions.compute("a", (key, session) -> new Parcel(session.title(), Bytes.EMPTY, List.of(message("a0"))));
+        one.connect("a", "owner");
+        mesh.run(2 * SECOND, () -> {});
+        assertThat(one.sessions.get("a").messages()).singleElement().isNotSameAs(first);
     }
 }
