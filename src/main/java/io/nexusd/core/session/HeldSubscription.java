@@ -2,6 +2,7 @@ package io.nexusd.core.session;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Interests;
+import io.nexusd.model.Envelope;
 import io.nexusd.model.Position;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.Meters;
@@ -49,9 +50,10 @@ public final class HeldSubscription {
      * Replaces the filters of a subscription without a group.
      *
      * @param retainedOf the filters whose retained messages are delivered now
+     * @param maxRetained the number of messages in the backlog from which retained ones are dropped
      * @return the clock of the mesh at the change
      */
-    public Future<Long> setFilters(List<String> filters, List<String> retainedOf) {
+    public Future<Long> setFilters(List<String> filters, List<String> retainedOf, int maxRetained) {
         session.setFilters(filters);
         return bus.request(
                         Interests.REFILTER,
@@ -59,10 +61,19 @@ public final class HeldSubscription {
                                 session.handle(), session.options().filters(), retainedOf))
                 .map(changed -> {
                     if (registry.has(session)) {
-                        session.backlog().addRetained(changed.retained());
+                        changed.retained().forEach(message -> addRetained(message, maxRetained));
                     }
                     return changed.start().floor();
                 });
+    }
+
+    private void addRetained(Envelope message, int limit) {
+        if (session.backlog().size() < limit) {
+            session.backlog().add(message, QueuedMessage.Kind.RETAINED);
+        } else {
+            meters.targets(1);
+            meters.dropped(Meters.Dropped.QUEUE_FULL, message.topic(), 1);
+        }
     }
 
     /** Ends deliveries as processed. */

@@ -27,6 +27,8 @@ final class ClientFilters {
     private final Map<String, Feed> members = new HashMap<>(2);
     /** Null until the first filter that is not shared. */
     private Feed feed;
+    /** The number of messages that came from another node. They wait in the same backlog as retained ones. */
+    private int movedMessages;
 
     ClientFilters(ClientSession session) {
         this.session = session;
@@ -42,6 +44,7 @@ final class ClientFilters {
 
     /** Continues the subscriptions that another node had. */
     void restore(List<Filter> filters, HeldSubscription.Remainder moved) {
+        movedMessages = moved.messages().size();
         for (Filter filter : filters) {
             if (filter.isShared()) {
                 shared.put(filter.text(), filter);
@@ -70,8 +73,13 @@ final class ClientFilters {
         }
         try {
             if (filter.isShared()) {
-                remove(filter.text());
-                join(filter);
+                if (before != null && (before.qos() == 0) == (filter.qos() == 0)) {
+                    // A new member would get the unacknowledged messages a second time.
+                    members.get(filter.text()).filters().put(filter);
+                } else {
+                    remove(filter.text());
+                    join(filter);
+                }
                 shared.put(filter.text(), filter);
             } else {
                 if (feed == null) {
@@ -100,13 +108,16 @@ final class ClientFilters {
         if (feed == null) {
             return Future.succeededFuture();
         }
-        return feed.subscription().setFilters(own.topics(), retainedOf).onSuccess(clock -> {
-            for (Filter filter : List.copyOf(own.all())) {
-                if (filter.since() == 0) {
-                    own.put(filter.since(clock));
-                }
-            }
-        });
+        int maxRetained = session.node().settings().retained().maxMessages() + movedMessages;
+        return feed.subscription()
+                .setFilters(own.topics(), retainedOf, maxRetained)
+                .onSuccess(clock -> {
+                    for (Filter filter : List.copyOf(own.all())) {
+                        if (filter.since() == 0) {
+                            own.put(filter.since(clock));
+                        }
+                    }
+                });
     }
 
     private void openFeed(HeldSubscription.Remainder moved) {

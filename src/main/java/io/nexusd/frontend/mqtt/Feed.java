@@ -39,6 +39,10 @@ final class Feed implements SubscriberSink {
         return subscription;
     }
 
+    FilterSet filters() {
+        return filters;
+    }
+
     boolean isShared() {
         return isShared;
     }

@@ -8,11 +8,14 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 
 /**
  * Cuts the bytes of a client into packets for Netty's decoder. It refuses a packet by its first bytes if it is too large or out of order,
- * and passes on nothing while the connection is paused.
+ * and holds packets back while the connection is paused.
  */
 final class PacketFramer extends ChannelInboundHandlerAdapter {
     /** The limit of all packets but PUBLISH. It has room for the longest password and will. */
     static final int MAX_CONTROL_BYTES = 256 * 1024;
+
+    /** So many SUBSCRIBE packets in a row pass the pause of the first, and wait for the other nodes together. */
+    private static final int MAX_SUBSCRIBES = 100;
 
     private static final int LEVEL_3_1_1 = 4;
     private static final int LEVEL_5 = 5;
@@ -59,7 +62,13 @@ final class PacketFramer extends ChannelInboundHandlerAdapter {
         isCutting = true;
         try {
             boolean isComplete = true;
-            while (isComplete && wire.isReading() && pending.isReadable()) {
+            int subscribes = 0;
+            while (isComplete && pending.isReadable() && !wire.isClosed()) {
+                boolean isSubscribe = pending.getUnsignedByte(pending.readerIndex()) >> 4 == PacketRules.SUBSCRIBE;
+                subscribes = isSubscribe ? subscribes + 1 : 0;
+                if (!wire.isReading() && (subscribes < 2 || subscribes > MAX_SUBSCRIBES)) {
+                    break;
+                }
                 isComplete = cutOne();
             }
         } catch (Violation violation) {

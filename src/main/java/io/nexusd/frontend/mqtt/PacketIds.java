@@ -1,7 +1,9 @@
 package io.nexusd.frontend.mqtt;
 
+import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.Iterator;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +48,10 @@ final class PacketIds {
     /** The oldest first. */
     private final Map<Integer, Packet> byId = new LinkedHashMap<>(2);
 
-    private final Map<String, Packet> interrupted = new LinkedHashMap<>(2);
+    private final Deque<Packet> interrupted = new ArrayDeque<>(0);
+    /** Their number for each message. A retained one is sent for every SUBSCRIBE. */
+    private final Map<String, Integer> interruptedByMessage = new HashMap<>(2);
+
     private int lastId;
 
     /** The number of exchanges that count against the Receive Maximum of the client. */
@@ -73,8 +78,9 @@ final class PacketIds {
     /** Adds an exchange that has begun on another node. */
     Packet add(Packet packet) {
         byId.put(packet.id, packet);
-        if (packet.state == State.INTERRUPTED && interrupted.putIfAbsent(packet.messageId, packet) != null) {
-            abandon(packet);
+        if (packet.state == State.INTERRUPTED) {
+            interrupted.add(packet);
+            interruptedByMessage.merge(packet.messageId, 1, Integer::sum);
         }
         return packet;
     }
@@ -84,7 +90,7 @@ final class PacketIds {
     }
 
     boolean isInterrupted(String messageId) {
-        return !interrupted.isEmpty() && interrupted.containsKey(messageId);
+        return !interrupted.isEmpty() && interruptedByMessage.containsKey(messageId);
     }
 
     /**
@@ -94,9 +100,9 @@ final class PacketIds {
      * @param release gets each of those that the client may still count as received
      */
     Packet resume(String messageId, Consumer<Packet> release) {
-        for (Iterator<Packet> all = interrupted.values().iterator(); all.hasNext(); ) {
-            Packet packet = all.next();
-            all.remove();
+        while (!interrupted.isEmpty()) {
+            Packet packet = interrupted.remove();
+            interruptedByMessage.computeIfPresent(packet.messageId, (id, count) -> count == 1 ? null : count - 1);
             if (packet.messageId.equals(messageId)) {
                 packet.state = State.SENT;
                 return packet;
@@ -113,6 +119,7 @@ final class PacketIds {
         List<Packet> packets = List.copyOf(byId.values());
         byId.clear();
         interrupted.clear();
+        interruptedByMessage.clear();
         for (Packet packet : packets) {
             boolean isLeft = packet.state == State.SENT && isShared.test(packet.feed);
             packet.feed = null;
@@ -124,7 +131,7 @@ final class PacketIds {
     }
 
     /** Gives up a message; returns whether its id stays in use until the client has confirmed its release. */
-    boolean abandon(Packet packet) {
+    private boolean abandon(Packet packet) {
         packet.state = State.RELEASED;
         if (packet.qos == 1) {
             end(packet);

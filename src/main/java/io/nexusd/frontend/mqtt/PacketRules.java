@@ -11,10 +11,10 @@ import java.util.stream.IntStream;
 final class PacketRules {
     static final int CONNECT = 1;
     static final int PUBLISH = 3;
+    static final int SUBSCRIBE = 8;
 
     private static final int PUBACK = 4;
     private static final int PUBCOMP = 7;
-    private static final int SUBSCRIBE = 8;
     private static final int UNSUBSCRIBE = 10;
     private static final int PINGREQ = 12;
     private static final int DISCONNECT = 14;

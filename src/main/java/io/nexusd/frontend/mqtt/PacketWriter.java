@@ -91,20 +91,25 @@ final class PacketWriter {
 
     /** Writes a SUBACK with the granted QoS or the reason code of each filter. */
     void subAck(int packetId, List<Integer> codes, String text) {
-        wire.answer(new MqttSubAckMessage(
-                header(MqttMessageType.SUBACK, 0),
-                new MqttMessageIdAndPropertiesVariableHeader(packetId, problem(text, codes.size())),
-                new MqttSubAckPayload(codes.stream()
-                        .map(code -> wire.isV5() ? code : Math.min(code, Reason.UNSPECIFIED.code))
-                        .toList())));
+        wire.answer(
+                new MqttSubAckMessage(
+                        header(MqttMessageType.SUBACK, 0),
+                        new MqttMessageIdAndPropertiesVariableHeader(packetId, problem(text, codes.size())),
+                        new MqttSubAckPayload(codes.stream()
+                                .map(code -> wire.isV5() ? code : Math.min(code, Reason.UNSPECIFIED.code))
+                                .toList())),
+                codes.size());
     }
 
     void unsubAck(int packetId, List<Reason> reasons) {
-        wire.answer(new MqttUnsubAckMessage(
-                header(MqttMessageType.UNSUBACK, 0),
-                new MqttMessageIdAndPropertiesVariableHeader(packetId, MqttProperties.NO_PROPERTIES),
-                new MqttUnsubAckPayload(
-                        reasons.stream().map(reason -> (short) reason.code).toList())));
+        wire.answer(
+                new MqttUnsubAckMessage(
+                        header(MqttMessageType.UNSUBACK, 0),
+                        new MqttMessageIdAndPropertiesVariableHeader(packetId, MqttProperties.NO_PROPERTIES),
+                        new MqttUnsubAckPayload(reasons.stream()
+                                .map(reason -> (short) reason.code)
+                                .toList())),
+                reasons.size());
     }
 
     /**

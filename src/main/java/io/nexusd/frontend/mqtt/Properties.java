@@ -64,8 +64,14 @@ final class Properties {
         return value < 1 << 7 ? 1 : value < 1 << 14 ? 2 : value < 1 << 21 ? 3 : 4;
     }
 
-    /** Whether MQTT can carry a text. */
+    /** Whether MQTT can carry a text. A client may disconnect for a control character or a noncharacter, and libmosquitto does. */
     static boolean isValid(String text) {
-        return bytes(text) - Short.BYTES <= MAX_VALUE_BYTES && text.indexOf(0) < 0;
+        return bytes(text) - Short.BYTES <= MAX_VALUE_BYTES && text.codePoints().noneMatch(Properties::isDisallowed);
+    }
+
+    private static boolean isDisallowed(int character) {
+        return Character.isISOControl(character)
+                || (character >= 0xFDD0 && character <= 0xFDEF)
+                || (character & 0xFFFE) == 0xFFFE;
     }
 }

@@ -19,7 +19,7 @@ final class Subscribes {
     private final Connection connection;
     private final ClientSession session;
     private final MqttNode node;
-    private boolean isPending;
+    private int pending;
 
     Subscribes(Connection connection, ClientSession session) {
         this.connection = connection;
@@ -29,7 +29,7 @@ final class Subscribes {
 
     /** Whether a SUBACK is due, which messages must not precede. */
     boolean isPending() {
-        return isPending;
+        return pending > 0;
     }
 
     /** Answers when the other nodes know the filters, so that the client gets what is published anywhere after its SUBACK. */
@@ -40,7 +40,7 @@ final class Subscribes {
         if (wanted.stream().anyMatch(one -> one.option().isNoLocal() && SharedFilter.isShared(one.topicFilter()))) {
             throw new Violation(Reason.PROTOCOL_ERROR, "a shared subscription must not have the option No Local");
         }
-        isPending = true;
+        pending++;
         connection.wire().pause(Wire.Pause.REQUEST);
         List<Integer> codes = new ArrayList<>();
         List<String> retainedOf = new ArrayList<>();
@@ -65,9 +65,10 @@ final class Subscribes {
                         node.bus().request(Membership.AWAIT_INTEREST, new Membership.AwaitInterest(AWAIT_INTEREST_MS)))
                 .onFailure(e -> connection.fail(Reason.BUSY, "the node is starting or stopping; connect again"))
                 .onSuccess(informed -> {
-                    isPending = false;
                     connection.writer().subAck(packetId, codes, problem);
-                    connection.proceed();
+                    if (--pending == 0) {
+                        connection.proceed();
+                    }
                 });
     }
 

@@ -9,6 +9,7 @@ import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
@@ -80,7 +81,7 @@ final class WebSocketTunnel extends ChannelDuplexHandler {
             } else if (message instanceof PingWebSocketFrame ping) {
                 wire.answer(new PongWebSocketFrame(ping.content().copy()));
             } else if (message instanceof CloseWebSocketFrame) {
-                wire.close(null);
+                wire.onEndOfInput();
             } else if (!(message instanceof PongWebSocketFrame)) {
                 throw new Violation(Reason.MALFORMED, "a WebSocket message is text; MQTT needs binary ones");
             }
@@ -92,7 +93,10 @@ final class WebSocketTunnel extends ChannelDuplexHandler {
     private void onRequest(ChannelHandlerContext ctx, FullHttpRequest request) {
         String origin = request.headers().get(HttpHeaderNames.ORIGIN);
         List<String> allowed = wire.node().settings().app().http().corsOrigins();
-        if (origin != null && !allowed.contains("*") && !allowed.contains(origin) && !isOwn(origin)) {
+        if (origin != null
+                && !allowed.contains("*")
+                && !allowed.contains(origin)
+                && !isOwn(origin, request.headers())) {
             refuse(
                     HttpResponseStatus.FORBIDDEN,
                     "web pages of " + SafeText.excerpt(origin)
@@ -110,11 +114,15 @@ final class WebSocketTunnel extends ChannelDuplexHandler {
         }
     }
 
-    /** Some libraries send the address that they dial as their origin. No page has that origin, because this port serves none. */
-    private boolean isOwn(String origin) {
+    /**
+     * Some libraries send what they dial as their origin. No page has the address of this port as its origin. One whose name was pointed at
+     * this host may have the name, but browsers always send a User-Agent.
+     */
+    private boolean isOwn(String origin, HttpHeaders headers) {
         InetSocketAddress local = (InetSocketAddress) wire.channel().localAddress();
         String authority = origin.substring(origin.lastIndexOf('/') + 1);
-        return authority.equals(local.getAddress().getHostAddress() + ":" + local.getPort())
+        return (authority.equals(headers.get(HttpHeaderNames.HOST)) && !headers.contains(HttpHeaderNames.USER_AGENT))
+                || authority.equals(local.getAddress().getHostAddress() + ":" + local.getPort())
                 || (local.getAddress().isLoopbackAddress() && authority.equals("localhost:" + local.getPort()));
     }
 

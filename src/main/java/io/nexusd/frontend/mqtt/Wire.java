@@ -42,6 +42,7 @@ final class Wire extends ChannelInboundHandlerAdapter {
     private long heldBytes;
     private int unreadAnswers;
     private boolean hasBytes;
+    private boolean hasAllBytes;
     private boolean isV5;
     private boolean isClosed;
 
@@ -123,6 +124,17 @@ final class Wire extends ChannelInboundHandlerAdapter {
             framer.cut();
             hold(Math.min(heldBytes, framer.pendingBytes()));
             channel.pipeline().fireChannelReadComplete();
+            if (hasAllBytes) {
+                onEndOfInput();
+            }
+        }
+    }
+
+    /** The client has ended its WebSocket. The connection ends after the packets that still wait. */
+    void onEndOfInput() {
+        hasAllBytes = true;
+        if (isReading() || framer.pendingBytes() == 0) {
+            close(null);
         }
     }
 
@@ -154,12 +166,18 @@ final class Wire extends ChannelInboundHandlerAdapter {
 
     /** Writes a packet that the client has caused, without a flush. */
     void answer(Object packet) {
+        answer(packet, 1);
+    }
+
+    /** As {@link #answer(Object)}, for a packet with an answer for each of several filters. */
+    void answer(Object packet, int answers) {
         if (isClosed) {
             ReferenceCountUtil.release(packet);
             return;
         }
         write(packet);
-        if (!channel.isWritable() && ++unreadAnswers > MAX_UNREAD_ANSWERS) {
+        unreadAnswers += channel.isWritable() ? 0 : answers;
+        if (unreadAnswers > MAX_UNREAD_ANSWERS) {
             pause(Pause.UNREAD_ANSWERS);
         }
     }

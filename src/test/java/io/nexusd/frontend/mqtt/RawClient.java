@@ -67,6 +67,15 @@ final class RawClient implements AutoCloseable {
         return HEX.toHexDigits((byte) header) + HEX.formatHex(in.readNBytes(length));
     }
 
+    /** The status line and the headers of the answer to a request for a WebSocket. */
+    String readHttpHead() throws IOException {
+        StringBuilder head = new StringBuilder();
+        while (head.indexOf("\r\n\r\n") < 0) {
+            head.append((char) in.readUnsignedByte());
+        }
+        return head.toString();
+    }
+
     @Override
     public void close() throws IOException {
         socket.close();
