@@ -48,7 +48,7 @@
         </sort>
       </concat>
     </loadresource>
-    <echo if:set="left.out">Tests that were left out, because this machine lacks what they need:
+    <echo if:set="left.out">Tests that were left out, with what they need:
 ${left.out}To run all of them, as root on Debian 12: .ci/run. It installs what they need, except for a Kubernetes cluster.</echo>
   </target>
 

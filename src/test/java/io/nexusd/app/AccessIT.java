@@ -17,6 +17,7 @@ import io.nexusd.security.TokenFile;
 import io.nexusd.testkit.AllMethods;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LiveFile;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestCertificates;
 import io.nexusd.testkit.TestDaemon;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A daemon with TLS, tokens and access rules, used by clients with and without credentials. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class AccessIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String OPERATOR = "nxd_operator";

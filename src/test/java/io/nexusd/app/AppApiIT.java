@@ -25,6 +25,7 @@ import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.proto.sidecar.UnsubscribeResponse;
 import io.nexusd.testkit.LedgerCheck;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.grpc.health.v1.HealthCheckRequest;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The application API of one daemon, called through grpc-java. */
 @Tag("load")
 @ExtendWith(ShowLogs.class)
+@LongRun
 class AppApiIT {
     private static TestDaemon daemon;
     private static ForeignClient client;

@@ -12,6 +12,7 @@ import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.proto.sidecar.SubscriptionInfo;
 import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A subscription that waits for the other nodes misses nothing that is published on them after its first event. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class AwaitInterestIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int SUBSCRIBERS = 4;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.client.ForeignClient;
 import io.nexusd.client.ForeignSubscription;
 import io.nexusd.testkit.CliRun;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.io.BufferedReader;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands whose standard output cannot be written: a closed pipe and a full device. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class CliOutputIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static TestDaemon daemon;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The command line client in a terminal, started by its script. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class CliTerminalIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String SCRIPT =

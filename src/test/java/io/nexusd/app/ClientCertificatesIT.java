@@ -17,6 +17,7 @@ import io.nexusd.security.CertificateNames;
 import io.nexusd.security.Pem;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LiveFile;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestCertificates;
 import io.nexusd.testkit.TestDaemon;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Applications that are identified by their certificates, and a daemon whose own certificate changes. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class ClientCertificatesIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Duration DAY = Duration.ofDays(1);

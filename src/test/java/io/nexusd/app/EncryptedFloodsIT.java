@@ -9,6 +9,7 @@ import io.nexusd.client.RawHttp2;
 import io.nexusd.security.TokenFile;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LiveFile;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestCertificates;
 import io.nexusd.testkit.TestDaemon;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Floods of HTTP/2 frames over TLS, and calls without a credential, beside an application with one. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class EncryptedFloodsIT {
     private static final String TOKEN = "nxd_application";
     private static final String CHECK = "/grpc.health.v1.Health/Check";

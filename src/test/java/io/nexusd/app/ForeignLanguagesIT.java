@@ -10,6 +10,7 @@ import io.nexusd.proto.sidecar.Sidecar;
 import io.nexusd.security.TokenFile;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LiveFile;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Needs;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestCertificates;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * with npm.
  */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class ForeignLanguagesIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int COUNT = 20;

@@ -9,6 +9,7 @@ import io.nexusd.client.RawHttp2;
 import io.nexusd.client.RawHttp2.Frame;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * members.
  */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class KeepaliveIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int PINGS = 20;

@@ -20,6 +20,7 @@ import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Every accepted message can be received by clients with gRPC's default limit of 4 MiB, by every method. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class LargestMessageIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static TestDaemon near;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.nexusd.testkit.CliRun;
 import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShellCommand;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Start, output and exit codes of the process. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class LaunchIT {
     private static final Duration LIMIT = Duration.ofSeconds(120);
     private static final long DEFAULT_RUN_RESIDENT_KB = 150 * 1024;

@@ -12,6 +12,7 @@ import io.grpc.stub.ClientCalls;
 import io.nexusd.client.ForeignSubscription;
 import io.nexusd.proto.admin.LogLevelRequest;
 import io.nexusd.proto.admin.LogLevelResponse;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShellCommand;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A daemon whose log is a pipe that is not read. */
 @EnabledOnOs(OS.LINUX)
 @ExtendWith(ShowLogs.class)
+@LongRun
 class LogPipeIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int CALLS_BETWEEN_LOOKS = 1000;

@@ -17,6 +17,7 @@ import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.testkit.CpuTicks;
 import io.nexusd.testkit.LedgerCheck;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.time.Duration;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Applications with separate connections, which are served on different event loops. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class ManyConnectionsIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String EVENT_LOOP = "vert.x-eventloo";

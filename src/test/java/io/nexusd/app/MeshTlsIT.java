@@ -7,6 +7,7 @@ import io.nexusd.security.CertificateNames;
 import io.nexusd.security.Pem;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LiveFile;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestCertificates;
 import io.nexusd.testkit.TestDaemon;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A mesh that changes to TLS, to new certificates and back while messages flow between its nodes. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class MeshTlsIT {
     private static final int NODES = 5;
     private static final Duration LIMIT = Duration.ofSeconds(120);

@@ -33,6 +33,7 @@ import io.nexusd.proto.sidecar.PublishBatchResponse;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.grpc.health.v1.HealthCheckRequest;
@@ -52,6 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Large metadata and compressed messages, through grpc-java. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class MetadataAndCompressionIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int KIB = 1024;

@@ -39,6 +39,7 @@ import io.nexusd.testkit.CliRun;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LedgerCheck;
 import io.nexusd.testkit.LiveFile;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestCertificates;
 import io.nexusd.testkit.TestDaemon;
@@ -64,6 +65,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Callers with rights on a few topics, who try to reach others in every way that the services offer. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class NarrowRightsIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int WAITING = 1000;

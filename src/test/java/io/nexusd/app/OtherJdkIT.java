@@ -3,6 +3,7 @@ package io.nexusd.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Needs;
 import io.nexusd.testkit.OtherJdks;
 import io.nexusd.testkit.ShowLogs;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The jar and the start scripts on other versions of the JDK, without warnings from the JVM. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class OtherJdkIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -14,6 +14,7 @@ import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LedgerCheck;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Publishers that await responses run at the pace of their receivers. The queues are small, so that they fill in a short test. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class PacingIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int MESSAGES = 2_000;

@@ -14,6 +14,7 @@ import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.testkit.Debugger;
 import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.grpc.health.v1.HealthCheckRequest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Liveness and readiness of a node in each of its states, over HTTP and gRPC. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class ProbesIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -13,6 +13,7 @@ import io.nexusd.client.ForeignClient;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.InvalidEdits;
 import io.nexusd.testkit.LiveFile;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.nexusd.testkit.Traffic;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Changes of the configuration of a running daemon. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class ReloadIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int INVALID_EDITS = 200;

@@ -16,6 +16,7 @@ import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.io.ByteArrayOutputStream;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests that would exceed a small heap are rejected while another application is served. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class RequestMemoryIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int MIB = 1024 * 1024;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.jdi.ThreadReference;
 import io.nexusd.testkit.Debugger;
 import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.NotifySocket;
 import io.nexusd.testkit.ShellCommand;
 import io.nexusd.testkit.ShowLogs;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The notifications of a daemon to its service manager. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class SystemdNotifyIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Pattern RELOADING = Pattern.compile("RELOADING=1\nMONOTONIC_USEC=\\d+\nSTATUS=.*");

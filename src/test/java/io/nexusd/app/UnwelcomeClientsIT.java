@@ -14,6 +14,7 @@ import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.nexusd.transport.grpc.GrpcFrames;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stalled connections and floods of HTTP/2 frames on each port, beside a well-behaved application. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class UnwelcomeClientsIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final double HEAP_LIMIT = 100e6;

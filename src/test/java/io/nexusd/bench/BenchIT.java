@@ -2,6 +2,7 @@ package io.nexusd.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.core.json.JsonObject;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The command {@code bench} against a daemon, in separate processes. */
 @Tag("load")
 @ExtendWith(ShowLogs.class)
+@LongRun
 class BenchIT {
     private static final Duration LIMIT = Duration.ofSeconds(120);
     private static final int QUEUE_LIMIT = 10;

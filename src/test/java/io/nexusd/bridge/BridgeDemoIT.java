@@ -2,6 +2,7 @@ package io.nexusd.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Needs;
 import io.nexusd.testkit.TestBridge;
 import io.nexusd.testkit.TestDaemon;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command {@code nexusd-bridge demo}. */
+@LongRun
 class BridgeDemoIT {
     private static final Duration PATIENCE = Duration.ofMinutes(8);
 

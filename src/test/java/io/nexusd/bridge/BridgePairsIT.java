@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.NatsServer;
 import io.nexusd.testkit.TestBridge;
 import io.nexusd.testkit.TestDaemon;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two bridges that share an engine. */
+@LongRun
 class BridgePairsIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int MESSAGES = 2000;

@@ -8,6 +8,7 @@ import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.testkit.KafkaBroker;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Needs;
 import io.nexusd.testkit.ShellCommand;
 import io.nexusd.testkit.TestBridge;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A bridge between a daemon and a Kafka broker, each a process of its own. */
+@LongRun
 class KafkaBridgeIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int MESSAGES = 3000;

@@ -12,6 +12,7 @@ import io.nats.client.impl.Headers;
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.client.ReceivedMessage;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.NatsServer;
 import io.nexusd.testkit.TestBridge;
 import io.nexusd.testkit.TestDaemon;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A bridge between a daemon and a NATS server, each a process of its own. */
+@LongRun
 class NatsBridgeIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int MESSAGES = 3000;

@@ -17,6 +17,7 @@ import io.nexusd.client.Subscription;
 import io.nexusd.junit.daemon.EmbeddedNode;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.KafkaBroker;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.NatsServer;
 import io.nexusd.testkit.TestCertificates;
 import java.io.IOException;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A bridge that keeps the retained messages of a mesh of two nodes in an engine. Bridge and nodes run in this process. */
+@LongRun
 class RetainedBridgeIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String ROUTES = """

@@ -7,6 +7,7 @@ import io.nexusd.certs.CertificateAuthority;
 import io.nexusd.certs.PemPair;
 import io.nexusd.testkit.Baseline;
 import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Needs;
 import io.nexusd.testkit.Program;
 import io.nexusd.testkit.ShowLogs;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The published Java artifacts, in projects that know nothing else of NexusD. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class ClientArtifactIT {
     private static final Path CLIENT_POM = Path.of("clients", "java", "pom.xml");
     private static final Path EXAMPLE = Path.of("src", "test", "resources", "client-example");

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.nexusd.client.NexusdException.Reason;
 import io.nexusd.client.SubscriptionEvent.Gap;
 import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TcpProxy;
 import io.nexusd.testkit.TestDaemon;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The account of the Java client while connections are cut and daemons are stopped, killed or halted: every message has one result. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class ClientFailuresIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int CUTS = 5;

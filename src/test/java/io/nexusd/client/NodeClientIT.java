@@ -2,6 +2,7 @@ package io.nexusd.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Needs;
 import io.nexusd.testkit.NodeProject;
 import io.nexusd.testkit.TestDaemon;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * The client for Node.js in {@code clients/js}: its own tests, run with the built package and daemons of this build. Needs Node.js with
  * npm. Works on a copy, so that nothing is installed among the sources.
  */
+@LongRun
 class NodeClientIT {
     private static final Path SOURCES = Path.of("clients", "js");
     private static final List<String> GENERATED = List.of("sidecar.js", "sidecar.d.ts");

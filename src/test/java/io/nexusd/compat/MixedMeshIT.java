@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.nexusd.compat.ReleasedApplication.Library;
 import io.nexusd.testkit.Baseline;
 import io.nexusd.testkit.LiveFile;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.Program;
 import io.nexusd.testkit.ShowLogs;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Programs of the last release on a mesh of one released and one current node, in both directions. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class MixedMeshIT {
     private static final int RELEASED = 0;
     private static final int CURRENT = 1;

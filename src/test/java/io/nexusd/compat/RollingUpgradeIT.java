@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.compat.ReleasedApplication.Library;
 import io.nexusd.testkit.Baseline;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Program;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Replaces three released nodes in turn, and takes one back, while the released application of each node keeps running. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class RollingUpgradeIT {
     @Test
     void shouldServeTheApplicationsAtEveryStep() {

@@ -10,6 +10,7 @@ import io.nexusd.client.ForeignClient;
 import io.nexusd.config.keys.Keys;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LiveFile;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.nexusd.testkit.Traffic;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Changes every key of a running daemon while applications publish and subscribe there and at a peer. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class EveryKeyReloadIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.security.TokenFile;
 import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.Needs;
 import io.nexusd.testkit.NodeProject;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The web console in {@code src/main/console}: its own tests, and every screen in Chromium with a mesh of three daemons. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class ConsoleIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 

@@ -7,6 +7,7 @@ import io.nexusd.client.ForeignSubscription;
 import io.nexusd.lab.Flood;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.testkit.LedgerCheck;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShowLogs;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Tag("load")
 @ExtendWith(ShowLogs.class)
+@LongRun
 class PodLimitsLabIT {
     private static final int PER_SECOND = 10_000;
     private static final int SECONDS = Integer.getInteger("nexusd.pod-load-seconds", 5);

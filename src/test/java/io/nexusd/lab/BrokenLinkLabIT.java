@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nexusd.client.ForeignSubscription;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Links that stall or break while the queue can hold all messages: nothing is lost or repeated, and the order is kept. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class BrokenLinkLabIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final Duration RECOVERED = Duration.ofSeconds(60);

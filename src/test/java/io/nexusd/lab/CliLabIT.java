@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.nexusd.lab.Host.Options;
 import io.nexusd.testkit.CliRun;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The command line client on a network with daemons that do not accept all of its calls. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class CliLabIT {
     private static final Duration SOON = Duration.ofSeconds(60);
 

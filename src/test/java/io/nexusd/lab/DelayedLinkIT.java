@@ -7,6 +7,7 @@ import io.nexusd.client.ForeignSubscription;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LedgerCheck;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A link with a delay of 50 ms in each direction that stalls in the middle of 100,000 messages. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class DelayedLinkIT {
     private static final int MESSAGES = 100_000;
     private static final int PER_SECOND = 20_000;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nexusd.client.ForeignSubscription;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** DNS names that appear, change and disappear, like those of pods. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class DnsLabIT {
     private static final Duration SOON = Duration.ofSeconds(60);
 

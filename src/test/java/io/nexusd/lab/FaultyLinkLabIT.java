@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.nexusd.client.ForeignSubscription;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.testkit.LedgerCheck;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Tag("load")
 @ExtendWith(ShowLogs.class)
+@LongRun
 class FaultyLinkLabIT {
     private static final int ROUNDS = Integer.getInteger("nexusd.rounds", 1);
     private static final int MESSAGES = 100_000;

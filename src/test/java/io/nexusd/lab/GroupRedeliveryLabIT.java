@@ -13,6 +13,7 @@ import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.testkit.LedgerCheck;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * receives each message once. Subscriptions without a group receive each message once, numbered without gaps.
  */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class GroupRedeliveryLabIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String TOPIC = "jobs/mixed";

@@ -8,6 +8,7 @@ import io.nexusd.client.ForeignSubscription;
 import io.nexusd.security.TokenFile;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LiveFile;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestCertificates;
 import io.nexusd.testkit.TestDaemon;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A network that records traffic, responds in place of a node, and sends arbitrary data. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class HostileNetworkIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String TOKEN = "nxd_confidential-token";

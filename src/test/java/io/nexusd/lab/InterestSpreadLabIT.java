@@ -1,6 +1,7 @@
 package io.nexusd.lab;
 
 import io.nexusd.client.ForeignSubscription;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * {@code scripts/nexusd-measure --only interest} measures the time.
  */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class InterestSpreadLabIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String HEARTBEAT_MS = "600000";

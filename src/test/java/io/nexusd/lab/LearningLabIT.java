@@ -3,6 +3,7 @@ package io.nexusd.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Nodes that know few others at the start and learn of the rest. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class LearningLabIT {
     private static final Duration SOON = Duration.ofSeconds(60);
 

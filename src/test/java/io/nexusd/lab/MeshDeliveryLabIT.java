@@ -12,6 +12,7 @@ import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.testkit.LedgerCheck;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Retained messages, groups and the failure of nodes in a mesh. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class MeshDeliveryLabIT {
     private static final int OUTBOUND_QUEUE_LIMIT = 10_000;
     private static final Duration SOON = Duration.ofSeconds(60);

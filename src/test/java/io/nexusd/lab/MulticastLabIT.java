@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nexusd.proto.discovery.Beacon;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShellCommand;
 import io.nexusd.testkit.ShowLogs;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Discovery on a LAN without any configuration. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class MulticastLabIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String HEARD = "nexusd_discovery_beacons_received_total";

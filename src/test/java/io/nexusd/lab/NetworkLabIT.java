@@ -3,11 +3,13 @@ package io.nexusd.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShellCommand;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests the lab itself, on which the other tests rely. */
+@LongRun
 class NetworkLabIT {
     private static boolean reaches(Host from, Host to) {
         return ShellCommand.attempt(

@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.nexusd.client.ForeignClient;
 import io.nexusd.security.TokenFile;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What applies to applications on other hosts and not to those on the host of the daemon. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class OtherHostsLabIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int MOST_PER_ADDRESS = 5;

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.nexusd.client.ForeignSubscription;
 import io.nexusd.proto.sidecar.PeerInfo;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A mesh that is partitioned, changes on both sides, and merges again. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class PartitionLabIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final Duration AFTER_HEALING = Duration.ofSeconds(60);

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.nexusd.client.ForeignSubscription;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Nodes that leave, with and without notice, and return. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class RestartLabIT {
     private static final Duration SOON = Duration.ofSeconds(60);
 

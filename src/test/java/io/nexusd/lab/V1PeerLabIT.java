@@ -10,6 +10,7 @@ import io.nexusd.proto.mesh.Ack;
 import io.nexusd.proto.mesh.MessageEnvelope;
 import io.nexusd.proto.mesh.NodeState;
 import io.nexusd.proto.sidecar.PeerInfo;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node of protocol version 1, which has beacons and three RPCs, in a mesh with a daemon. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class V1PeerLabIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int COUNT = 200;

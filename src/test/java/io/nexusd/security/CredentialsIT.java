@@ -12,6 +12,7 @@ import io.nexusd.testkit.AllMethods;
 import io.nexusd.testkit.CliRun;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LiveFile;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestCertificates;
 import io.nexusd.testkit.TestDaemon;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A daemon that identifies callers by JSON Web Tokens, by their user, and nodes by their certificates. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class CredentialsIT {
     @TempDir
     static Path dir;

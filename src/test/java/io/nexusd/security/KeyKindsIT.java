@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.testkit.CliRun;
 import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.Needs;
 import io.nexusd.testkit.Openssl;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes and clients with keys of several kinds from one authority. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class KeyKindsIT {
     private static Openssl files;
 

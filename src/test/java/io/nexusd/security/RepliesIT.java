@@ -9,6 +9,7 @@ import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscribe;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.testkit.CliRun;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests under the recommended access rules, with a responder that may do more than the requester. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class RepliesIT {
     private static TestDaemon daemon;
     private static NexusdClient service;

@@ -10,6 +10,7 @@ import io.nexusd.client.ForeignSubscription;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LiveFile;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Openssl;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Access is taken away from open and new calls, whatever else is wrong with the configuration. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class RevocationIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String RULES = "rules: [{who: ['*'], allow: [subscribe, admin], topics: [a]}]";

@@ -9,12 +9,15 @@ import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** A test class that takes a minute or more. It runs with {@code -Dnexusd.lab=required} and is otherwise left out and listed. */
+/**
+ * A test class that is too slow for every build. It runs with {@code -Dnexusd.lab=required} or when {@code -Dit.test} selects it, and is
+ * otherwise left out and listed.
+ */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(LongRun.Condition.class)
 public @interface LongRun {
-    /** Skips the class unless all tests are required. */
+    /** Skips the class unless it is asked for. */
     public final class Condition implements ExecutionCondition {
         @Override
         public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {

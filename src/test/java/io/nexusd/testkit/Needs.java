@@ -70,7 +70,9 @@ public enum Needs {
     KUBERNETES(
             "a Kubernetes cluster that is named to them, see docs/kubernetes.md",
             () -> !System.getProperty("nexusd.kube.context", "").isBlank()),
-    TIME("minutes", () -> "required".equals(mode()));
+    TIME(
+            "time: -Dnexusd.lab=required, or its name in -Dit.test",
+            () -> "required".equals(mode()) || System.getProperty("it.test") != null);
 
     private static final Path LEFT_OUT = Path.of("target", "left-out");
 

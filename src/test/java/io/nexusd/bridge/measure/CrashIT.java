@@ -3,6 +3,7 @@ package io.nexusd.bridge.measure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bridge.measure.CrashRun.Victim;
+import io.nexusd.testkit.LongRun;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A short run of {@code scripts/nexusd-bridge-measure crash}. */
+@LongRun
 class CrashIT {
     private static final int MESSAGES_PER_ROUND = 1500;
 

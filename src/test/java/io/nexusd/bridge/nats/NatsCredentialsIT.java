@@ -11,6 +11,7 @@ import io.nexusd.bridge.engine.Sink;
 import io.nexusd.bridge.engine.Source;
 import io.nexusd.bridge.mapping.Routes;
 import io.nexusd.bridge.model.BridgeSettings.EngineSettings;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.NatsServer;
 import io.nexusd.testkit.Openssl;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A server that refuses the bridge, or that the bridge has to refuse, is reported with the true reason. */
+@LongRun
 class NatsCredentialsIT {
     @TempDir
     static Path directory;

@@ -3,6 +3,7 @@ package io.nexusd.frontend.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Needs;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TcpProxy;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** An EventSource, as browsers have it, keeps its place in the stream over a broken connection and a restarted daemon. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class EventSourceIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Path WORK = Path.of("target", "event-source").toAbsolutePath();

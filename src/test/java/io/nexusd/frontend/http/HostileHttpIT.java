@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nexusd.client.ForeignSubscription;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.io.BufferedReader;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that break the rules of HTTP, or do not read. They are refused with a reason and closed, and gRPC calls on the port go on. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class HostileHttpIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Needs;
 import io.nexusd.testkit.TestBridge;
 import io.nexusd.testkit.TestDaemon;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A daemon and a bridge behind nginx, with the configuration of docs/http.md. */
+@LongRun
 class ProxyIT {
     private final int port = FreePort.tcp();
 
