@@ -177,6 +177,10 @@ final class Publishes {
                     if (result.succeeded()) {
                         answer(sent, result.result());
                     } else {
+                        // The client repeats these packets, which must not count as duplicates.
+                        sent.answers.stream()
+                                .filter(answer -> answer.qos() == 2 && answer.index() >= 0)
+                                .forEach(answer -> session.unreleased().remove(answer.packetId()));
                         connection.fail(Reason.BUSY, "the node is starting or stopping; connect again");
                     }
                 });
