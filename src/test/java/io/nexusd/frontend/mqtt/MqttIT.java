@@ -12,7 +12,6 @@ import io.nexusd.client.NexusdClient;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscribe;
 import io.nexusd.testkit.CliRun;
-import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.LoopbackMesh;
 import io.nexusd.testkit.ShowLogs;
 import java.io.IOException;
@@ -35,7 +34,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** HiveMQ's client and the other protocols, with publisher and subscriber on different nodes. */
-@LongRun
 @ExtendWith(ShowLogs.class)
 class MqttIT {
     private static MqttMesh mesh;

@@ -3,6 +3,7 @@ package io.nexusd.frontend.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Clients that break the protocol, never connect or never read. Each ends alone, with its reason. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class MqttViolationsIT {
     private static final int PORT = FreePort.tcp();
 
