@@ -1,6 +1,7 @@
 package nexusd
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
 	"math"
@@ -117,6 +118,11 @@ func (codec) Marshal(value any) (mem.BufferSlice, error) {
 }
 
 func (codec) Unmarshal(data mem.BufferSlice, value any) error {
-	*value.(*encoded) = data.Materialize()
+	// Unlike Materialize, Join does not clear the memory before it copies.
+	parts := make([][]byte, len(data))
+	for i, part := range data {
+		parts[i] = part.ReadOnlyData()
+	}
+	*value.(*encoded) = bytes.Join(parts, nil)
 	return nil
 }
