@@ -38,7 +38,7 @@ public final class MqttRace {
         Path config = Files.writeString(
                 TestDaemon.logDirectory().resolve("mosquitto.conf"),
                 "listener " + otherPort
-                        + " 127.0.0.1\nallow_anonymous true\nmax_queued_messages 100000\nmax_inflight_messages 1024\nset_tcp_nodelay true\n");
+                        + " 127.0.0.1\nallow_anonymous true\nmax_queued_messages 100000\nmax_inflight_messages 1024\n");
         try (TestDaemon own = TestDaemon.onLoopback("mqtt-race")
                         .command(List.of(
                                 Path.of("bin/nexusd").toAbsolutePath().toString(),
