@@ -5,9 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.nexusd.client.ForeignSubscription;
 import io.nexusd.lab.Lab.Families;
+import io.nexusd.testkit.Baseline;
 import io.nexusd.testkit.CliRun;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
+import io.nexusd.testkit.Program;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.time.Duration;
@@ -100,15 +102,28 @@ class Ipv6LabIT {
     void shouldDialALinkLocalAddressWithItsZone() {
         try (Lab lab = Lab.withHosts(2, Families.IPV6)) {
             Host first = lab.host(0);
-            String linkLocal = lab.host(1)
-                    .run("ip", "-6", "-o", "addr", "show", "dev", "mesh", "scope", "link")
-                    .replaceFirst("(?s).*inet6 (fe80[0-9a-f:]+)/.*", "$1");
-            TestDaemon one =
-                    first.start("--peers", "[" + linkLocal + "%mesh]:5671").awaitReady();
+            TestDaemon one = first.start("--peers", "[" + linkLocal(lab.host(1)) + "]:5671")
+                    .awaitReady();
             TestDaemon other = lab.host(1).start("--multicast", "false").awaitReady();
             MeshState.awaitFull(SOON, List.of(one, other));
             MeshState.assertMessagesCross(List.of(one, other));
         }
+    }
+
+    @Test
+    void shouldServeTheReleasedClientOnALinkLocalAddress() {
+        String jar = Baseline.file("nexusd.jar").toString();
+        try (Lab lab = Lab.withHosts(2, Families.IPV6)) {
+            lab.host(1).start("--multicast", "false").awaitReady();
+            List<String> ping =
+                    Program.java("-jar", jar, "cli", "--timeout", "60000", "-h", linkLocal(lab.host(1)), "PING");
+            assertThat(lab.host(0).run(ping.toArray(String[]::new))).contains("ready");
+        }
+    }
+
+    private static String linkLocal(Host host) {
+        return host.run("ip", "-6", "-o", "addr", "show", "dev", "mesh", "scope", "link")
+                .replaceFirst("(?s).*inet6 (fe80[0-9a-f:]+)/.*", "$1%mesh");
     }
 
     @Test

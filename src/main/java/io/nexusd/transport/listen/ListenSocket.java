@@ -2,6 +2,7 @@ package io.nexusd.transport.listen;
 
 import io.nexusd.bus.Lifecycle.ListenerRole;
 import io.nexusd.transport.EventLoops;
+import io.nexusd.transport.http2.ZonedAuthorities;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -119,7 +120,10 @@ final class ListenSocket implements BoundSocket {
         Promise<HttpServer> listening = Promise.promise();
         loop.context().runOnContext(v -> {
             HttpServer server = HttpServers.create(service.vertx(), service.listener(), loop.requests());
-            server.connectionHandler(connection -> service.connections().onConnection(connection, loop, this));
+            server.connectionHandler(connection -> {
+                ZonedAuthorities.accept(connection);
+                service.connections().onConnection(connection, loop, this);
+            });
             server.listen(port, host).onComplete(result -> home.execute(() -> listening.handle(result)));
         });
         return listening.future();
