@@ -4,7 +4,6 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Lifecycle.Flush;
 import io.nexusd.bus.Lifecycle.Flushed;
-import io.nexusd.bus.Query;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.concurrent.TimeUnit;
@@ -44,21 +43,21 @@ final class DrainPlan {
 
     /** Runs all steps; never fails. */
     Future<Void> run() {
-        return flush("publishes", share(0.35, handoverNs), Lifecycle.FLUSH_PUBLISHES)
-                .compose(v -> flush("routes", share(0.35, handoverNs), Lifecycle.FLUSH_ROUTES))
+        return logged("publishes", bus.request(Lifecycle.FLUSH_PUBLISHES, share(0.35, handoverNs)))
+                .compose(v -> logged("routes", bus.request(Lifecycle.FLUSH_ROUTES, share(0.35, handoverNs))))
                 .compose(v -> bus.request(Lifecycle.FLUSH_LINKS, brief()).otherwiseEmpty())
                 .compose(v -> bus.request(Lifecycle.SEAL, brief()).otherwiseEmpty())
                 .andThen(v -> bus.publish(Lifecycle.SEALED))
                 .compose(v -> vertx.timer(PEERS_NOTICE_MS, TimeUnit.MILLISECONDS))
                 // Without a member to take them over, jobs are done here while there is time.
-                .compose(v -> flush("jobs", share(0.85, handoverNs), Lifecycle.FLUSH_ROUTES))
-                .compose(v -> flush("streams", share(1, handoverNs), Lifecycle.FLUSH_STREAMS))
-                .compose(v -> flush("handover", share(0.8, deadlineNs), Lifecycle.HAND_OVER))
+                .compose(v -> logged("jobs", bus.request(Lifecycle.FLUSH_ROUTES, share(0.85, handoverNs))))
+                .compose(v -> logged("streams", bus.request(Lifecycle.FLUSH_STREAMS, share(1, handoverNs))))
+                .compose(v -> logged("handover", bus.request(Lifecycle.HAND_OVER, share(0.8, deadlineNs))))
                 .andThen(v -> bus.publish(Lifecycle.LEAVING))
                 .compose(v -> vertx.timer(PEERS_NOTICE_MS, TimeUnit.MILLISECONDS))
                 // Messages that members of groups have not processed are now sent to other nodes.
-                .compose(v -> flush("routes", share(0.5, deadlineNs), Lifecycle.FLUSH_ROUTES))
-                .compose(v -> flush("links", share(1, deadlineNs), Lifecycle.FLUSH_LINKS));
+                .compose(v -> logged("routes", bus.request(Lifecycle.FLUSH_ROUTES, share(0.5, deadlineNs))))
+                .compose(v -> logged("links", bus.request(Lifecycle.FLUSH_LINKS, share(1, deadlineNs))));
     }
 
     private Flush brief() {
@@ -71,10 +70,9 @@ final class DrainPlan {
         return new Flush((int) Math.max(0, leftMs * share));
     }
 
-    /** Runs one step. {@code what} names the flushed component in the log. */
-    private Future<Void> flush(String what, Flush limit, Query<Flush, Flushed> step) {
-        return bus.request(step, limit)
-                .onSuccess(flushed -> {
+    /** Logs what a step has left behind in the component {@code what}; never fails. */
+    private static Future<Void> logged(String what, Future<Flushed> step) {
+        return step.onSuccess(flushed -> {
                     if (flushed.messagesLeft() > 0) {
                         LOG.warn("drain left messages behind what={} messages={}", what, flushed.messagesLeft());
                     }
