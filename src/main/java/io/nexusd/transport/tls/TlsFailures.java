@@ -30,7 +30,7 @@ public final class TlsFailures {
                     || cause instanceof ClosedChannelException
                     || text.contains("closed while SSL/TLS handshake")
                     || text.contains("handshake timed out")
-                    || cause instanceof IOException && text.contains("reset");
+                    || (cause instanceof IOException && text.contains("reset"));
         });
     }
 
