@@ -5,13 +5,13 @@ package io.nexusd.bus;
 public enum Component {
     CONFIG,
     CORE_ROUTING,
-    DIALER,
-    DISCOVERY,
     FRONTEND_ADMIN,
     FRONTEND_GRPC,
-    GOSSIP,
     LAUNCH,
-    MESHAPI,
+    MESH_DIALER,
+    MESH_DISCOVERY,
+    MESH_GOSSIP,
+    MESH_LINK,
     SYSTEMD,
     TRACING
 }

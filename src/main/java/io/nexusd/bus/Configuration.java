@@ -3,9 +3,9 @@ package io.nexusd.bus;
 import static io.nexusd.bus.Component.CONFIG;
 import static io.nexusd.bus.Component.FRONTEND_ADMIN;
 import static io.nexusd.bus.Component.FRONTEND_GRPC;
-import static io.nexusd.bus.Component.GOSSIP;
 import static io.nexusd.bus.Component.LAUNCH;
-import static io.nexusd.bus.Component.MESHAPI;
+import static io.nexusd.bus.Component.MESH_GOSSIP;
+import static io.nexusd.bus.Component.MESH_LINK;
 import static io.nexusd.bus.Component.SYSTEMD;
 
 import java.util.List;
@@ -18,12 +18,12 @@ public final class Configuration {
 
     /** Requests the values that should be the same on all nodes, for this node or for a peer that compares them. */
     @Flow(
-            from = {FRONTEND_ADMIN, MESHAPI},
+            from = {FRONTEND_ADMIN, MESH_LINK},
             to = CONFIG)
     public static final Query<Void, Shared> SHARED = new Query<>("configuration.shared");
 
     /** The hash of these values, which heartbeats carry. Sent at the start and after each change. */
-    @Flow(from = CONFIG, to = GOSSIP)
+    @Flow(from = CONFIG, to = MESH_GOSSIP)
     public static final Address<SharedHash> SHARED_HASH = new Address<>("configuration.shared-hash");
 
     /**
@@ -46,7 +46,7 @@ public final class Configuration {
      * the value is in force. Config shows it with the outcome of the last reload.
      */
     @Flow(
-            from = {FRONTEND_ADMIN, FRONTEND_GRPC, LAUNCH, MESHAPI},
+            from = {FRONTEND_ADMIN, FRONTEND_GRPC, LAUNCH, MESH_LINK},
             to = CONFIG)
     public static final Address<NotApplied> NOT_APPLIED = new Address<>("configuration.not-applied");
 

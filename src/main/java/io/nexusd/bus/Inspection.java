@@ -1,9 +1,9 @@
 package io.nexusd.bus;
 
 import static io.nexusd.bus.Component.CORE_ROUTING;
-import static io.nexusd.bus.Component.DIALER;
 import static io.nexusd.bus.Component.FRONTEND_ADMIN;
 import static io.nexusd.bus.Component.FRONTEND_GRPC;
+import static io.nexusd.bus.Component.MESH_DIALER;
 
 import io.nexusd.bus.Membership.Peers;
 import io.nexusd.model.Envelope;
@@ -54,15 +54,15 @@ public final class Inspection {
     public static final Query<Void, Traffic> TRAFFIC = new Query<>("inspection.traffic");
 
     /** Requests the number of queued messages by member. */
-    @Flow(from = FRONTEND_ADMIN, to = DIALER)
+    @Flow(from = FRONTEND_ADMIN, to = MESH_DIALER)
     public static final Query<Void, Queues> QUEUES = new Query<>("inspection.queues");
 
     /** Fetches the membership table of a member over its link. Fails when the link is down or breaks, and for an older member. */
-    @Flow(from = FRONTEND_ADMIN, to = DIALER)
+    @Flow(from = FRONTEND_ADMIN, to = MESH_DIALER)
     public static final Query<FetchView, Peers> FETCH_VIEW = Query.patient("inspection.fetch-view");
 
     /** Fetches the configuration of a member over its link, as {@link Configuration#SHARED}. Fails as FETCH_VIEW does. */
-    @Flow(from = FRONTEND_ADMIN, to = DIALER)
+    @Flow(from = FRONTEND_ADMIN, to = MESH_DIALER)
     public static final Query<FetchConfig, Configuration.Shared> FETCH_CONFIG =
             Query.patient("inspection.fetch-config");
 

@@ -1,9 +1,9 @@
 package io.nexusd.bus;
 
 import static io.nexusd.bus.Component.CORE_ROUTING;
-import static io.nexusd.bus.Component.DIALER;
 import static io.nexusd.bus.Component.FRONTEND_GRPC;
-import static io.nexusd.bus.Component.GOSSIP;
+import static io.nexusd.bus.Component.MESH_DIALER;
+import static io.nexusd.bus.Component.MESH_GOSSIP;
 
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
@@ -42,22 +42,22 @@ public final class Interests {
      * The complete interest of this node after a change. Changes within milliseconds are combined, and changes of a large interest are
      * combined for longer.
      */
-    @Flow(from = CORE_ROUTING, to = GOSSIP)
+    @Flow(from = CORE_ROUTING, to = MESH_GOSSIP)
     public static final Address<LocalInterest> LOCAL_INTEREST = new Address<>("interests.local");
 
     /** Requests the revision of the interest of this node, which may not be announced yet. */
-    @Flow(from = GOSSIP, to = CORE_ROUTING)
+    @Flow(from = MESH_GOSSIP, to = CORE_ROUTING)
     public static final Query<Void, InterestRevision> INTEREST_REVISION = new Query<>("interests.revision");
 
     /** The router has applied an interest for which a peer waits. Dialer confirms it to the peer. Lost while there is no link to it. */
-    @Flow(from = CORE_ROUTING, to = DIALER)
+    @Flow(from = CORE_ROUTING, to = MESH_DIALER)
     public static final Address<InterestApplied> INTEREST_APPLIED = new Address<>("interests.applied");
 
     /**
      * The interest by which routing forwards messages to this peer from now on. In order with FORWARD: dialer keeps the messages of
      * the peer's previous instance until then, so that they precede newer ones.
      */
-    @Flow(from = CORE_ROUTING, to = DIALER)
+    @Flow(from = CORE_ROUTING, to = MESH_DIALER)
     public static final Address<PeerRoutes> PEER_ROUTES = new Address<>("interests.peer-routes");
 
     private Interests() {}

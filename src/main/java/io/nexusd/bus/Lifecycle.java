@@ -2,13 +2,13 @@ package io.nexusd.bus;
 
 import static io.nexusd.bus.Component.CONFIG;
 import static io.nexusd.bus.Component.CORE_ROUTING;
-import static io.nexusd.bus.Component.DIALER;
-import static io.nexusd.bus.Component.DISCOVERY;
 import static io.nexusd.bus.Component.FRONTEND_ADMIN;
 import static io.nexusd.bus.Component.FRONTEND_GRPC;
-import static io.nexusd.bus.Component.GOSSIP;
 import static io.nexusd.bus.Component.LAUNCH;
-import static io.nexusd.bus.Component.MESHAPI;
+import static io.nexusd.bus.Component.MESH_DIALER;
+import static io.nexusd.bus.Component.MESH_DISCOVERY;
+import static io.nexusd.bus.Component.MESH_GOSSIP;
+import static io.nexusd.bus.Component.MESH_LINK;
 import static io.nexusd.bus.Component.SYSTEMD;
 import static io.nexusd.bus.Component.TRACING;
 
@@ -24,8 +24,8 @@ public final class Lifecycle {
      * mesh listener. The bridge sends it too, without a receiver.
      */
     @Flow(
-            from = {FRONTEND_ADMIN, FRONTEND_GRPC, MESHAPI},
-            to = {CORE_ROUTING, FRONTEND_ADMIN, GOSSIP, LAUNCH, SYSTEMD})
+            from = {FRONTEND_ADMIN, FRONTEND_GRPC, MESH_LINK},
+            to = {CORE_ROUTING, FRONTEND_ADMIN, MESH_GOSSIP, LAUNCH, SYSTEMD})
     public static final Address<ListenerBound> LISTENER_BOUND = new Address<>("lifecycle.listener-bound");
 
     /**
@@ -33,7 +33,7 @@ public final class Lifecycle {
      * for one beacon interval, or is off. Sent exactly once, unless the process stops first.
      */
     @Flow(
-            from = DIALER,
+            from = MESH_DIALER,
             to = {CORE_ROUTING, FRONTEND_ADMIN})
     public static final Address<Void> FIRST_ROUND_DONE = new Address<>("lifecycle.first-round-done");
 
@@ -50,7 +50,17 @@ public final class Lifecycle {
     /** A new configuration, already validated, is in force. May never be sent. */
     @Flow(
             from = CONFIG,
-            to = {CORE_ROUTING, DIALER, DISCOVERY, FRONTEND_ADMIN, FRONTEND_GRPC, GOSSIP, LAUNCH, MESHAPI, TRACING})
+            to = {
+                CORE_ROUTING,
+                MESH_DIALER,
+                MESH_DISCOVERY,
+                FRONTEND_ADMIN,
+                FRONTEND_GRPC,
+                MESH_GOSSIP,
+                LAUNCH,
+                MESH_LINK,
+                TRACING
+            })
     public static final Address<ConfigChanged> CONFIG_CHANGED = new Address<>("lifecycle.config-changed");
 
     /** The node is stopping: frontend.grpc refuses new calls and reads no further publishes, the node is no longer ready. Sent at most once. */
@@ -74,7 +84,7 @@ public final class Lifecycle {
     /** Follows HAND_OVER: gossip announces that the node leaves, and dialer stops dialing. Sent at most once. */
     @Flow(
             from = LAUNCH,
-            to = {DIALER, GOSSIP})
+            to = {MESH_DIALER, MESH_GOSSIP})
     public static final Address<Void> LEAVING = new Address<>("lifecycle.leaving");
 
     /** Waits until every accepted publish is routed or the time has passed. */
@@ -86,7 +96,7 @@ public final class Lifecycle {
     public static final Query<Flush, Flushed> FLUSH_ROUTES = Query.patient("lifecycle.flush-routes");
 
     /** Waits until the peers have acknowledged all queued messages or the time has passed. */
-    @Flow(from = LAUNCH, to = DIALER)
+    @Flow(from = LAUNCH, to = MESH_DIALER)
     public static final Query<Flush, Flushed> FLUSH_LINKS = Query.patient("lifecycle.flush-links");
 
     /**

@@ -1,10 +1,10 @@
 package io.nexusd.bus;
 
 import static io.nexusd.bus.Component.CORE_ROUTING;
-import static io.nexusd.bus.Component.DIALER;
-import static io.nexusd.bus.Component.DISCOVERY;
-import static io.nexusd.bus.Component.GOSSIP;
-import static io.nexusd.bus.Component.MESHAPI;
+import static io.nexusd.bus.Component.MESH_DIALER;
+import static io.nexusd.bus.Component.MESH_DISCOVERY;
+import static io.nexusd.bus.Component.MESH_GOSSIP;
+import static io.nexusd.bus.Component.MESH_LINK;
 
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.Heartbeat;
@@ -21,8 +21,8 @@ public final class Links {
      * listener is bound and the address of this host is known.
      */
     @Flow(
-            from = GOSSIP,
-            to = {CORE_ROUTING, DIALER, DISCOVERY, MESHAPI})
+            from = MESH_GOSSIP,
+            to = {CORE_ROUTING, MESH_DIALER, MESH_DISCOVERY, MESH_LINK})
     public static final Address<LocalHeartbeat> LOCAL_HEARTBEAT = new Address<>("links.local-heartbeat");
 
     /**
@@ -30,8 +30,8 @@ public final class Links {
      * are lost, repeated and reordered by the network.
      */
     @Flow(
-            from = DISCOVERY,
-            to = {DIALER, GOSSIP})
+            from = MESH_DISCOVERY,
+            to = {MESH_DIALER, MESH_GOSSIP})
     public static final Address<BeaconReceived> BEACON_RECEIVED = new Address<>("links.beacon-received");
 
     /**
@@ -39,18 +39,18 @@ public final class Links {
      * a new one. In order with LINK_DOWN of the same node.
      */
     @Flow(
-            from = DIALER,
-            to = {CORE_ROUTING, GOSSIP, MESHAPI})
+            from = MESH_DIALER,
+            to = {CORE_ROUTING, MESH_GOSSIP, MESH_LINK})
     public static final Address<LinkUp> LINK_UP = new Address<>("links.link-up");
 
     /** An outbound link broke, and dialer is dialing again. Not sent for the links that this node closes when it stops. */
     @Flow(
-            from = DIALER,
-            to = {CORE_ROUTING, GOSSIP, MESHAPI})
+            from = MESH_DIALER,
+            to = {CORE_ROUTING, MESH_GOSSIP, MESH_LINK})
     public static final Address<LinkDown> LINK_DOWN = new Address<>("links.link-down");
 
     /** The host of an endpoint has answered that nothing listens there. */
-    @Flow(from = DIALER, to = CORE_ROUTING)
+    @Flow(from = MESH_DIALER, to = CORE_ROUTING)
     public static final Address<Endpoint> DIAL_REFUSED = new Address<>("links.dial-refused");
 
     /**
@@ -58,14 +58,14 @@ public final class Links {
      * node at once unless it has a link to it.
      */
     @Flow(
-            from = MESHAPI,
-            to = {DIALER, GOSSIP})
+            from = MESH_LINK,
+            to = {MESH_DIALER, MESH_GOSSIP})
     public static final Address<PeerConnected> PEER_CONNECTED = new Address<>("links.peer-connected");
 
     /** A heartbeat was received over an outbound or an inbound link. */
     @Flow(
-            from = {DIALER, MESHAPI},
-            to = GOSSIP)
+            from = {MESH_DIALER, MESH_LINK},
+            to = MESH_GOSSIP)
     public static final Address<HeartbeatReceived> HEARTBEAT_RECEIVED = new Address<>("links.heartbeat-received");
 
     /**
@@ -73,12 +73,12 @@ public final class Links {
      * alive while heartbeats are delayed by load. Published at most twice a second per link, and once per beacon interval.
      */
     @Flow(
-            from = {DIALER, MESHAPI},
-            to = GOSSIP)
+            from = {MESH_DIALER, MESH_LINK},
+            to = MESH_GOSSIP)
     public static final Address<PeerActive> PEER_ACTIVE = new Address<>("links.peer-active");
 
     /** A member has named a node that this node does not know. Dialer dials it unless it has a link to it. */
-    @Flow(from = GOSSIP, to = DIALER)
+    @Flow(from = MESH_GOSSIP, to = MESH_DIALER)
     public static final Address<PeerLearned> PEER_LEARNED = new Address<>("links.peer-learned");
 
     /**
@@ -87,38 +87,38 @@ public final class Links {
      * node.
      */
     @Flow(
-            from = DIALER,
-            to = {GOSSIP, MESHAPI})
+            from = MESH_DIALER,
+            to = {MESH_GOSSIP, MESH_LINK})
     public static final Address<PeerRemoved> PEER_REMOVED = new Address<>("links.peer-removed");
 
     /**
      * Another node, or this node itself, answered at an address that a node advertises. The advertising node may have restarted in
      * the meantime.
      */
-    @Flow(from = DIALER, to = GOSSIP)
+    @Flow(from = MESH_DIALER, to = MESH_GOSSIP)
     public static final Address<WrongAddress> WRONG_ADDRESS = new Address<>("links.wrong-address");
 
     /** A peer has applied the interest of this node. Sent only while this node waits for it. */
-    @Flow(from = MESHAPI, to = GOSSIP)
+    @Flow(from = MESH_LINK, to = MESH_GOSSIP)
     public static final Address<InterestConfirmed> INTEREST_CONFIRMED = new Address<>("links.interest-confirmed");
 
     /** Fetches the complete interest of a peer over its link. Fails when the link is down or breaks. */
-    @Flow(from = GOSSIP, to = DIALER)
+    @Flow(from = MESH_GOSSIP, to = MESH_DIALER)
     public static final Query<FetchInterest, NodeInterest> FETCH_INTEREST = Query.patient("links.fetch-interest");
 
     /**
      * Fetches the members that a peer knows over its link. Fails when the link is down or breaks, and for a peer of protocol
      * version 1.
      */
-    @Flow(from = GOSSIP, to = DIALER)
+    @Flow(from = MESH_GOSSIP, to = MESH_DIALER)
     public static final Query<FetchMembers, KnownMembers> FETCH_MEMBERS = Query.patient("links.fetch-members");
 
     /** Requests the complete interest of this node, to answer a peer. */
-    @Flow(from = MESHAPI, to = GOSSIP)
+    @Flow(from = MESH_LINK, to = MESH_GOSSIP)
     public static final Query<Void, NodeInterest> INTEREST = new Query<>("links.interest");
 
     /** Requests the members that this node knows, itself included, to answer a peer. */
-    @Flow(from = MESHAPI, to = GOSSIP)
+    @Flow(from = MESH_LINK, to = MESH_GOSSIP)
     public static final Query<Void, KnownMembers> MEMBERS = new Query<>("links.members");
 
     private Links() {}

@@ -1,11 +1,11 @@
 package io.nexusd.bus;
 
 import static io.nexusd.bus.Component.CORE_ROUTING;
-import static io.nexusd.bus.Component.DIALER;
 import static io.nexusd.bus.Component.FRONTEND_ADMIN;
 import static io.nexusd.bus.Component.FRONTEND_GRPC;
-import static io.nexusd.bus.Component.GOSSIP;
-import static io.nexusd.bus.Component.MESHAPI;
+import static io.nexusd.bus.Component.MESH_DIALER;
+import static io.nexusd.bus.Component.MESH_GOSSIP;
+import static io.nexusd.bus.Component.MESH_LINK;
 
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
@@ -19,8 +19,8 @@ import java.util.OptionalLong;
 public final class Membership {
     /** A node has become a member: it has proven its identity over a link. In order with PEER_DOWN and PEER_INTEREST. */
     @Flow(
-            from = GOSSIP,
-            to = {CORE_ROUTING, DIALER})
+            from = MESH_GOSSIP,
+            to = {CORE_ROUTING, MESH_DIALER})
     public static final Address<PeerUp> PEER_UP = new Address<>("membership.peer-up");
 
     /**
@@ -28,8 +28,8 @@ public final class Membership {
      * Follows each PEER_UP exactly once, unless the process stops first.
      */
     @Flow(
-            from = GOSSIP,
-            to = {CORE_ROUTING, DIALER, MESHAPI})
+            from = MESH_GOSSIP,
+            to = {CORE_ROUTING, MESH_DIALER, MESH_LINK})
     public static final Address<PeerDown> PEER_DOWN = new Address<>("membership.peer-down");
 
     /**
@@ -37,36 +37,36 @@ public final class Membership {
      * that lost packets may stay silent for much longer than the network was down.
      */
     @Flow(
-            from = GOSSIP,
-            to = {CORE_ROUTING, DIALER})
+            from = MESH_GOSSIP,
+            to = {CORE_ROUTING, MESH_DIALER})
     public static final Address<PeerSuspected> PEER_SUSPECTED = new Address<>("membership.peer-suspected");
 
     /**
      * The complete interest of a member, which replaces the earlier one. Sent after PEER_UP of the member, once its interest has
      * been fetched, and after each change; it may never come when the member is removed before.
      */
-    @Flow(from = GOSSIP, to = CORE_ROUTING)
+    @Flow(from = MESH_GOSSIP, to = CORE_ROUTING)
     public static final Address<PeerInterest> PEER_INTEREST = new Address<>("membership.peer-interest");
 
     /**
      * A member waits until this node has applied its interest. In order with PEER_INTEREST, so the router has applied that interest when
      * this arrives. Repeated with each heartbeat of the member while it waits.
      */
-    @Flow(from = GOSSIP, to = CORE_ROUTING)
+    @Flow(from = MESH_GOSSIP, to = CORE_ROUTING)
     public static final Address<InterestAwaited> INTEREST_AWAITED = new Address<>("membership.interest-awaited");
 
     /**
      * Waits until every member has applied the interest of this node, with all subscriptions that the router has added before this
      * request, or the time has expired.
      */
-    @Flow(from = FRONTEND_GRPC, to = GOSSIP)
+    @Flow(from = FRONTEND_GRPC, to = MESH_GOSSIP)
     public static final Query<AwaitInterest, InformedMembers> AWAIT_INTEREST =
             Query.patient("membership.await-interest");
 
     /** Requests the membership table. */
     @Flow(
-            from = {FRONTEND_ADMIN, FRONTEND_GRPC, MESHAPI},
-            to = GOSSIP)
+            from = {FRONTEND_ADMIN, FRONTEND_GRPC, MESH_LINK},
+            to = MESH_GOSSIP)
     public static final Query<Void, Peers> PEERS = new Query<>("membership.peers");
 
     private Membership() {}

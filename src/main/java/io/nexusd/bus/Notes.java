@@ -1,8 +1,8 @@
 package io.nexusd.bus;
 
 import static io.nexusd.bus.Component.CORE_ROUTING;
-import static io.nexusd.bus.Component.DIALER;
-import static io.nexusd.bus.Component.MESHAPI;
+import static io.nexusd.bus.Component.MESH_DIALER;
+import static io.nexusd.bus.Component.MESH_LINK;
 
 import io.nexusd.model.Bytes;
 import io.nexusd.model.NodeId;
@@ -10,15 +10,15 @@ import io.nexusd.model.NodeId;
 /** The {@link io.nexusd.model.note.Note notes} between the routers of two nodes. They cross the bus encoded. */
 public final class Notes {
     /** Queues a note for a member, ahead of the messages of every later FORWARD. The windows of the protocols bound the notes in flight. */
-    @Flow(from = CORE_ROUTING, to = DIALER)
+    @Flow(from = CORE_ROUTING, to = MESH_DIALER)
     public static final Address<Encoded> SEND = new Address<>("notes.send");
 
     /** A note of a peer, in order with PEER_MESSAGES. The reply is the acknowledgement. */
-    @Flow(from = MESHAPI, to = CORE_ROUTING)
+    @Flow(from = MESH_LINK, to = CORE_ROUTING)
     public static final Query<Encoded, Routing.Received> RECEIVED = Query.patient("notes.received");
 
     /** The queue of notes for a member is new, or has overflowed and was emptied. */
-    @Flow(from = DIALER, to = CORE_ROUTING)
+    @Flow(from = MESH_DIALER, to = CORE_ROUTING)
     public static final Address<NodeId> RESET = new Address<>("notes.reset");
 
     private Notes() {}

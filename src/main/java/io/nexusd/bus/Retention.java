@@ -1,10 +1,10 @@
 package io.nexusd.bus;
 
 import static io.nexusd.bus.Component.CORE_ROUTING;
-import static io.nexusd.bus.Component.DIALER;
 import static io.nexusd.bus.Component.FRONTEND_GRPC;
-import static io.nexusd.bus.Component.GOSSIP;
-import static io.nexusd.bus.Component.MESHAPI;
+import static io.nexusd.bus.Component.MESH_DIALER;
+import static io.nexusd.bus.Component.MESH_GOSSIP;
+import static io.nexusd.bus.Component.MESH_LINK;
 
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
@@ -13,27 +13,27 @@ import java.util.List;
 /** Retained messages, one per topic, and the anti-entropy between nodes. Routing owns those of this node. */
 public final class Retention {
     /** The hash of this node's retained messages has changed. Heartbeats carry it. Several changes within a short time are combined. */
-    @Flow(from = CORE_ROUTING, to = GOSSIP)
+    @Flow(from = CORE_ROUTING, to = MESH_GOSSIP)
     public static final Address<LocalRetained> LOCAL_RETAINED = new Address<>("retention.local-retained");
 
     /** The retained messages of a linked member differ from this node's. Sent with each heartbeat of the member while they differ. */
-    @Flow(from = GOSSIP, to = CORE_ROUTING)
+    @Flow(from = MESH_GOSSIP, to = CORE_ROUTING)
     public static final Address<PeerRetained> PEER_RETAINED = new Address<>("retention.peer-retained");
 
     /** The retained messages in the state of a protocol-1 peer. Sent when the link to it comes up, unless there are none. */
-    @Flow(from = DIALER, to = CORE_ROUTING)
+    @Flow(from = MESH_DIALER, to = CORE_ROUTING)
     public static final Address<V1Retained> V1_RETAINED = new Address<>("retention.v1-retained");
 
     /** Requests the versions of this node in the buckets whose hashes differ, to answer a peer. */
-    @Flow(from = MESHAPI, to = CORE_ROUTING)
+    @Flow(from = MESH_LINK, to = CORE_ROUTING)
     public static final Query<DigestWanted, Digest> DIGEST = new Query<>("retention.digest");
 
     /** Requests retained messages of this node by topic, to answer a peer. */
-    @Flow(from = MESHAPI, to = CORE_ROUTING)
+    @Flow(from = MESH_LINK, to = CORE_ROUTING)
     public static final Query<MessagesWanted, Messages> MESSAGES = new Query<>("retention.messages");
 
     /** Requests as many retained messages of this node as fit into one response, to answer a protocol-1 peer. */
-    @Flow(from = MESHAPI, to = CORE_ROUTING)
+    @Flow(from = MESH_LINK, to = CORE_ROUTING)
     public static final Query<AllWanted, Messages> ALL = new Query<>("retention.all");
 
     /** Adds retained messages that an application has stored outside of the mesh, unless there are newer ones. */
@@ -41,11 +41,11 @@ public final class Retention {
     public static final Query<Restore, Restored> RESTORE = new Query<>("retention.restore");
 
     /** Fetches the versions of a peer in the buckets whose hashes differ. Fails when the link is down or breaks. */
-    @Flow(from = CORE_ROUTING, to = DIALER)
+    @Flow(from = CORE_ROUTING, to = MESH_DIALER)
     public static final Query<FetchDigest, Digest> FETCH_DIGEST = Query.patient("retention.fetch-digest");
 
     /** Fetches retained messages of a peer by topic. Fails when the link is down or breaks. */
-    @Flow(from = CORE_ROUTING, to = DIALER)
+    @Flow(from = CORE_ROUTING, to = MESH_DIALER)
     public static final Query<FetchMessages, Messages> FETCH_MESSAGES = Query.patient("retention.fetch-messages");
 
     /** Number of buckets into which topics are divided by their hash, so that equal buckets need not be listed. */

@@ -1,10 +1,10 @@
 package io.nexusd.bus;
 
 import static io.nexusd.bus.Component.CORE_ROUTING;
-import static io.nexusd.bus.Component.DIALER;
 import static io.nexusd.bus.Component.FRONTEND_ADMIN;
 import static io.nexusd.bus.Component.FRONTEND_GRPC;
-import static io.nexusd.bus.Component.MESHAPI;
+import static io.nexusd.bus.Component.MESH_DIALER;
+import static io.nexusd.bus.Component.MESH_LINK;
 
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
@@ -35,7 +35,7 @@ public final class Routing {
 
     /** Messages of PUBLISH_CONFIRMED have reached receivers, or will not reach them. */
     @Flow(
-            from = {DIALER, FRONTEND_GRPC},
+            from = {MESH_DIALER, FRONTEND_GRPC},
             to = CORE_ROUTING)
     public static final Address<Settled> SETTLED = new Address<>("routing.settled");
 
@@ -43,7 +43,7 @@ public final class Routing {
      * Routes messages of a peer, in order, to local subscriptions only, so that no message takes more than one hop. The reply is the
      * acknowledgement, and permits the sender to send more.
      */
-    @Flow(from = MESHAPI, to = CORE_ROUTING)
+    @Flow(from = MESH_LINK, to = CORE_ROUTING)
     public static final Query<PeerMessages, Received> PEER_MESSAGES = Query.patient("routing.peer-messages");
 
     /**
@@ -67,7 +67,7 @@ public final class Routing {
      * Forwards messages to peers, in the order in which they were routed. The reply means that the messages are in the outbound queues or
      * are counted as dropped. It is delayed while a link is behind but making progress, and under the policy {@code block}.
      */
-    @Flow(from = CORE_ROUTING, to = DIALER)
+    @Flow(from = CORE_ROUTING, to = MESH_DIALER)
     public static final Query<Forward, Forwarded> FORWARD = Query.patient("routing.forward");
 
     /**
@@ -75,7 +75,7 @@ public final class Routing {
      * message for which no member is found in time is counted as dropped.
      */
     @Flow(
-            from = {DIALER, FRONTEND_GRPC},
+            from = {MESH_DIALER, FRONTEND_GRPC},
             to = CORE_ROUTING)
     public static final Address<Redeliver> REDELIVER = new Address<>("routing.redeliver");
 

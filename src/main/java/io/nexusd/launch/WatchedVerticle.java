@@ -14,7 +14,9 @@ record WatchedVerticle(Bus bus, String component, Deployable verticle) implement
     /** Wraps a verticle, whose component is the last element of its package. */
     static WatchedVerticle of(Bus bus, Deployable verticle) {
         String name = verticle.getClass().getPackageName();
-        return new WatchedVerticle(bus, name.substring(name.lastIndexOf('.') + 1), verticle);
+        String component = name.substring(name.lastIndexOf('.') + 1);
+        // Operators know mesh.link as "meshapi" from the answers of the liveness check.
+        return new WatchedVerticle(bus, component.equals("link") ? "meshapi" : component, verticle);
     }
 
     @Override

@@ -22,8 +22,8 @@ class BusFlowTest {
         assertThat(check.rows())
                 .as("addresses that were found")
                 .contains(
-                        "| `Links.BEACON_RECEIVED` | one way | discovery | dialer, gossip |",
-                        "| `Membership.PEERS` | query | frontend.admin, frontend.grpc, meshapi | gossip |");
+                        "| `Links.BEACON_RECEIVED` | one way | mesh.discovery | mesh.dialer, mesh.gossip |",
+                        "| `Membership.PEERS` | query | frontend.admin, frontend.grpc, mesh.link | mesh.gossip |");
         assertThat(check.differences()).isEmpty();
     }
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 /** The check finds each kind of wrong declaration in the classes of the fixture, and reports no correct one. */
 class FlowCheckTest {
     private static final String PACKAGE = "io.nexusd.bus.fixture";
-    private static final String GOSSIP = PACKAGE + ".gossip.Gossip";
+    private static final String MESH_GOSSIP = PACKAGE + ".gossip.Gossip";
 
     private final FlowCheck check = new FlowCheck(BusFlowTest.compiled(FlowCheckTest.class), PACKAGE);
 
@@ -27,17 +27,17 @@ class FlowCheckTest {
                         "Contract.ANSWERED_TWICE: a query is answered by one component, not by [core.routing, dialer]",
                         "Contract.UNDECLARED has no @Flow",
                         "Contract.PASSED_ON: no component sends it",
-                        GOSSIP
+                        MESH_GOSSIP
                                 + ".hide: Contract.PASSED_ON is not passed to a method of Bus here, write that call where the"
                                 + " constant is",
-                        GOSSIP + ".passOn: the address of Bus.publish is no constant, write one in the call",
+                        MESH_GOSSIP + ".passOn: the address of Bus.publish is no constant, write one in the call",
                         "Contract.REFERRED_TO: no component sends it",
-                        GOSSIP
+                        MESH_GOSSIP
                                 + ".hide: Contract.REFERRED_TO is not passed to a method of Bus here, write that call where the"
                                 + " constant is",
-                        GOSSIP + ".hide: the reference Bus::publish hides the address, write a lambda",
-                        GOSSIP + ".hide: an address that is no constant cannot be declared",
-                        GOSSIP + ".hide: the address of Bus.publish is no constant, write one in the call",
+                        MESH_GOSSIP + ".hide: the reference Bus::publish hides the address, write a lambda",
+                        MESH_GOSSIP + ".hide: an address that is no constant cannot be declared",
+                        MESH_GOSSIP + ".hide: the address of Bus.publish is no constant, write one in the call",
                         "Contract.USED_BY_NO_COMPONENT: no component sends it",
                         PACKAGE + ".cli.Command.run: Contract.USED_BY_NO_COMPONENT is used, but by no component");
     }

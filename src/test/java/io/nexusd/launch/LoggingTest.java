@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** The text and JSON formats of the same log events. */
 class LoggingTest {
     private final LoggerContext context = new LoggerContext();
-    private final Logger logger = context.getLogger("io.nexusd.gossip.GossipVerticle");
+    private final Logger logger = context.getLogger("io.nexusd.mesh.gossip.GossipVerticle");
 
     @BeforeEach
     void names() {

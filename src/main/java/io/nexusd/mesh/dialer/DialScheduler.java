@@ -1,0 +1,256 @@
+package io.nexusd.mesh.dialer;
+
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Links;
+import io.nexusd.bus.Links.LocalHeartbeat;
+import io.nexusd.bus.Retention;
+import io.nexusd.mesh.dialer.AddressBook.Failure;
+import io.nexusd.mesh.dialer.Candidate.Source;
+import io.nexusd.model.Endpoint;
+import io.nexusd.model.IpAddress;
+import io.nexusd.model.MonotonicClock;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.Settings;
+import io.nexusd.telemetry.Meters;
+import io.nexusd.telemetry.RateLimitedLog;
+import io.vertx.core.Vertx;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Dials the endpoints that are due in the address book and passes new links to the {@link Channels}. Owns the timer of the next dial. Runs
+ * on dialer's event loop.
+ */
+final class DialScheduler {
+    private static final Logger LOG = LoggerFactory.getLogger(DialScheduler.class);
+    private static final long NO_TIMER = -1;
+
+    /** Log lines per window about unverified endpoints, which a forged datagram can name; the rest is logged at DEBUG. */
+    private static final int UNVERIFIED_LINES = 10;
+
+    private static final long UNVERIFIED_WINDOW_MS = 60_000;
+
+    private final Vertx vertx;
+    private final Bus bus;
+    private final Meters meters;
+    private final NodeId self;
+    private final Supplier<Settings> settings;
+    private final AddressBook book;
+    private final PeerConnector connector;
+    private final Channels channels;
+    private final InitialDialRound initialRound;
+    private final RateLimitedLog unverifiedLog;
+    /** Names of the nodes that are or were linked. Cleared when it grows too large. */
+    private final Map<NodeId, String> nameByLinked = new HashMap<>();
+
+    /** Null before the first heartbeat; until then nothing is dialed. */
+    private LocalHeartbeat heartbeat;
+
+    private long dialTimer = NO_TIMER;
+    private boolean stopped;
+
+    DialScheduler(
+            Vertx vertx,
+            Bus bus,
+            Meters meters,
+            NodeId self,
+            Supplier<Settings> settings,
+            AddressBook book,
+            PeerConnector connector,
+            Channels channels,
+            InitialDialRound initialRound) {
+        this.vertx = vertx;
+        this.bus = bus;
+        this.meters = meters;
+        this.self = self;
+        this.settings = settings;
+        this.book = book;
+        this.connector = connector;
+        this.channels = channels;
+        this.initialRound = initialRound;
+        unverifiedLog = new RateLimitedLog(
+                vertx,
+                UNVERIFIED_LINES,
+                UNVERIFIED_WINDOW_MS,
+                suppressed -> LOG.info("dial failures of discovered endpoints suppressed count={}", suppressed));
+    }
+
+    /** Sets the identity and the heartbeat with which new links start. */
+    void setHeartbeat(LocalHeartbeat local) {
+        heartbeat = local;
+    }
+
+    /** Stops dialing for good. */
+    void stop() {
+        stopped = true;
+    }
+
+    /** Adds an endpoint of a node that is not linked. */
+    void offer(Endpoint endpoint, Source source, NodeId id, long delayMs) {
+        if (!id.equals(self) && !channels.isLinked(id) && isDialable(endpoint)) {
+            book.offer(endpoint, source, id, delayMs, MonotonicClock.nowMs());
+        }
+    }
+
+    /**
+     * Adds the advertised endpoint of a node and, as the second choice, the source address of its message: the advertised one may be wrong
+     * or unreachable from this host.
+     */
+    void offerBoth(Endpoint advertised, String fromIp, Source source, NodeId id) {
+        offer(advertised, source, id, 0);
+        Endpoint from = fromIp.isEmpty() ? advertised : new Endpoint(fromIp, advertised.port());
+        if (!from.equals(advertised)) {
+            offer(from, source, id, isDialable(advertised) ? AddressBook.ALTERNATIVE_DELAY_MS : 0);
+        }
+        dialDue();
+    }
+
+    /** Whether the address has all that this host needs; a link-local address of another node lacks the local interface. */
+    static boolean isDialable(Endpoint endpoint) {
+        return IpAddress.parse(endpoint.host()).filter(IpAddress::lacksZone).isEmpty();
+    }
+
+    /** Dials the endpoints that are due and sets the timer for the next one. */
+    void dialDue() {
+        // During a change of the cluster, no links for the old one are opened.
+        if (heartbeat == null || stopped || heartbeat.heartbeat().leaving()) {
+            return;
+        }
+        long nowMonoMs = MonotonicClock.nowMs();
+        book.takeDue(channels::isLinked, nowMonoMs).forEach(this::dial);
+        if (dialTimer != NO_TIMER) {
+            vertx.cancelTimer(dialTimer);
+            dialTimer = NO_TIMER;
+        }
+        book.nextDueMonoMs()
+                .ifPresent(due -> dialTimer = vertx.setTimer(Math.max(1, due - nowMonoMs), timer -> {
+                    dialTimer = NO_TIMER;
+                    dialDue();
+                }));
+    }
+
+    private void dial(Candidate candidate) {
+        LOG.debug("dialing endpoint={} attempt={}", candidate.endpoint(), candidate.failures() + 1);
+        int timeoutMs = settings.get().peers().dialTimeoutMs();
+        Optional<NodeId> expected = candidate.peer();
+        LocalHeartbeat sent = heartbeat;
+        connector
+                .dial(candidate.endpoint(), sent, link -> link.peer().id().equals(self), timeoutMs)
+                .onComplete(result -> {
+                    if (result.succeeded()) {
+                        onReached(candidate, expected, sent, result.result());
+                    } else {
+                        onFailed(candidate, result.cause());
+                    }
+                    initialRound.tried(candidate.endpoint());
+                    dialDue();
+                });
+    }
+
+    private void onReached(Candidate candidate, Optional<NodeId> expected, LocalHeartbeat sent, Link link) {
+        NodeId id = link.peer().id();
+        long nowMonoMs = MonotonicClock.nowMs();
+        expected.filter(node -> !node.equals(id)).ifPresent(node -> {
+            book.reachedWrongNode(candidate, node, nowMonoMs);
+            bus.publish(Links.WRONG_ADDRESS, new Links.WrongAddress(node, candidate.endpoint(), link.peer()));
+        });
+        if (id.equals(self)) {
+            book.answeredBySelf(candidate, nowMonoMs);
+            link.close();
+        } else if (!book.contains(candidate) || stopped) {
+            link.close();
+        } else if (!link.peer().clusterId().equals(heartbeat.self().clusterId())) {
+            // This node has changed its cluster during the dial.
+            link.close();
+            book.refused(candidate, "", nowMonoMs);
+        } else if (channels.isLinked(id)) {
+            book.alias(candidate, id, nowMonoMs);
+            link.close();
+        } else {
+            book.linked(candidate, id, nowMonoMs);
+            onLinked(link);
+            if (!sent.self().equals(heartbeat.self())) {
+                // The name or the address of this node has changed during the dial.
+                link.sendIdentity(heartbeat);
+            }
+        }
+    }
+
+    private void onLinked(Link link) {
+        NodeId id = link.peer().id();
+        LOG.info(
+                "link up peer={} name={} endpoint={} protocol={}",
+                id,
+                link.peer().name(),
+                link.dialed(),
+                link.peer().protocolVersion());
+        countReconnect(link.peer());
+        bus.publish(
+                Links.LINK_UP,
+                new Links.LinkUp(link.peer(), link.dialed(), link.topicHash(), link.localIp(), link.isEncrypted()));
+        link.sendHeartbeat(heartbeat);
+        channels.linked(link);
+        if (!link.retained().isEmpty()) {
+            bus.publish(Retention.V1_RETAINED, new Retention.V1Retained(id, link.retained()));
+        }
+    }
+
+    private void onFailed(Candidate candidate, Throwable e) {
+        Settings.Peers peers = settings.get().peers();
+        if (e instanceof PeerConnector.OtherClusterException) {
+            if (book.refused(candidate, e.getMessage(), MonotonicClock.nowMs()) && mayLog(candidate)) {
+                LOG.warn("other cluster endpoint={}: {}", candidate.endpoint(), e.getMessage());
+            }
+            return;
+        }
+        if (String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT).contains("connection refused")) {
+            bus.publish(Links.DIAL_REFUSED, candidate.endpoint());
+        }
+        Failure failure = book.failed(candidate, MonotonicClock.nowMs());
+        switch (failure != Failure.REPEATED && mayLog(candidate) ? failure : Failure.REPEATED) {
+            case FIRST ->
+                LOG.info("dial failed, will retry endpoint={} error={}", candidate.endpoint(), e.getMessage());
+            case LAST_AT_FIXED_INTERVAL ->
+                LOG.warn(
+                        "dial failed {} times, will retry with waits of up to {} ms endpoint={} error={}",
+                        peers.retryCount(),
+                        peers.retryMaxIntervalMs(),
+                        candidate.endpoint(),
+                        e.getMessage());
+            case FORGOTTEN ->
+                LOG.info("dial failed, endpoint forgotten endpoint={} error={}", candidate.endpoint(), e.getMessage());
+            case REPEATED ->
+                LOG.debug(
+                        "dial failed endpoint={} attempt={} failure={} error={}",
+                        candidate.endpoint(),
+                        candidate.failures(),
+                        failure,
+                        e.getMessage());
+        }
+    }
+
+    /** Failures of configured and former peers are always logged, those of unverified endpoints at a limited rate. */
+    private boolean mayLog(Candidate candidate) {
+        return !candidate.isUnverified() || unverifiedLog.tryAcquire();
+    }
+
+    /** The name of a node that is or was linked; empty when unknown. */
+    String nameOf(NodeId id) {
+        return nameByLinked.getOrDefault(id, "");
+    }
+
+    private void countReconnect(NodeIdentity peer) {
+        if (nameByLinked.size() > AddressBook.MAX_CANDIDATES) {
+            nameByLinked.clear();
+        }
+        if (nameByLinked.put(peer.id(), peer.name()) != null) {
+            meters.reconnected();
+        }
+    }
+}

@@ -1,0 +1,325 @@
+package io.nexusd.mesh.dialer;
+
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Inspection;
+import io.nexusd.bus.Interests;
+import io.nexusd.bus.Lifecycle;
+import io.nexusd.bus.Links;
+import io.nexusd.bus.Links.BeaconReceived;
+import io.nexusd.bus.Links.KnownMember;
+import io.nexusd.bus.Links.LocalHeartbeat;
+import io.nexusd.bus.Links.PeerConnected;
+import io.nexusd.bus.Membership;
+import io.nexusd.bus.Membership.PeerDown;
+import io.nexusd.bus.Notes;
+import io.nexusd.bus.Retention;
+import io.nexusd.bus.Routing;
+import io.nexusd.core.flow.DrainWait;
+import io.nexusd.mesh.dialer.Candidate.Source;
+import io.nexusd.model.MonotonicClock;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.RemovalReason;
+import io.nexusd.model.Settings;
+import io.nexusd.security.SecuritySettings;
+import io.nexusd.security.TlsSettings;
+import io.nexusd.telemetry.MeterId;
+import io.nexusd.telemetry.Meters;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.grpc.common.GrpcStatus;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The outbound links. Owns a link to each peer and the queue of messages for it. Dials the endpoints that the configuration, DNS, beacons,
+ * inbound links and other members name; forwards messages to members; answers queries that need a link to a peer. Runs on an event loop of
+ * its own.
+ */
+public final class DialerVerticle extends VerticleBase {
+    private static final Logger LOG = LoggerFactory.getLogger(DialerVerticle.class);
+
+    /** Time for the queue of a leaving peer to drain. The drain of the peer itself is not much longer. */
+    private static final int DEPARTURE_MS = 1_000;
+
+    private final Bus bus;
+    private Settings settings;
+    private TlsSettings tls;
+    private final NodeId self;
+    private final Meters meters;
+    private final AddressBook book;
+    private final InitialDialRound initialRound;
+    private final DepartingPeers<Link> departing = new DepartingPeers<>();
+
+    private Channels channels;
+    private LinkSupervisor supervisor;
+    private Resolver resolver;
+    private PeerConnector connector;
+    private DialScheduler scheduler;
+    private ConfiguredPeers configured;
+    private long reapTimer;
+    /** Null before the first heartbeat. */
+    private LocalHeartbeat heartbeat;
+    /** Read by metrics scrapes on other threads. */
+    private final AtomicLong waiting = new AtomicLong();
+
+    private boolean stopping;
+
+    public DialerVerticle(Bus bus, Settings settings, SecuritySettings security, NodeId self, Meters meters) {
+        this.bus = bus;
+        this.tls = security.tls();
+        this.settings = settings;
+        this.self = self;
+        this.meters = meters;
+        Settings.Peers peers = settings.peers();
+        this.book = new AddressBook(backoff(peers), peers.retryMaxIntervalMs());
+        this.initialRound = new InitialDialRound(() -> bus.publish(Lifecycle.FIRST_ROUND_DONE));
+    }
+
+    private static DialSchedule backoff(Settings.Peers peers) {
+        return new DialSchedule(
+                peers.retryCount(), peers.retryIntervalMs(), peers.retryMaxIntervalMs(), new SplittableRandom());
+    }
+
+    @Override
+    public Future<?> start() {
+        channels = new Channels(vertx, bus, meters, () -> settings, this::onLinkBroken);
+        resolver = new Resolver(context);
+        connector = new PeerConnector(vertx, resolver, settings, tls, meters);
+        scheduler =
+                new DialScheduler(vertx, bus, meters, self, () -> settings, book, connector, channels, initialRound);
+        supervisor = new LinkSupervisor(bus, meters, self, connector, channels, () -> settings, this::onLinkBroken);
+        configured = new ConfiguredPeers(vertx, bus, settings, book, resolver, initialRound, scheduler::dialDue);
+        subscribe();
+        answerQueries();
+        meters.gauge(MeterId.MESSAGES_QUEUED, waiting, "links");
+        reapAfter(settings.delivery().ttlReaperIntervalMs());
+        configured.start();
+        limitInitialRound();
+        return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<?> stop() {
+        resolver.close();
+        connector.close();
+        return Future.succeededFuture();
+    }
+
+    private void subscribe() {
+        bus.on(Links.LOCAL_HEARTBEAT, this::onLocalHeartbeat);
+        bus.on(Links.BEACON_RECEIVED, this::onBeacon);
+        bus.on(Links.PEER_CONNECTED, this::onPeerConnected);
+        bus.on(Links.PEER_LEARNED, learned -> onPeerLearned(learned.member()));
+        bus.on(Membership.PEER_UP, up -> onPeerUp(up.peer().id()));
+        bus.on(Membership.PEER_DOWN, this::onPeerDown);
+        bus.on(Membership.PEER_SUSPECTED, supervisor::onSuspected);
+        bus.on(Notes.SEND, channels::send);
+        bus.on(Interests.PEER_ROUTES, channels::routed);
+        bus.on(Interests.INTEREST_APPLIED, this::onInterestApplied);
+        bus.on(
+                Lifecycle.CONFIG_CHANGED,
+                changed -> apply(changed.after(), changed.security().tls()));
+        bus.on(Lifecycle.LEAVING, () -> {
+            stopping = true;
+            scheduler.stop();
+            supervisor.stop();
+        });
+    }
+
+    private void answerQueries() {
+        bus.answer(Routing.FORWARD, forward -> channels.forward(forward).map(Routing.Forwarded::new));
+        bus.answer(Links.FETCH_INTEREST, fetch -> overLink(fetch.id(), Link::fetchInterest));
+        bus.answer(Links.FETCH_MEMBERS, fetch -> overLink(fetch.id(), Link::fetchMembers));
+        bus.answer(
+                Retention.FETCH_DIGEST,
+                fetch -> overLink(
+                        fetch.id(), link -> link.fetchRetainedDigest(fetch.bucketHashes(), fetch.fromBucket())));
+        bus.answer(Retention.FETCH_MESSAGES, fetch -> overLink(fetch.id(), link -> link.fetchRetained(fetch.topics())));
+        bus.answer(Inspection.FETCH_VIEW, fetch -> overLink(fetch.id(), Link::fetchView));
+        bus.answer(Inspection.FETCH_CONFIG, fetch -> overLink(fetch.id(), Link::fetchConfig));
+        bus.answer(Inspection.QUEUES, () -> Future.succeededFuture(new Inspection.Queues(channels.queues())));
+        bus.answer(
+                Lifecycle.FLUSH_LINKS,
+                flush -> DrainWait.until(vertx, channels::waiting, flush.withinMs())
+                        .map(Lifecycle.Flushed::new));
+    }
+
+    private <T> Future<T> overLink(NodeId id, Function<Link, Future<T>> fetch) {
+        Link link = channels.link(id);
+        return link == null ? Future.failedFuture("no link to " + id) : fetch.apply(link);
+    }
+
+    private void limitInitialRound() {
+        Settings.Peers peers = settings.peers();
+        if (!peers.staticPeers().isEmpty() || !peers.dns().isEmpty()) {
+            vertx.setTimer(peers.dialTimeoutMs(), timer -> initialRound.finish());
+        } else if (settings.multicastOn()) {
+            int listenMs = Math.min(settings.discovery().beaconIntervalMs(), peers.dialTimeoutMs());
+            vertx.setTimer(listenMs, timer -> initialRound.finish());
+        } else {
+            initialRound.finish();
+        }
+    }
+
+    /** Applies changed settings. Existing links stay unless the configuration names their peers no longer. */
+    private void apply(Settings changed, TlsSettings changedTls) {
+        Settings before = settings;
+        Settings.Peers peers = changed.peers();
+        settings = changed;
+        if (before.delivery().ttlReaperIntervalMs() != changed.delivery().ttlReaperIntervalMs()) {
+            vertx.cancelTimer(reapTimer);
+            reapAfter(changed.delivery().ttlReaperIntervalMs());
+        }
+        channels.applyLimits();
+        connector.apply(changed, changedTls);
+        if (!changedTls.equals(tls)) {
+            tls = changedTls;
+            supervisor.applyTls();
+        }
+        if (!peers.equals(before.peers())) {
+            int longestWaitMs = Math.max(peers.retryIntervalMs(), peers.retryMaxIntervalMs());
+            book.setTimes(backoff(peers), peers.retryMaxIntervalMs(), longestWaitMs, MonotonicClock.nowMs());
+            configured.apply(before, changed);
+        }
+        scheduler.dialDue();
+    }
+
+    private void onLocalHeartbeat(LocalHeartbeat local) {
+        LocalHeartbeat before = heartbeat;
+        heartbeat = local;
+        scheduler.setHeartbeat(local);
+        if (before != null && !before.self().clusterId().equals(local.self().clusterId())) {
+            onClusterChanged();
+        } else if (before != null && !before.self().equals(local.self())) {
+            channels.links().forEach(link -> link.sendIdentity(local));
+        }
+        channels.links().forEach(link -> link.sendHeartbeat(local));
+        supervisor.onLocalHeartbeat(local);
+        if (before == null) {
+            scheduler.dialDue();
+        }
+    }
+
+    private void onBeacon(BeaconReceived beacon) {
+        NodeId id = beacon.heartbeat().id();
+        Link link = channels.link(id);
+        configured.heard(id);
+        if (link != null) {
+            link.beaconReceived();
+        } else if (!beacon.heartbeat().leaving()) {
+            scheduler.offerBoth(beacon.heartbeat().mesh(), beacon.fromIp(), Source.MULTICAST, id);
+        }
+    }
+
+    private void onClusterChanged() {
+        // Gossip has removed the members of the old cluster. Their queues are draining; only links of other nodes are
+        // closed.
+        book.clusterChanged(MonotonicClock.nowMs());
+        channels.closeUnverified();
+        scheduler.dialDue();
+    }
+
+    /** Another member has named a node. Ignored if the node was removed from the configuration. */
+    private void onPeerLearned(KnownMember member) {
+        if (!configured.isRemoved(member.id())) {
+            scheduler.offer(member.mesh(), Source.LEARNED, member.id(), 0);
+            member.observed()
+                    .forEach(endpoint ->
+                            scheduler.offer(endpoint, Source.LEARNED, member.id(), AddressBook.ALTERNATIVE_DELAY_MS));
+            scheduler.dialDue();
+        }
+    }
+
+    private void onPeerConnected(PeerConnected connected) {
+        NodeId id = connected.peer().id();
+        configured.heard(id);
+        if (channels.isLinked(id)) {
+            // The address may be new. It is dialed when the current link breaks.
+            if (DialScheduler.isDialable(connected.peer().mesh())) {
+                book.offer(connected.peer().mesh(), Source.INBOUND, id, 0, MonotonicClock.nowMs());
+                scheduler.dialDue();
+            }
+        } else {
+            scheduler.offerBoth(connected.peer().mesh(), connected.fromIp(), Source.INBOUND, id);
+        }
+    }
+
+    private void onLinkBroken(NodeId id, String reason) {
+        if (stopping) {
+            LOG.debug("link down peer={} reason={}", id, reason);
+            return;
+        }
+        LOG.info("link down, will redial peer={} name={} reason={}", id, scheduler.nameOf(id), reason);
+        bus.publish(Links.LINK_DOWN, new Links.LinkDown(id));
+        book.linkLost(id, MonotonicClock.nowMs());
+        // The peer has removed this node from its configuration. It is dialed again only if this node's configuration
+        // names it.
+        if (reason.startsWith(GrpcStatus.ABORTED.name()) && !book.isNamed(id)) {
+            book.forget(id);
+            configured.removedBy(id);
+        }
+        scheduler.dialDue();
+    }
+
+    private void onInterestApplied(Interests.InterestApplied applied) {
+        Link link = channels.link(applied.id());
+        if (link != null) {
+            link.confirmInterest(applied.revision());
+        }
+    }
+
+    private void onPeerUp(NodeId id) {
+        if (departing.rejoinedOverOldLink(id, channels.link(id))) {
+            channels.unlink(id);
+            book.linkLost(id, MonotonicClock.nowMs());
+            scheduler.dialDue();
+        }
+        channels.memberUp(id);
+        bus.publish(Notes.RESET, id);
+    }
+
+    private void onPeerDown(PeerDown down) {
+        NodeId id = down.id();
+        supervisor.forget(id);
+        boolean mayDrain = down.reason() == RemovalReason.LEFT || down.reason() == RemovalReason.DISMISSED;
+        if (mayDrain && !stopping) {
+            // The peer still accepts the messages in its queue. It gets no new ones.
+            DepartingPeers.Departure<Link> departure = departing.left(id, channels.link(id));
+            DrainWait.until(vertx, () -> channels.waitingFor(id), DEPARTURE_MS).onComplete(done -> {
+                if (departing.complete(id, departure)) {
+                    removePeer(id, true, Optional.empty());
+                }
+            });
+        } else {
+            removePeer(id, down.reason() == RemovalReason.REPLACED, down.successor());
+        }
+    }
+
+    private void reapAfter(int intervalMs) {
+        reapTimer = vertx.setTimer(intervalMs, timer -> {
+            channels.reap(System.nanoTime());
+            waiting.set(channels.waiting());
+            reapAfter(settings.delivery().ttlReaperIntervalMs());
+        });
+    }
+
+    /**
+     * Closes the queue and the link of a former member.
+     *
+     * @param hasEnded whether the instance will not return, so that its endpoints are forgotten
+     */
+    private void removePeer(NodeId id, boolean hasEnded, Optional<NodeId> successor) {
+        channels.memberDown(id, successor);
+        long nowMonoMs = MonotonicClock.nowMs();
+        book.linkLost(id, nowMonoMs);
+        successor.ifPresent(instance -> book.replaced(id, instance, nowMonoMs));
+        if (hasEnded) {
+            book.forget(id);
+        }
+        scheduler.dialDue();
+    }
+}

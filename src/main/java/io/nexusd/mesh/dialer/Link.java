@@ -1,0 +1,135 @@
+package io.nexusd.mesh.dialer;
+
+import io.nexusd.bus.Configuration;
+import io.nexusd.bus.Links.HeartbeatReceived;
+import io.nexusd.bus.Links.KnownMembers;
+import io.nexusd.bus.Links.LocalHeartbeat;
+import io.nexusd.bus.Links.NodeInterest;
+import io.nexusd.bus.Membership.Peers;
+import io.nexusd.bus.Retention;
+import io.nexusd.model.Endpoint;
+import io.nexusd.model.Envelope;
+import io.nexusd.model.NodeIdentity;
+import io.nexusd.proto.mesh.EnvelopeReceipt;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Optional;
+
+/** An outbound link to a peer that has stated its identity. Used on the event loop of the dialer. */
+interface Link {
+    NodeIdentity peer();
+
+    /** The address at which the peer answered. */
+    Endpoint dialed();
+
+    /** The local address of the connection, empty when unknown. */
+    default String localIp() {
+        return "";
+    }
+
+    /** The connection of the link; empty for one that has none, as tests make them. */
+    default Optional<MeshClient> client() {
+        return Optional.empty();
+    }
+
+    /** Whether the link uses TLS. */
+    default boolean isEncrypted() {
+        return client().flatMap(MeshClient::tls).isPresent();
+    }
+
+    /** The hash of the peer's interest when the link came up. */
+    long topicHash();
+
+    /** The last sequence number that the peer has received from this node over earlier links, 0 for none. */
+    long lastReceivedSequence();
+
+    /** Sets the listener. If the link is broken already, the listener is notified at once. */
+    void listen(Listener listener);
+
+    /** Whether another batch may be sent now. */
+    boolean writable();
+
+    /** Sends a batch; {@link #writable()} must hold. */
+    void send(Outbox.Batch batch);
+
+    /** Sends a note. A peer of protocol version 1 gets none. */
+    default void send(NoteQueue.Numbered note) {}
+
+    /** Writes batches that the link has buffered. To be called at the end of a turn of the event loop. */
+    void flush();
+
+    /** Sends a heartbeat. To a peer of protocol version 1, which has none, it polls the peer's state if beacons are missing. */
+    void sendHeartbeat(LocalHeartbeat heartbeat);
+
+    /** Sends a changed name or address of this node. A peer of protocol version 1 learns it from beacons only. */
+    void sendIdentity(LocalHeartbeat heartbeat);
+
+    /** Confirms to the peer that this node routes by a revision of its interest. A peer of protocol version 1 does not wait for it. */
+    default void confirmInterest(long revision) {}
+
+    /** Fetches the peer's interest. */
+    Future<NodeInterest> fetchInterest();
+
+    /** Fetches the members that the peer knows. */
+    Future<KnownMembers> fetchMembers();
+
+    /** Fetches the membership table of the peer. */
+    Future<Peers> fetchView();
+
+    /** Fetches the configuration of the peer. Fails for a peer of protocol version 1. */
+    default Future<Configuration.Shared> fetchConfig() {
+        return Future.failedFuture("protocol version 1 does not provide it");
+    }
+
+    /** Fetches the versions of the peer's retained messages in the buckets whose hashes differ, from the given bucket on. */
+    Future<Retention.Digest> fetchRetainedDigest(List<Long> bucketHashes, int fromBucket);
+
+    /** Fetches the peer's retained messages on these topics, as many as fit into a response. */
+    Future<Retention.Messages> fetchRetained(List<String> topics);
+
+    /** The retained messages that a peer of protocol version 1 sent with its state; none for others. */
+    default List<Envelope> retained() {
+        return List.of();
+    }
+
+    /** When the last complete message was received over the link, monotonic milliseconds. */
+    long lastMessageMonoMs();
+
+    /** When bytes were last received, monotonic milliseconds. They may be parts of a message or window updates. */
+    default long lastReadMonoMs() {
+        return lastMessageMonoMs();
+    }
+
+    /** The peer's interval of heartbeats in milliseconds; 0 where it does not state one. */
+    int beaconIntervalMs();
+
+    /** A beacon of the peer was received. */
+    void beaconReceived();
+
+    /** Closes the connection. The listener is not notified. */
+    void close();
+
+    /** The events of a link. */
+    interface Listener {
+        /**
+         * The peer has received all messages up to the sequence number.
+         *
+         * @param refused how many of them it has refused
+         */
+        void onAcknowledged(long throughSequence, int refused);
+
+        /** The numbers of subscribers of messages that the next {@link #onAcknowledged} acknowledges, as far as the peer states them. */
+        default void onReceipts(List<EnvelopeReceipt> receipts) {}
+
+        /** The peer has received none of the unacknowledged messages; they are to be sent again over this link. */
+        void onResendRequired();
+
+        /** {@link #writable()} holds again. */
+        void onWritable();
+
+        void onHeartbeat(HeartbeatReceived heartbeat);
+
+        /** The link broke. Called once. */
+        void onBroken(String reason);
+    }
+}

@@ -1,0 +1,235 @@
+package io.nexusd.mesh.dialer;
+
+import io.nexusd.bus.Links.LocalHeartbeat;
+import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.model.Endpoint;
+import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.Settings;
+import io.nexusd.proto.mesh.NodeState;
+import io.nexusd.security.InstanceOwners;
+import io.nexusd.security.TlsSettings;
+import io.nexusd.telemetry.Meters;
+import io.nexusd.transport.connect.ConnectionActivity;
+import io.nexusd.transport.connect.SilenceLimit;
+import io.nexusd.transport.connect.SilenceWatch;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.grpc.common.GrpcStatus;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Opens links: resolves an endpoint, connects, and exchanges identities. Each attempt is independent of earlier ones. Runs on dialer's event loop.
+ */
+final class PeerConnector {
+    private static final long MIN_SHARE_MS = 1_000;
+
+    /**
+     * The limit for an attempt in which data is received but no link results, as from a host that only keeps the connection open.
+     */
+    private static final long MAX_ATTEMPT_MS = 300_000;
+
+    private final Vertx vertx;
+    private final Resolver resolver;
+    private final MeshConnections connections;
+    private final InstanceOwners owners = new InstanceOwners();
+    private Settings settings;
+    private final Meters meters;
+    private final LogOnce warnings = new LogOnce();
+
+    PeerConnector(Vertx vertx, Resolver resolver, Settings settings, TlsSettings tls, Meters meters) {
+        this.vertx = vertx;
+        this.resolver = resolver;
+        this.settings = settings;
+        this.meters = meters;
+        connections = new MeshConnections(vertx, settings.peers().dialTimeoutMs(), tls);
+    }
+
+    MeshConnections connections() {
+        return connections;
+    }
+
+    /** The node that answered belongs to another cluster. The message names both clusters. */
+    static final class OtherClusterException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        OtherClusterException(String message) {
+            super(message);
+        }
+    }
+
+    /**
+     * Dials the addresses of the endpoint in turn until a peer answers.
+     *
+     * @param isSelf whether a link leads back to this node; such an address is skipped while there are others
+     * @param timeoutMs the limit for all addresses together, not counting time in which data is received
+     */
+    Future<Link> dial(Endpoint endpoint, LocalHeartbeat own, Predicate<Link> isSelf, int timeoutMs) {
+        return dial(endpoint, own, isSelf, timeoutMs, false);
+    }
+
+    /**
+     * As above.
+     *
+     * @param isV2 whether the peer is known to speak protocol version 2, so that its version need not be queried first
+     */
+    Future<Link> dial(Endpoint endpoint, LocalHeartbeat own, Predicate<Link> isSelf, int timeoutMs, boolean isV2) {
+        long deadlineNs = System.nanoTime() + timeoutMs * 1_000_000L;
+        Future<List<String>> addresses =
+                within(resolver.resolve(endpoint.host()), deadlineNs, 1, endpoint, new ConnectionHolder(), late -> {});
+        return addresses.compose(hosts -> next(new Attempt(endpoint, hosts, own, isSelf, isV2, deadlineNs), 0));
+    }
+
+    /** The parameters of a dial, for all addresses of its endpoint. */
+    private record Attempt(
+            Endpoint endpoint,
+            List<String> hosts,
+            LocalHeartbeat own,
+            Predicate<Link> isSelf,
+            boolean isV2,
+            long deadlineNs) {}
+
+    /** Applies changed settings to later attempts. */
+    void apply(Settings changed, TlsSettings tls) {
+        settings = changed;
+        connections.apply(changed.peers().dialTimeoutMs(), tls);
+    }
+
+    void close() {
+        connections.close();
+    }
+
+    /** Dials the address with this index, and the next one if no other node answers there. */
+    private Future<Link> next(Attempt attempt, int index) {
+        Endpoint address =
+                new Endpoint(attempt.hosts().get(index), attempt.endpoint().port());
+        int remaining = attempt.hosts().size() - index;
+        ConnectionHolder reached = new ConnectionHolder();
+        Future<Link> link = within(
+                reach(address, reached, attempt.own(), attempt.isV2()),
+                attempt.deadlineNs(),
+                remaining,
+                address,
+                reached,
+                Link::close);
+        if (remaining == 1) {
+            return link;
+        }
+        return link.transform(result -> {
+            if (result.succeeded() && !attempt.isSelf().test(result.result())) {
+                return Future.succeededFuture(result.result());
+            }
+            if (result.succeeded()) {
+                result.result().close();
+            }
+            return next(attempt, index + 1);
+        });
+    }
+
+    private Future<Link> reach(Endpoint address, ConnectionHolder reached, LocalHeartbeat own, boolean isV2) {
+        return connections
+                .connect(address)
+                .compose(opened -> openLink(reached.hold(new MeshClient(opened, address, warnings)), own, isV2)
+                        .map(link -> sameCluster(link, own))
+                        .map(this::ofOwner)
+                        .onFailure(e -> opened.connection().close())
+                        .recover(e ->
+                                Future.failedFuture(isRefusal(e) ? new OtherClusterException(e.getMessage()) : e)));
+    }
+
+    /** A peer of protocol version 1 gets no calls that it does not know. */
+    private Future<Link> openLink(MeshClient client, LocalHeartbeat own, boolean isV2) {
+        if (isV2) {
+            return openV2(client, own);
+        }
+        return client.identity()
+                .compose(state -> state.getProtocolVersion() >= NodeIdentity.PROTOCOL_VERSION
+                        ? openV2(client, own)
+                        : openV1(client, state, own));
+    }
+
+    private Future<Link> openV2(MeshClient client, LocalHeartbeat own) {
+        return V2Link.open(client, own, meters).map(link -> link);
+    }
+
+    private Future<Link> openV1(MeshClient client, NodeState state, LocalHeartbeat own) {
+        return V1Link.open(
+                        client,
+                        state,
+                        own.self().clusterId(),
+                        () -> settings.discovery().beaconIntervalMs(),
+                        meters)
+                .map(link -> link);
+    }
+
+    private static Link sameCluster(Link link, LocalHeartbeat own) {
+        String ours = own.self().clusterId();
+        String theirs = link.peer().clusterId();
+        if (!theirs.equals(ours)) {
+            throw new OtherClusterException("this node is in cluster '" + ours + "', the one at " + link.dialed()
+                    + " in cluster '" + theirs + "'");
+        }
+        return link;
+    }
+
+    private Link ofOwner(Link link) {
+        link.client()
+                .flatMap(client -> owners.claim(link.peer().id(), client.certificate()))
+                .ifPresent(problem -> {
+                    throw new IllegalStateException(problem);
+                });
+        return link;
+    }
+
+    private static boolean isRefusal(Throwable e) {
+        return e instanceof GrpcStatusException failure && failure.status() == GrpcStatus.FAILED_PRECONDITION;
+    }
+
+    /** The connection of an attempt, once it exists. */
+    private static final class ConnectionHolder {
+        private ConnectionActivity activity;
+
+        MeshClient hold(MeshClient client) {
+            activity = client.activity();
+            return client;
+        }
+
+        ConnectionActivity activity() {
+            return activity;
+        }
+    }
+
+    /**
+     * Limits an attempt to its share of the remaining time, counted from the last received byte: a peer of protocol version 1
+     * answers with its whole state, which may take longer. A result that arrives after the limit is passed to {@code late}.
+     */
+    private <T> Future<T> within(
+            Future<T> future,
+            long deadlineNs,
+            int shares,
+            Endpoint address,
+            ConnectionHolder reached,
+            Consumer<T> late) {
+        long nowNs = System.nanoTime();
+        // Addresses after a slow one get at least this time.
+        long minShareMs = Math.min(MIN_SHARE_MS, settings.peers().dialTimeoutMs());
+        long shareMs = Math.max(minShareMs, (deadlineNs - nowNs) / 1_000_000 / shares);
+        Promise<T> promise = Promise.promise();
+        SilenceLimit limit = new SilenceLimit(nowNs / 1_000_000, shareMs, 0);
+        Future<T> watched = SilenceWatch.over(vertx, promise, limit, reached::activity, "dialing " + address);
+        future.onComplete(result -> {
+            if (result.failed()) {
+                promise.tryFail(result.cause());
+            } else if (!promise.tryComplete(result.result())) {
+                late.accept(result.result());
+            }
+        });
+        long timer = vertx.setTimer(
+                MAX_ATTEMPT_MS,
+                id -> promise.tryFail("dialing " + address + ": no link after " + MAX_ATTEMPT_MS / 1_000 + " s"));
+        promise.future().onComplete(done -> vertx.cancelTimer(timer));
+        return watched;
+    }
+}

@@ -1,0 +1,319 @@
+package io.nexusd.mesh.dialer;
+
+import io.nexusd.bus.Configuration;
+import io.nexusd.bus.Links.HeartbeatReceived;
+import io.nexusd.bus.Links.KnownMember;
+import io.nexusd.bus.Links.KnownMembers;
+import io.nexusd.bus.Links.LocalHeartbeat;
+import io.nexusd.bus.Links.NodeInterest;
+import io.nexusd.bus.Membership.Peers;
+import io.nexusd.bus.Retention;
+import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.codec.HeartbeatExchange;
+import io.nexusd.codec.MemberCodec;
+import io.nexusd.codec.MessageSlice;
+import io.nexusd.model.Capability;
+import io.nexusd.model.Endpoint;
+import io.nexusd.model.MonotonicClock;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
+import io.nexusd.proto.mesh.LinkFrame;
+import io.nexusd.proto.mesh.LinkHello;
+import io.nexusd.proto.mesh.Members;
+import io.nexusd.telemetry.Meters;
+import io.nexusd.transport.connect.SilenceLimit;
+import io.nexusd.transport.connect.SilenceWatch;
+import io.nexusd.transport.grpc.ClientCall;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.grpc.common.GrpcStatus;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A link to a peer of protocol version 2: one Link call, which carries numbered batches and heartbeats. Runs on dialer's event
+ * loop.
+ */
+final class V2Link implements Link {
+    private static final int MAX_MEMBERS_REQUESTS = 4;
+
+    private final MeshClient client;
+    private final ClientCall call;
+    private final Meters meters;
+    private final HeartbeatExchange heartbeats = new HeartbeatExchange();
+    private final Promise<LinkHello> helloReceived = Promise.promise();
+    private final Deque<Promise<KnownMembers>> membersRequests = new ArrayDeque<>();
+    private NodeIdentity peer;
+    private LinkHello hello;
+    private Listener listener;
+    private long messageMonoMs;
+    private int beaconIntervalMs;
+    private String broken;
+    private boolean closed;
+
+    private V2Link(MeshClient client, ClientCall call, Meters meters) {
+        this.client = client;
+        this.call = call;
+        this.meters = meters;
+        call.onMessages(this::onFrames);
+        call.onEnd(this::onEnd);
+        call.onWritable(() -> {
+            if (listener != null) {
+                listener.onWritable();
+            }
+        });
+    }
+
+    /**
+     * Opens the call and exchanges hellos.
+     *
+     * @return the link once the peer has answered; fails with a {@link GrpcStatusException}, UNIMPLEMENTED for a peer of protocol
+     *     version 1
+     */
+    static Future<V2Link> open(MeshClient client, LocalHeartbeat own, Meters meters) {
+        return client.open("Link").compose(call -> {
+            V2Link link = new V2Link(client, call, meters);
+            link.write(LinkFrames.hello(own));
+            return link.helloReceived.future().map(hello -> {
+                link.hello = hello;
+                link.peer = MemberCodec.identity(hello);
+                return link;
+            });
+        });
+    }
+
+    @Override
+    public NodeIdentity peer() {
+        return peer;
+    }
+
+    @Override
+    public Endpoint dialed() {
+        return client.peer();
+    }
+
+    @Override
+    public String localIp() {
+        return client.localIp();
+    }
+
+    @Override
+    public Optional<MeshClient> client() {
+        return Optional.of(client);
+    }
+
+    @Override
+    public long topicHash() {
+        return hello.getTopicStateHash();
+    }
+
+    @Override
+    public long lastReceivedSequence() {
+        return hello.getLastSequence();
+    }
+
+    @Override
+    public void listen(Listener newListener) {
+        listener = newListener;
+        if (broken != null) {
+            newListener.onBroken(broken);
+        }
+    }
+
+    @Override
+    public boolean writable() {
+        return call.writable();
+    }
+
+    @Override
+    public void send(Outbox.Batch batch) {
+        write(LinkFrames.batch(batch, peer.has(Capability.REPLAY), System.currentTimeMillis(), System.nanoTime()));
+    }
+
+    @Override
+    public void send(NoteQueue.Numbered note) {
+        write(LinkFrames.note(note));
+    }
+
+    @Override
+    public void flush() {
+        // Nothing is buffered: each batch contains all messages that were ready, up to its limit.
+    }
+
+    @Override
+    public void sendHeartbeat(LocalHeartbeat heartbeat) {
+        // Behind a full window it would arrive late and distort the measured times. The peer's own link to this node
+        // carries heartbeats too.
+        if (call.writable()) {
+            write(LinkFrames.heartbeat(heartbeats.outgoing(heartbeat, System.currentTimeMillis(), System.nanoTime())));
+        }
+    }
+
+    @Override
+    public void sendIdentity(LocalHeartbeat own) {
+        write(LinkFrames.hello(own));
+    }
+
+    @Override
+    public void confirmInterest(long revision) {
+        write(LinkFrames.interestApplied(revision));
+    }
+
+    @Override
+    public Future<NodeInterest> fetchInterest() {
+        NodeId id = peer.id();
+        return client.nodeState().map(state -> {
+            messageReceived();
+            if (!state.getInstanceUuid().equals(id.value())) {
+                throw new IllegalStateException("another instance answered: " + state.getInstanceUuid());
+            }
+            return client.interest(id, state);
+        });
+    }
+
+    @Override
+    public Future<KnownMembers> fetchMembers() {
+        if (!call.writable()) {
+            // A long message blocks the link; a separate call has a stream of its own.
+            return client.view(peer)
+                    .map(view -> new KnownMembers(view.peers().stream()
+                            .map(member -> new KnownMember(
+                                    member.peer().id(),
+                                    member.peer().name(),
+                                    member.peer().mesh()))
+                            .toList()));
+        }
+        if (membersRequests.size() >= MAX_MEMBERS_REQUESTS) {
+            return Future.failedFuture("the link is busy");
+        }
+        Promise<KnownMembers> request = Promise.promise();
+        membersRequests.add(request);
+        write(LinkFrames.membersRequest());
+        SilenceLimit limit = new SilenceLimit(MonotonicClock.nowMs(), MeshClient.SILENCE_MS, 0);
+        return SilenceWatch.over(
+                Vertx.currentContext().owner(), request, limit, client::activity, "members of " + peer.id());
+    }
+
+    @Override
+    public Future<Peers> fetchView() {
+        return client.view(peer);
+    }
+
+    @Override
+    public Future<Configuration.Shared> fetchConfig() {
+        return client.sharedConfig();
+    }
+
+    @Override
+    public Future<Retention.Digest> fetchRetainedDigest(List<Long> bucketHashes, int fromBucket) {
+        return client.retainedDigest(bucketHashes, fromBucket);
+    }
+
+    @Override
+    public Future<Retention.Messages> fetchRetained(List<String> topics) {
+        return client.retainedMessages(topics);
+    }
+
+    @Override
+    public long lastMessageMonoMs() {
+        return messageMonoMs;
+    }
+
+    @Override
+    public long lastReadMonoMs() {
+        return Math.max(messageMonoMs, client.activity().lastReadMonoMs());
+    }
+
+    @Override
+    public int beaconIntervalMs() {
+        return beaconIntervalMs;
+    }
+
+    @Override
+    public void beaconReceived() {
+        // Beacons are unverified, so only messages over the link count.
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        call.halfClose();
+        client.close();
+        membersRequests.forEach(request -> request.tryFail("the link was closed"));
+        membersRequests.clear();
+    }
+
+    private void write(Buffer frames) {
+        meters.meshBytesSent(frames.length());
+        call.write(frames);
+    }
+
+    private void messageReceived() {
+        messageMonoMs = MonotonicClock.nowMs();
+    }
+
+    private void onFrames(List<MessageSlice> frames) {
+        messageReceived();
+        long throughSequence = -1;
+        for (MessageSlice bytes : frames) {
+            meters.meshBytesReceived(bytes.size());
+            LinkFrame frame = bytes.parsed(LinkFrame.parser());
+            switch (frame.getKindCase()) {
+                case HELLO -> helloReceived.tryComplete(frame.getHello());
+                case ACK -> {
+                    throughSequence = Math.max(throughSequence, frame.getAck().getThroughSequence());
+                    if (frame.getAck().getReceiptsCount() > 0 && listener != null) {
+                        listener.onReceipts(frame.getAck().getReceiptsList());
+                    }
+                }
+                case HEARTBEAT -> onHeartbeat(frame);
+                case MEMBERS -> onMembers(frame.getMembers());
+                // Other frames are those of a later version, which must not break the link.
+                default -> {}
+            }
+        }
+        if (throughSequence >= 0 && listener != null) {
+            listener.onAcknowledged(throughSequence, 0);
+        }
+    }
+
+    private void onHeartbeat(LinkFrame frame) {
+        if (listener == null
+                || !frame.getHeartbeat()
+                        .getBeacon()
+                        .getInstanceUuid()
+                        .equals(peer.id().value())) {
+            return;
+        }
+        HeartbeatReceived received =
+                heartbeats.incoming(frame.getHeartbeat(), System.currentTimeMillis(), System.nanoTime());
+        beaconIntervalMs = received.beaconIntervalMs();
+        listener.onHeartbeat(received);
+    }
+
+    private void onMembers(Members members) {
+        Promise<KnownMembers> request = membersRequests.poll();
+        if (request == null) {
+            return;
+        }
+        request.tryComplete(MemberCodec.fromProto(members));
+    }
+
+    private void onEnd(GrpcStatus status, String text) {
+        String reason = text.isEmpty() ? "ended with " + status.name() : status.name() + ": " + text;
+        helloReceived.tryFail(new GrpcStatusException(status, reason));
+        membersRequests.forEach(request -> request.tryFail("the link broke"));
+        membersRequests.clear();
+        if (!closed && broken == null) {
+            broken = reason;
+            client.close();
+            if (listener != null) {
+                listener.onBroken(reason);
+            }
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.nexusd.mesh.gossip;
+
+import io.nexusd.bus.Membership.InformedMembers;
+import io.nexusd.model.NodeId;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The newest revision of this node's interest that each member has confirmed. Decides which members know a subscription. Not
+ * thread-safe.
+ */
+final class AppliedRevisions {
+    /** Every member has an entry; 0 for one that has confirmed nothing. */
+    private final Map<NodeId, Long> byMember = new HashMap<>();
+
+    void joined(NodeId id) {
+        byMember.putIfAbsent(id, 0L);
+    }
+
+    void removed(NodeId id) {
+        byMember.remove(id);
+    }
+
+    /** A member routes by this revision or a later one. Confirmations over two links may arrive in any order. */
+    void confirmed(NodeId id, long revision) {
+        byMember.computeIfPresent(id, (member, known) -> Math.max(known, revision));
+    }
+
+    /** Forgets what a member has confirmed, because it may have lost the interest of this node. */
+    void forget(NodeId id) {
+        byMember.computeIfPresent(id, (member, known) -> 0L);
+    }
+
+    /** Forgets what all members have confirmed. */
+    void forgetAll() {
+        byMember.replaceAll((member, known) -> 0L);
+    }
+
+    /** The members, and those that have confirmed this revision or a later one. */
+    InformedMembers informed(long revision) {
+        long informed =
+                byMember.values().stream().filter(known -> known >= revision).count();
+        return new InformedMembers(byMember.size(), (int) informed);
+    }
+
+    /** The newest revision that every member has confirmed; the greatest number where there is no member. */
+    long confirmedByAll() {
+        return byMember.values().stream().mapToLong(known -> known).min().orElse(Long.MAX_VALUE);
+    }
+}

@@ -1,0 +1,362 @@
+package io.nexusd.mesh.gossip;
+
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Configuration;
+import io.nexusd.bus.Interests;
+import io.nexusd.bus.Lifecycle;
+import io.nexusd.bus.Lifecycle.ListenerRole;
+import io.nexusd.bus.Links;
+import io.nexusd.bus.Links.HeartbeatReceived;
+import io.nexusd.bus.Links.KnownMember;
+import io.nexusd.bus.Links.KnownMembers;
+import io.nexusd.bus.Links.LocalHeartbeat;
+import io.nexusd.bus.Links.NodeInterest;
+import io.nexusd.bus.Links.WrongAddress;
+import io.nexusd.bus.Membership;
+import io.nexusd.bus.Membership.Peers;
+import io.nexusd.bus.Retention;
+import io.nexusd.mesh.gossip.MembershipEvent.InterestFetchDue;
+import io.nexusd.mesh.gossip.MembershipEvent.Joined;
+import io.nexusd.mesh.gossip.MembershipEvent.Learned;
+import io.nexusd.mesh.gossip.MembershipEvent.MembersFetchDue;
+import io.nexusd.mesh.gossip.MembershipEvent.Removed;
+import io.nexusd.model.Capability;
+import io.nexusd.model.Endpoint;
+import io.nexusd.model.Heartbeat;
+import io.nexusd.model.IpAddress;
+import io.nexusd.model.MonotonicClock;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.Settings;
+import io.nexusd.telemetry.MeterId;
+import io.nexusd.telemetry.Meters;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The membership component. Owns the membership table and the identity that this node advertises. Publishes the heartbeat of this
+ * node, the changes of the membership and the interest of the members. Its sources are the links, received heartbeats and beacons,
+ * the local interest, the bound listeners and the drain. Runs on an event loop of its own.
+ */
+public final class GossipVerticle extends VerticleBase {
+    private static final Logger LOG = LoggerFactory.getLogger(GossipVerticle.class);
+
+    /** Checks for silent members within one beacon interval. */
+    private static final int TICKS_PER_INTERVAL = 2;
+
+    /** Time between leaving one cluster and joining the next, in which the members receive the last heartbeat. */
+    private static final int LEAVE_MS = 100;
+
+    /** Interval at which the address of this host is determined again; the network of a laptop changes while the node runs. */
+    private static final long ADDRESS_REFRESH_MS = 5_000;
+
+    private final Bus bus;
+    private Settings settings;
+    private final NodeId self;
+    private final String version;
+    /** Wall clock at the start. A change of the cluster renews it, so that peers treat this node as a new incarnation. */
+    private long startedAtMs;
+
+    private final Meters meters;
+    private final Members members;
+    private final MemberTable table;
+    private final MembershipEventPublisher publisher;
+    private PeerFetcher fetcher;
+    private InterestWaits waits;
+    /** Read by metrics scrapes on other threads. */
+    private final AtomicLong alive = new AtomicLong();
+
+    private final AtomicLong suspected = new AtomicLong();
+    private final ConfigDrift configDrift = new ConfigDrift();
+    private final OwnHost ownHost = new OwnHost();
+    private final WrongAddresses wrongAddresses = new WrongAddresses();
+    private String host = "";
+    private int meshPort;
+    private int appPort;
+    private NodeInterest interest;
+    private long retainedHash;
+    /** The cluster in the heartbeats. During a change of the cluster it is still the old one. */
+    private String clusterId;
+
+    private long tickTimer;
+    private boolean leaving;
+    private boolean changingCluster;
+    private boolean heartbeatScheduled;
+    private long ticks;
+
+    public GossipVerticle(Bus bus, Settings settings, NodeId self, String version, long startedAtMs, Meters meters) {
+        this.bus = bus;
+        this.settings = settings;
+        this.self = self;
+        this.version = version;
+        this.startedAtMs = startedAtMs;
+        this.clusterId = settings.cluster().id();
+        this.meters = meters;
+        this.publisher = new MembershipEventPublisher(self, bus, meters);
+        Settings.Discovery discovery = settings.discovery();
+        this.members = new Members(self);
+        this.table = new MemberTable(members, self, discovery.beaconIntervalMs(), discovery.peerTimeoutMs());
+        this.interest = new NodeInterest(self, List.of(), 0);
+    }
+
+    @Override
+    public Future<?> start() {
+        meters.gauge(MeterId.MESH_PEERS, alive, "alive");
+        meters.gauge(MeterId.MESH_PEERS, suspected, "suspected");
+        configDrift.register(meters);
+        fetcher = new PeerFetcher(bus, meters, members, table, this::apply);
+        waits = new InterestWaits(vertx, bus, this::publishHeartbeat);
+        subscribeToLifecycle();
+        subscribeToLinks();
+        bus.answer(Links.INTEREST, () -> Future.succeededFuture(interest));
+        bus.answer(Links.MEMBERS, () -> Future.succeededFuture(knownMembers()));
+        bus.answer(Membership.AWAIT_INTEREST, waits::await);
+        bus.answer(Membership.PEERS, () -> Future.succeededFuture(new Peers(identity(), members.views())));
+        startTicking();
+        vertx.setPeriodic(ADDRESS_REFRESH_MS, timer -> findHost());
+        return findHost();
+    }
+
+    private void startTicking() {
+        int intervalMs = settings.discovery().beaconIntervalMs();
+        long tickMs = Math.max(1, intervalMs / TICKS_PER_INTERVAL);
+        tickTimer = vertx.setPeriodic(tickMs, timer -> {
+            apply(table.tick(tickMs, MonotonicClock.nowMs()));
+            reportWrongAddresses();
+            ticks++;
+            if (ticks % TICKS_PER_INTERVAL == 0) {
+                publishHeartbeat();
+            }
+        });
+    }
+
+    private void subscribeToLifecycle() {
+        bus.on(Lifecycle.CONFIG_CHANGED, changed -> onConfigChanged(changed.after()));
+        bus.on(Lifecycle.LISTENER_BOUND, bound -> {
+            if (bound.listener() == ListenerRole.MESH) {
+                meshPort = bound.port();
+            } else if (bound.listener() == ListenerRole.APP) {
+                appPort = bound.port();
+            }
+            publishHeartbeat();
+        });
+        bus.on(Lifecycle.LEAVING, () -> {
+            leaving = true;
+            publishHeartbeat();
+        });
+        bus.on(Configuration.SHARED_HASH, changed -> {
+            configDrift.setOwn(changed.hash());
+            publishHeartbeat();
+        });
+        bus.on(Retention.LOCAL_RETAINED, changed -> retainedHash = changed.hash());
+        bus.on(Interests.LOCAL_INTEREST, changed -> {
+            interest = new NodeInterest(self, changed.filters(), changed.topicHash(), changed.revision());
+            waits.onAnnounced(changed.revision());
+            // Routing has coalesced the changes already, so this one is published without delay.
+            publishHeartbeat();
+        });
+    }
+
+    private void subscribeToLinks() {
+        bus.on(Links.LINK_UP, up -> {
+            if (up.peer().clusterId().equals(clusterId)) {
+                apply(table.onLinkUp(up, MonotonicClock.nowMs(), System.currentTimeMillis()));
+                onConnection(up.peer(), up.localIp(), up.dialed().host());
+            }
+        });
+        bus.on(Links.LINK_DOWN, down -> apply(table.onLinkDown(down.id())));
+        bus.on(Links.PEER_CONNECTED, connected -> {
+            if (connected.peer().clusterId().equals(clusterId)) {
+                apply(table.onPeerConnected(connected, MonotonicClock.nowMs(), System.currentTimeMillis()));
+                onConnection(connected.peer(), connected.localIp(), connected.fromIp());
+                waits.onConnected(connected.peer().id());
+            }
+        });
+        bus.on(Links.HEARTBEAT_RECEIVED, this::onHeartbeat);
+        bus.on(
+                Links.PEER_ACTIVE,
+                active -> apply(table.onActivity(
+                        active.id(), active.agoMs(), MonotonicClock.nowMs(), System.currentTimeMillis())));
+        bus.on(
+                Links.BEACON_RECEIVED,
+                received -> apply(
+                        table.onBeacon(received.heartbeat(), MonotonicClock.nowMs(), System.currentTimeMillis())));
+        bus.on(Links.INTEREST_CONFIRMED, waits::onConfirmed);
+        bus.on(Links.WRONG_ADDRESS, wrong -> wrongAddresses.add(wrong, MonotonicClock.nowMs()));
+        bus.on(Links.PEER_REMOVED, removed -> apply(table.dismiss(removed.id())));
+    }
+
+    private void onConfigChanged(Settings changed) {
+        Settings.Discovery before = settings.discovery();
+        Settings.Discovery discovery = changed.discovery();
+        settings = changed;
+        table.setTimes(discovery.beaconIntervalMs(), discovery.peerTimeoutMs());
+        if (before.beaconIntervalMs() != discovery.beaconIntervalMs()) {
+            vertx.cancelTimer(tickTimer);
+            startTicking();
+        }
+        changeCluster();
+        findHost();
+        // The next regular heartbeat may be an hour away.
+        publishHeartbeat();
+    }
+
+    /** Leaves the old cluster, waits until the members have received the last heartbeat, and joins the new cluster. */
+    private void changeCluster() {
+        if (changingCluster || settings.cluster().id().equals(clusterId)) {
+            return;
+        }
+        changingCluster = true;
+        publishHeartbeat();
+        vertx.setTimer(LEAVE_MS, timer -> {
+            LOG.info(
+                    "cluster changed old={} new={}",
+                    clusterId,
+                    settings.cluster().id());
+            apply(table.removeAll());
+            clusterId = settings.cluster().id();
+            startedAtMs = Math.max(System.currentTimeMillis(), startedAtMs + 1);
+            changingCluster = false;
+            publishHeartbeat();
+        });
+    }
+
+    private void onHeartbeat(HeartbeatReceived received) {
+        Heartbeat heartbeat = received.heartbeat();
+        if (!heartbeat.clusterId().equals(clusterId)) {
+            // After a change of the cluster, links of the old one may still deliver heartbeats.
+            return;
+        }
+        apply(table.onHeartbeat(received, MonotonicClock.nowMs(), System.currentTimeMillis()));
+        if (members.contains(heartbeat.id())) {
+            configDrift.heard(heartbeat.id(), received.configHash());
+        }
+        if (heartbeat.retainedHash() != retainedHash && table.isLinked(heartbeat.id())) {
+            bus.publish(Retention.PEER_RETAINED, new Retention.PeerRetained(heartbeat.id(), heartbeat.retainedHash()));
+        }
+    }
+
+    private Future<?> findHost() {
+        return vertx.executeBlocking(() -> AdvertisedHost.find(settings)).onSuccess(found -> {
+            ownHost.setFound(found);
+            updateHost();
+        });
+    }
+
+    /** Advertises a changed address. Peers receive it in a second hello on their links. */
+    private void updateHost() {
+        String current = ownHost.current();
+        if (!current.isEmpty() && !current.equals(host)) {
+            LOG.info("advertised address host={}", current);
+            if (IpAddress.parse(current).filter(IpAddress::isLinkLocal).isPresent()) {
+                LOG.warn(
+                        "this host has only link-local addresses, so only nodes on the same network can find it, by multicast;"
+                                + " add another address or set node.advertise host={}",
+                        current);
+            }
+            host = current;
+            publishHeartbeat();
+        }
+    }
+
+    private void onConnection(NodeIdentity peer, String localIp, String remoteIp) {
+        if (members.contains(peer.id())) {
+            ownHost.onConnection(peer.id(), localIp, remoteIp);
+        }
+        updateHost();
+        if (meshPort > 0
+                && !peer.id().equals(self)
+                && peer.mesh().equals(identity().mesh())) {
+            wrongAddresses.add(new WrongAddress(peer.id(), peer.mesh(), identity()), MonotonicClock.nowMs());
+        }
+    }
+
+    private void reportWrongAddresses() {
+        long graceMs = 2L * settings.discovery().beaconIntervalMs();
+        wrongAddresses.takeDue(members, graceMs, MonotonicClock.nowMs()).forEach(publisher::wrongAddress);
+    }
+
+    private NodeIdentity identity() {
+        // Until the mesh listener is bound, no heartbeat is sent and local queries show the configured port.
+        int port = meshPort > 0 ? meshPort : Math.max(1, settings.mesh().port());
+        return new NodeIdentity(
+                self,
+                clusterId,
+                settings.node().name(),
+                Endpoint.advertised(host.isEmpty() ? "127.0.0.1" : host, port),
+                appPort,
+                NodeIdentity.PROTOCOL_VERSION,
+                version,
+                startedAtMs,
+                Capability.ALL);
+    }
+
+    private KnownMembers knownMembers() {
+        List<KnownMember> known = new ArrayList<>(members.descriptions());
+        known.add(new KnownMember(self, settings.node().name(), identity().mesh()));
+        return new KnownMembers(known);
+    }
+
+    /** Publishes a heartbeat at the end of this turn of the event loop; several changes within a turn share one. */
+    private void publishHeartbeat() {
+        if (meshPort == 0 || host.isEmpty() || heartbeatScheduled) {
+            return;
+        }
+        heartbeatScheduled = true;
+        context.runOnContext(v -> {
+            heartbeatScheduled = false;
+            NodeIdentity own = identity();
+            Heartbeat heartbeat = new Heartbeat(
+                    self,
+                    own.clusterId(),
+                    own.mesh(),
+                    own.appPort(),
+                    interest.topicHash(),
+                    retainedHash,
+                    System.currentTimeMillis(),
+                    NodeIdentity.PROTOCOL_VERSION,
+                    leaving || changingCluster);
+            int intervalMs = settings.discovery().beaconIntervalMs();
+            bus.publish(
+                    Links.LOCAL_HEARTBEAT,
+                    new LocalHeartbeat(
+                            own, heartbeat, members.hash(), intervalMs, waits.awaitedRevision(), configDrift.own()));
+        });
+    }
+
+    private void apply(List<MembershipEvent> events) {
+        for (MembershipEvent event : events) {
+            if (event instanceof InterestFetchDue due) {
+                fetcher.fetchInterest(due);
+            } else if (event instanceof MembersFetchDue due) {
+                fetcher.fetchMembers(due.id());
+            } else {
+                publisher.publish(event);
+                onPublished(event);
+            }
+        }
+        if (!events.isEmpty()) {
+            alive.set(members.count(false));
+            suspected.set(members.count(true));
+        }
+    }
+
+    private void onPublished(MembershipEvent event) {
+        if (event instanceof Joined joined) {
+            waits.onJoined(joined.peer().id());
+        } else if (event instanceof Removed removed) {
+            ownHost.onRemoved(removed.peer().id());
+            waits.onRemoved(removed.peer().id());
+            configDrift.removed(removed.peer().id());
+        } else if (event instanceof Learned learned) {
+            wrongAddresses
+                    .onLearned(learned.member(), settings.discovery().peerTimeoutMs(), MonotonicClock.nowMs())
+                    .ifPresent(publisher::wrongAddress);
+        }
+    }
+}

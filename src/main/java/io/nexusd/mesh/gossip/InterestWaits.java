@@ -1,0 +1,128 @@
+package io.nexusd.mesh.gossip;
+
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Interests;
+import io.nexusd.bus.Links.InterestConfirmed;
+import io.nexusd.bus.Membership.AwaitInterest;
+import io.nexusd.bus.Membership.InformedMembers;
+import io.nexusd.model.NodeId;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * The subscriptions of this node that wait until every member routes messages to them. During such a wait, the heartbeats of this node
+ * request confirmations from the members. Runs on gossip's event loop.
+ */
+final class InterestWaits {
+    /** Further subscriptions get an answer without waiting. */
+    private static final int MAX_WAITS = 16_384;
+
+    /** One subscription, with the first revision of the interest that contains it. */
+    private static final class Wait {
+        final long revision;
+        final Promise<InformedMembers> reply = Promise.promise();
+        long timer;
+
+        Wait(long revision) {
+            this.revision = revision;
+        }
+    }
+
+    private final Vertx vertx;
+    private final Bus bus;
+    private final Runnable publishHeartbeat;
+    private final AppliedRevisions applied = new AppliedRevisions();
+    /** In the order of their revisions, because the revision of the interest only grows. */
+    private final Deque<Wait> waits = new ArrayDeque<>();
+    /** The revision in the heartbeats of this node. */
+    private long announced;
+
+    InterestWaits(Vertx vertx, Bus bus, Runnable publishHeartbeat) {
+        this.vertx = vertx;
+        this.bus = bus;
+        this.publishHeartbeat = publishHeartbeat;
+    }
+
+    /** Completes when every member knows the subscriptions that the router has now, or the time has expired. */
+    Future<InformedMembers> await(AwaitInterest request) {
+        return bus.request(Interests.INTEREST_REVISION)
+                .compose(interest -> await(interest.revision(), request.withinMs()));
+    }
+
+    private Future<InformedMembers> await(long revision, int withinMs) {
+        if (applied.confirmedByAll() >= revision || waits.size() >= MAX_WAITS) {
+            return Future.succeededFuture(applied.informed(revision));
+        }
+        // While others wait, the members are sending confirmations already.
+        boolean isFirst = waits.isEmpty();
+        Wait wait = new Wait(revision);
+        waits.add(wait);
+        wait.timer = vertx.setTimer(withinMs, timer -> {
+            waits.remove(wait);
+            answer(wait);
+        });
+        // A revision that is not announced yet will be announced with a separate heartbeat.
+        if (isFirst && announced >= revision) {
+            publishHeartbeat.run();
+        }
+        return wait.reply.future();
+    }
+
+    /** The revision for which the heartbeats of this node request confirmations; 0 while no subscription waits. */
+    long awaitedRevision() {
+        return waits.isEmpty() ? 0 : announced;
+    }
+
+    /** The heartbeats of this node now announce a new interest. */
+    void onAnnounced(long revision) {
+        announced = revision;
+    }
+
+    void onJoined(NodeId id) {
+        applied.joined(id);
+        askAgain();
+    }
+
+    void onRemoved(NodeId id) {
+        applied.removed(id);
+        answerInformed();
+    }
+
+    /** A member has opened a new link. It may have removed this node, and its interest, in the meantime. */
+    void onConnected(NodeId id) {
+        applied.forget(id);
+        askAgain();
+    }
+
+    void onConfirmed(InterestConfirmed confirmed) {
+        if (!waits.isEmpty()) {
+            applied.confirmed(confirmed.id(), confirmed.revision());
+            answerInformed();
+        }
+    }
+
+    private void askAgain() {
+        if (!waits.isEmpty()) {
+            publishHeartbeat.run();
+        }
+    }
+
+    private void answerInformed() {
+        long confirmed = applied.confirmedByAll();
+        while (!waits.isEmpty() && waits.peek().revision <= confirmed) {
+            Wait wait = waits.poll();
+            vertx.cancelTimer(wait.timer);
+            answer(wait);
+        }
+    }
+
+    private void answer(Wait wait) {
+        wait.reply.complete(applied.informed(wait.revision));
+        if (waits.isEmpty()) {
+            applied.forgetAll();
+        }
+    }
+}

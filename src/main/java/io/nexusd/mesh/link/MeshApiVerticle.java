@@ -1,0 +1,267 @@
+package io.nexusd.mesh.link;
+
+import static io.nexusd.security.Requirement.PEER;
+
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Lifecycle;
+import io.nexusd.bus.Lifecycle.ListenerRole;
+import io.nexusd.bus.Links;
+import io.nexusd.bus.Links.LocalHeartbeat;
+import io.nexusd.bus.Membership;
+import io.nexusd.codec.EventSize;
+import io.nexusd.model.MonotonicClock;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.Settings;
+import io.nexusd.proto.mesh.MeshViewRequest;
+import io.nexusd.proto.mesh.NodeStateRequest;
+import io.nexusd.proto.mesh.RetainedDigestRequest;
+import io.nexusd.proto.mesh.RetainedMessagesRequest;
+import io.nexusd.proto.mesh.SharedConfigRequest;
+import io.nexusd.security.Access;
+import io.nexusd.security.Audit;
+import io.nexusd.security.Caller;
+import io.nexusd.security.InstanceOwners;
+import io.nexusd.telemetry.Meters;
+import io.nexusd.transport.grpc.CallDispatcher;
+import io.nexusd.transport.grpc.GrpcMethod;
+import io.nexusd.transport.grpc.GrpcMethod.Shape;
+import io.nexusd.transport.grpc.GrpcService;
+import io.nexusd.transport.grpc.GrpcService.Loop;
+import io.nexusd.transport.grpc.ServerCall;
+import io.nexusd.transport.grpc.ServiceNames;
+import io.nexusd.transport.listen.RebindableListener;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.net.SocketAddress;
+import io.vertx.grpc.common.GrpcStatus;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The gRPC server for other nodes (MeshService). Owns the inbound links and the last sequence number of each node. Passes
+ * messages to the router and publishes connected peers and their heartbeats. Runs on an event loop of its own.
+ */
+public final class MeshApiVerticle extends VerticleBase {
+    private static final Logger LOG = LoggerFactory.getLogger(MeshApiVerticle.class);
+    private static final int MIN_MESSAGE_BYTES = 16 * 1024 * 1024;
+    /** Allowance for all fields of a message except the payload. */
+    private static final int ENVELOPE_BYTES = 1024 * 1024;
+
+    /** Queries contain no payloads, and name at most 1,000 topics. */
+    private static final int MAX_QUERY_BYTES = 512 * 1024;
+
+    /** The most simultaneous links. A peer has one, and two for a moment while it renews it. */
+    private static final int MAX_LINKS = 8192;
+
+    private static final int MAX_REMEMBERED_NODES = 4096;
+    /** Unchanged heartbeats are sent at every fourth interval. A peer closes a link that is silent for more than six. */
+    private static final int UNCHANGED_HEARTBEAT_INTERVALS = 4;
+    /**
+     * How long links over an old address stay open after the listener has moved. The peers learn the new address from the next
+     * heartbeat.
+     */
+    private static final int MOVE_NOTICE_MS = 500;
+
+    /** The most refused links that are logged, one line for each source and reason. */
+    private static final int MAX_REFUSAL_LOGS = 256;
+
+    /** Silent intervals of heartbeats after which a link is closed, if they are longer than the peer timeout. */
+    private static final long SILENT_INTERVALS = 3;
+
+    private final Bus bus;
+    private Settings settings;
+    private final RpcMeters rpcs;
+    private final CallDispatcher calls;
+    private final InboundLink.Shared shared;
+    private final V1Calls v1Calls;
+    private final MeshQueryCalls queryCalls;
+    private final Set<InboundLink> links = new HashSet<>();
+    private final Set<String> loggedRefusals = new HashSet<>();
+    /** The nodes to which this node has an outbound link; bounded by dialer. */
+    private final Set<NodeId> linkedBack = new HashSet<>();
+
+    private RebindableListener listener;
+    private long heartbeats;
+    private LocalHeartbeat heartbeat;
+    private long lastCheckMonoMs;
+    private long lastReportMonoMs;
+
+    public MeshApiVerticle(Bus bus, Settings settings, NodeId self, Meters meters) {
+        this.bus = bus;
+        this.settings = settings;
+        this.v1Calls = new V1Calls(bus, meters, this::clusterId, this::maxEventBytes);
+        this.queryCalls = new MeshQueryCalls(bus);
+        List<GrpcMethod> methods = methods();
+        this.rpcs = new RpcMeters(
+                meters.registry(), methods.stream().map(GrpcMethod::name).toList());
+        Audit audit = new Audit(meters.security());
+        this.calls = new CallDispatcher(methods, () -> Access.OPEN, audit, () -> this.settings, Runnable::run, rpcs);
+        this.shared = new InboundLink.Shared(
+                bus,
+                meters,
+                rpcs,
+                self,
+                new ReceivedSequences(MAX_REMEMBERED_NODES),
+                new InstanceOwners(),
+                audit,
+                () -> heartbeat,
+                this::maxEventBytes);
+    }
+
+    @Override
+    public Future<?> start() {
+        bus.on(Links.LOCAL_HEARTBEAT, this::onLocalHeartbeat);
+        bus.on(Links.LINK_UP, up -> linkedBack.add(up.peer().id()));
+        bus.on(Links.LINK_DOWN, down -> linkedBack.remove(down.id()));
+        bus.on(Membership.PEER_DOWN, down -> linkedBack.remove(down.id()));
+        bus.on(
+                Links.PEER_REMOVED,
+                removed -> endLinks(
+                        link -> removed.id().equals(link.peerId()),
+                        GrpcStatus.ABORTED,
+                        "peer removed from this node's configuration"));
+        bus.on(Lifecycle.CONFIG_CHANGED, changed -> {
+            settings = changed.after();
+            listener.move(settings.mesh().bind(), settings.mesh().port());
+        });
+        lastCheckMonoMs = MonotonicClock.nowMs();
+        listener = new RebindableListener(vertx, bus, ListenerRole.MESH, calls::dispatch)
+                .onRetired(
+                        MOVE_NOTICE_MS,
+                        () -> endLinks(
+                                link -> listener.isOverOldAddress(link.connection()),
+                                GrpcStatus.UNAVAILABLE,
+                                "this node listens on another address now"));
+        return listener.open(settings.mesh().bind(), settings.mesh().port());
+    }
+
+    @Override
+    public Future<?> stop() {
+        return listener.close();
+    }
+
+    private void onLocalHeartbeat(LocalHeartbeat local) {
+        boolean isChanged = heartbeat == null || !heartbeat.equalsIgnoringTime(local);
+        boolean otherCluster = heartbeat != null
+                && !heartbeat.self().clusterId().equals(local.self().clusterId());
+        heartbeats++;
+        boolean isDue = heartbeats % UNCHANGED_HEARTBEAT_INTERVALS == 0;
+        heartbeat = local;
+        if (otherCluster) {
+            endLinks(
+                    link -> true,
+                    GrpcStatus.UNAVAILABLE,
+                    "this node has moved to cluster '" + local.self().clusterId() + "'");
+        }
+        // A peer to which this node has a link gets every heartbeat there; here it only has to see that the link is
+        // alive. Iterates over a copy, because a failing write removes the link.
+        List.copyOf(links).forEach(link -> {
+            if (isChanged || isDue || !linkedBack.contains(link.peerId())) {
+                link.sendHeartbeat(local);
+            }
+        });
+        // Checked at each heartbeat, because another timer would wake an idle node more often.
+        reportPartialMessages();
+        endSilentLinks();
+    }
+
+    private String clusterId() {
+        // The heartbeat defines the cluster: during a change, gossip leaves the old one before it joins the new one.
+        return heartbeat == null ? settings.cluster().id() : heartbeat.self().clusterId();
+    }
+
+    private void endLinks(Predicate<InboundLink> which, GrpcStatus status, String text) {
+        List.copyOf(links).stream().filter(which).forEach(link -> link.end(status, text));
+    }
+
+    /** All methods of the MeshService. */
+    List<GrpcMethod> methods() {
+        GrpcService messages =
+                new GrpcService(ServiceNames.MESH, Loop.CONNECTION, MeshApiVerticle::maxMessageBytes, false);
+        GrpcService queries = new GrpcService(ServiceNames.MESH, Loop.CONNECTION, any -> MAX_QUERY_BYTES, false);
+        return List.of(
+                messages.call("Link", Shape.BIDI_STREAM, PEER, this::link),
+                messages.call("PushMessage", Shape.UNARY, PEER, v1Calls::pushMessage),
+                messages.call("PushMessageStream", Shape.BIDI_STREAM, PEER, v1Calls::pushMessageStream),
+                queries.unary("GetNodeState", PEER, NodeStateRequest.parser(), v1Calls::getNodeState),
+                queries.unary("RetainedDigest", PEER, RetainedDigestRequest.parser(), queryCalls::digest),
+                queries.unary("RetainedMessages", PEER, RetainedMessagesRequest.parser(), queryCalls::messages),
+                queries.unary("MeshView", PEER, MeshViewRequest.parser(), queryCalls::meshView),
+                queries.unary("SharedConfig", PEER, SharedConfigRequest.parser(), queryCalls::sharedConfig));
+    }
+
+    private long maxEventBytes() {
+        return EventSize.limit(settings.app().maxPayloadBytes());
+    }
+
+    private static int maxMessageBytes(Settings settings) {
+        return (int) Math.min(
+                Integer.MAX_VALUE,
+                Math.max(MIN_MESSAGE_BYTES, (long) settings.app().maxPayloadBytes() + ENVELOPE_BYTES));
+    }
+
+    private static String ip(SocketAddress address) {
+        return address == null || address.hostAddress() == null ? "" : address.hostAddress();
+    }
+
+    private void link(Caller caller, ServerCall call) {
+        if (links.size() >= MAX_LINKS) {
+            call.end(
+                    GrpcStatus.RESOURCE_EXHAUSTED, "this node has " + MAX_LINKS + " inbound links, which is the limit");
+            return;
+        }
+        long startedNs = System.nanoTime();
+        String from = ip(call.connection().remoteAddress());
+        String localIp = ip(call.connection().localAddress());
+        // The peer must send its hello within the dial timeout.
+        InboundLink link = new InboundLink(shared, call, from, localIp);
+        links.add(link);
+        int helloMs = settings.peers().dialTimeoutMs();
+        long helloTimer = vertx.setTimer(helloMs, timer -> {
+            if (!link.hasIdentity()) {
+                link.end(GrpcStatus.INVALID_ARGUMENT, "no hello within " + helloMs + " ms");
+            }
+        });
+        call.onEnded((status, text) -> {
+            vertx.cancelTimer(helloTimer);
+            links.remove(link);
+            logRefusal(status, text, from);
+            rpcs.ended("Link", status, startedNs);
+        });
+    }
+
+    /** Logs refused links, once for each source and reason, because nodes dial repeatedly. */
+    private void logRefusal(GrpcStatus status, String text, String fromIp) {
+        boolean refused = status == GrpcStatus.INVALID_ARGUMENT || status == GrpcStatus.FAILED_PRECONDITION;
+        if (refused && loggedRefusals.size() < MAX_REFUSAL_LOGS && loggedRefusals.add(fromIp + text)) {
+            LOG.warn("link refused from={} status={}: {}", fromIp, status.name(), text);
+        }
+    }
+
+    /** Reports peers of which only parts of a message were received: a long one may take longer than a peer may be silent. */
+    private void reportPartialMessages() {
+        long nowMonoMs = MonotonicClock.nowMs();
+        links.forEach(link -> link.reportPartialMessage(lastReportMonoMs, nowMonoMs));
+        lastReportMonoMs = nowMonoMs;
+    }
+
+    private void endSilentLinks() {
+        long nowMonoMs = MonotonicClock.nowMs();
+        long sinceLastCheckMs = nowMonoMs - lastCheckMonoMs;
+        lastCheckMonoMs = nowMonoMs;
+        if (sinceLastCheckMs > 2L * settings.discovery().beaconIntervalMs()) {
+            // This process was paused and could not receive anything.
+            return;
+        }
+        for (InboundLink link : List.copyOf(links)) {
+            long timeoutMs = Math.max(settings.discovery().peerTimeoutMs(), SILENT_INTERVALS * link.beaconIntervalMs());
+            if (link.hasIdentity() && nowMonoMs - link.heardMonoMs() > timeoutMs) {
+                link.end(GrpcStatus.UNAVAILABLE, "nothing heard for " + (nowMonoMs - link.heardMonoMs()) + " ms");
+            }
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.nexusd.mesh.link;
+
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Configuration;
+import io.nexusd.bus.Membership;
+import io.nexusd.bus.Retention;
+import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.codec.MeshProtoMapper;
+import io.nexusd.proto.mesh.MeshViewRequest;
+import io.nexusd.proto.mesh.MeshViewResponse;
+import io.nexusd.proto.mesh.RetainedDigestRequest;
+import io.nexusd.proto.mesh.RetainedDigestResponse;
+import io.nexusd.proto.mesh.RetainedMessagesRequest;
+import io.nexusd.proto.mesh.RetainedMessagesResponse;
+import io.nexusd.proto.mesh.SharedConfigRequest;
+import io.nexusd.proto.mesh.SharedConfigResponse;
+import io.nexusd.security.Caller;
+import io.vertx.core.Future;
+import io.vertx.grpc.common.GrpcStatus;
+
+/**
+ * The calls with which a peer synchronizes its retained messages, and fetches the membership table and the configuration of this node. Runs
+ * on meshapi's event loop.
+ */
+final class MeshQueryCalls {
+    private final Bus bus;
+
+    MeshQueryCalls(Bus bus) {
+        this.bus = bus;
+    }
+
+    /** Returns a page of the versions in the buckets that differ. */
+    Future<RetainedDigestResponse> digest(Caller caller, RetainedDigestRequest request) {
+        if (request.getBucketHashesCount() != Retention.BUCKETS) {
+            throw new GrpcStatusException(
+                    GrpcStatus.INVALID_ARGUMENT,
+                    "bucket_hashes has " + request.getBucketHashesCount() + " values; it needs " + Retention.BUCKETS);
+        }
+        // An older node does not state a page size and gets all versions at once.
+        int maxVersions = request.getMaxVersions() > 0
+                ? Math.min(request.getMaxVersions(), Retention.MAX_VERSIONS)
+                : Retention.MAX_VERSIONS;
+        int fromBucket = Math.min(Math.max(0, request.getFromBucket()), Retention.BUCKETS);
+        return bus.request(
+                        Retention.DIGEST,
+                        new Retention.DigestWanted(request.getBucketHashesList(), fromBucket, maxVersions))
+                .map(digest -> {
+                    RetainedDigestResponse.Builder response =
+                            RetainedDigestResponse.newBuilder().setNextBucket(digest.nextBucket());
+                    digest.versions().forEach(version -> response.addVersions(MeshProtoMapper.toProto(version)));
+                    return response.build();
+                });
+    }
+
+    /** Returns retained messages. */
+    Future<RetainedMessagesResponse> messages(Caller caller, RetainedMessagesRequest request) {
+        if (request.getTopicsCount() > Retention.MAX_TOPICS_ASKED) {
+            throw new GrpcStatusException(
+                    GrpcStatus.INVALID_ARGUMENT,
+                    "topics has " + request.getTopicsCount() + " values; at most " + Retention.MAX_TOPICS_ASKED
+                            + " are allowed in one request");
+        }
+        return bus.request(Retention.MESSAGES, new Retention.MessagesWanted(request.getTopicsList()))
+                .map(messages -> {
+                    long nowNs = System.nanoTime();
+                    RetainedMessagesResponse.Builder response = RetainedMessagesResponse.newBuilder();
+                    messages.envelopes()
+                            .forEach(envelope -> response.addEnvelopes(MeshProtoMapper.aged(envelope, nowNs)));
+                    return response.build();
+                });
+    }
+
+    /** Returns the membership table of this node. */
+    Future<MeshViewResponse> meshView(Caller caller, MeshViewRequest request) {
+        return bus.request(Membership.PEERS).map(peers -> {
+            long nowMs = System.currentTimeMillis();
+            MeshViewResponse.Builder response = MeshViewResponse.newBuilder()
+                    .setInstanceUuid(peers.self().id().value());
+            peers.peers().forEach(peer -> response.addMembers(MeshProtoMapper.toProto(peer, nowMs)));
+            return response.build();
+        });
+    }
+
+    /** Returns the configuration of this node, where it should be the same on all nodes. */
+    Future<SharedConfigResponse> sharedConfig(Caller caller, SharedConfigRequest request) {
+        return bus.request(Configuration.SHARED).map(shared -> {
+            SharedConfigResponse.Builder response = SharedConfigResponse.newBuilder();
+            shared.values()
+                    .forEach(value -> response.addValuesBuilder()
+                            .setKey(value.key())
+                            .setValue(value.value())
+                            .setHidden(value.hidden()));
+            return response.build();
+        });
+    }
+}

@@ -1,0 +1,67 @@
+package io.nexusd.mesh.dialer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.codec.EncodedEnvelope;
+import io.nexusd.codec.NoteCodec;
+import io.nexusd.model.Bytes;
+import io.nexusd.model.Envelopes;
+import io.nexusd.model.Settings;
+import io.nexusd.model.note.ReplayNote;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class NoteQueueTest {
+    private final Outbox outbox = new Outbox(100, 1_000_000, 1);
+
+    @Test
+    void shouldSendNotesAndMessagesAgainInTheirFirstOrder() {
+        offer();
+        outbox.notes().add(Bytes.utf8("a"));
+        assertThat(sent()).containsExactly("note 1", "batch 2");
+        outbox.notes().addHole();
+        offer();
+        assertThat(sent()).containsExactly("note 3", "batch 4");
+        offer();
+        outbox.notes().add(Bytes.utf8("b"));
+        outbox.relink(1);
+        assertThat(sent()).containsExactly("batch 2", "note 3", "batch 4", "note 5", "batch 6");
+        outbox.acknowledge(5);
+        outbox.relink(5);
+        assertThat(sent()).containsExactly("batch 6");
+    }
+
+    @Test
+    void shouldReplaceTooManyNotesByAHole() {
+        Bytes note = Bytes.wrap(new byte[1 << 20]);
+        assertThat(IntStream.range(0, 1000)
+                        .takeWhile(i -> outbox.notes().add(note))
+                        .count())
+                .isEqualTo(64);
+        assertThat(NoteCodec.decode(outbox.nextNote(0).note(), 0)).contains(new ReplayNote.Hole());
+        assertThat(sent()).isEmpty();
+    }
+
+    private void offer() {
+        outbox.queue()
+                .offer(
+                        new Outbox.Entry(Envelopes.message("m", "t"), EncodedEnvelope.EMPTY, true, List.of(), 0, 0),
+                        Settings.BackpressurePolicy.DROP_OLDEST,
+                        0,
+                        null);
+    }
+
+    private List<String> sent() {
+        List<String> frames = new ArrayList<>();
+        while (true) {
+            NoteQueue.Numbered note = outbox.nextNote(0);
+            Outbox.Batch batch = note == null ? outbox.nextBatch(0) : null;
+            if (note == null && batch == null) {
+                return frames;
+            }
+            frames.add(note == null ? "batch " + batch.firstSequence() : "note " + note.sequence());
+        }
+    }
+}
