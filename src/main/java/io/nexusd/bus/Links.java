@@ -169,8 +169,17 @@ public final class Links {
         }
     }
 
-    /** A broken outbound link. */
-    public record LinkDown(NodeId id) {}
+    /**
+     * An outbound link that has ended.
+     *
+     * @param idle whether it was closed because nothing needed it, which says nothing about the peer
+     */
+    public record LinkDown(NodeId id, boolean idle) {
+        /** A broken link. */
+        public LinkDown(NodeId id) {
+            this(id, false);
+        }
+    }
 
     /**
      * An inbound link whose peer has stated its identity.

@@ -7,7 +7,9 @@ public enum Capability {
     /** The node keeps jobs until workers have done them, and its workers pull jobs. */
     JOBS(2),
     /** The node keeps client ids unique in the mesh, and takes over the sessions of clients. */
-    ROAMING(4);
+    ROAMING(4),
+    /** The node relays membership and interest, and needs lasting links to its neighbours only. */
+    GOSSIP(8);
 
     /** The capabilities of this software. */
     public static final long ALL = REPLAY.flag | JOBS.flag | ROAMING.flag;

@@ -1,6 +1,7 @@
 package io.nexusd.mesh.link;
 
 import io.nexusd.bus.Bus;
+import io.nexusd.bus.Gossip;
 import io.nexusd.bus.Links;
 import io.nexusd.bus.Links.HeartbeatReceived;
 import io.nexusd.bus.Links.LocalHeartbeat;
@@ -180,6 +181,7 @@ final class InboundLink {
                 case HELLO -> onChangedIdentity(frame.getHello());
                 case MEMBERS_REQUEST -> onMembersRequest();
                 case INTEREST_APPLIED -> onInterestApplied(frame.getInterestApplied());
+                case GOSSIP -> onGossip(Bytes.wrap(frame.getGossip().toByteArray()));
                 // Other frames are those of a later version, which must not break the link.
                 default -> {}
             }
@@ -339,6 +341,10 @@ final class InboundLink {
         } catch (IllegalArgumentException e) {
             throw new GrpcStatusException(GrpcStatus.INVALID_ARGUMENT, "heartbeat: " + e.getMessage());
         }
+    }
+
+    private void onGossip(Bytes frame) {
+        shared.bus().publish(Gossip.RECEIVED, new Gossip.Frame(peer.id(), frame));
     }
 
     private void onInterestApplied(InterestApplied applied) {
