@@ -275,6 +275,9 @@ class KafkaBridgeIT {
                         .until(() -> last.body("/readyz").contains("route " + route + " "));
             }
             kafka.start();
+            // Nothing is in flight between two windows either, so the daemon says when the bridge has acknowledged
+            // everything.
+            await().atMost(PATIENCE).until(() -> daemon.metric("nexusd_messages_delivered_total") >= MESSAGES);
             await().atMost(PATIENCE).until(() -> ledger(last, "out").getLong("in_flight") == 0);
             last.awaitReady();
 
