@@ -94,6 +94,8 @@ public final class Cursor {
     public Position position(Position node) {
         Map<String, Long> numbers = new HashMap<>();
         byOrigin.forEach((source, entry) -> numbers.put(source, entry.number));
+        // Such an entry says nothing, but would cause a gap once its origin is forgotten.
+        numbers.values().removeIf(number -> number == floor);
         return new Position(node.cluster(), node.home(), floor, numbers, reported, node.flags());
     }
 }

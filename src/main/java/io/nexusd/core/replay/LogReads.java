@@ -5,6 +5,7 @@ import io.nexusd.bus.Recovery.Progress;
 import io.nexusd.bus.Recovery.Read;
 import io.nexusd.core.peers.MeshClock;
 import io.nexusd.core.peers.NotePeers;
+import io.nexusd.model.Envelope;
 import io.nexusd.model.Loss;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
@@ -14,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -169,11 +171,15 @@ final class LogReads {
         boolean isSealed = origin != null && origin.sealedAt > 0;
         Progress progress = !page.isComplete() ? Progress.MORE : isSealed ? Progress.SEALED : Progress.LIVE;
         Optional<Loss> loss = page.evictedThrough() > read.after() ? Optional.of(Loss.EVICTED) : Optional.empty();
-        return new Found(
-                progress,
-                page.messages().stream().map(Packed::unpack).toList(),
-                page.through(),
-                loss,
-                page.evictedThrough());
+        List<Envelope> messages = page.messages().stream().map(Packed::unpack).toList();
+        long through = page.through();
+        if (progress == Progress.SEALED) {
+            // The clock of the holder would keep the origin in the position, above every floor, until it is forgotten.
+            long last = messages.isEmpty()
+                    ? read.after()
+                    : messages.get(messages.size() - 1).number();
+            through = Math.min(through, Math.max(Math.max(last, origin.sealedAt), page.evictedThrough()));
+        }
+        return new Found(progress, messages, through, loss, page.evictedThrough());
     }
 }

@@ -399,6 +399,11 @@ final class CatchUp {
         return cursor != null;
     }
 
+    /** The floor of the position; 0 without one. */
+    long floor() {
+        return cursor == null ? 0 : cursor.floor();
+    }
+
     /** Whether the history of this node does not reflect what the subscription has received or lacks. */
     boolean hasLeftHistory() {
         return isSurveyDue || (cursor != null && mergedThrough > cursor.floor());

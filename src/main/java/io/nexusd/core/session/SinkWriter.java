@@ -33,6 +33,9 @@ final class SinkWriter {
     private long delivered;
     private long checkpointNs;
     private long checkpointAcknowledged;
+    /** The floor of the session when its position was last stated. */
+    private long statedFloor;
+
     private boolean lacksRetained;
 
     SinkWriter(
@@ -96,6 +99,7 @@ final class SinkWriter {
         Position position = (acknowledged == null ? catchUp.position() : acknowledged.before(catchUp.position()))
                 .limitedTo(Position.MAX_ORIGINS);
         lacksRetained = backlog.size() > 0;
+        statedFloor = catchUp.floor();
         return Optional.of(lacksRetained ? position.with(Position.Flag.LACKS_RETAINED) : position);
     }
 
@@ -209,7 +213,10 @@ final class SinkWriter {
                                 0),
                         nowNs);
             }
+            // A client whose streams are all short must learn of the floor too, or its position outlives the memory of
+            // origins.
             if (nowNs - checkpointNs >= HEARTBEAT_INTERVAL_NS
+                    || catchUp.floor() - statedFloor >= HEARTBEAT_INTERVAL_NS
                     || (acknowledged != null && checkpointAcknowledged != delivered())) {
                 checkpoint(sink, nowNs);
             }

@@ -21,6 +21,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the state machines of recovery under random failures, and compares what publishers had confirmed with what subscribers received. */
 class RecoverySimulationTest {
@@ -70,6 +71,23 @@ class RecoverySimulationTest {
                     .filteredOn(sent -> sent.atNs() > lastGapNs)
                     .isEmpty();
             assertOrdered(subscriber, Envelope::source);
+        }
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(longs = {1, 2, 3})
+    void shouldReportNoGapWhenEveryStreamIsShortForLongerThanOriginsAreRemembered(long seed) {
+        begin(seed);
+        for (int i = 0; i < 50; i++) {
+            drain(daemons().filter(SimulatedNode::isReady).findFirst().orElseThrow());
+            traffic(SECOND);
+            mesh.run(14 * SECOND, this::subscribe);
+            subscribers.forEach(subscriber -> subscriber.disconnect(0));
+        }
+        mesh.run(10 * SECOND, this::subscribe);
+        for (SimulatedSubscriber subscriber : subscribers) {
+            assertThat(subscriber.gapsNs).as(story(subscriber)).isEmpty();
+            assertThat(missing(subscriber)).as(story(subscriber)).isEmpty();
         }
     }
 
