@@ -128,6 +128,7 @@ public final class Membership {
      * @param linked whether an outbound link to it is up
      * @param encrypted whether that link uses TLS; empty without a link, and where the node that sent this entry does not state it
      * @param reachedAt the address at which it answered the last dial of this node
+     * @param neighbour whether a lasting link to it is expected; the link to any other member opens on demand
      */
     public record PeerView(
             NodeIdentity peer,
@@ -139,9 +140,36 @@ public final class Membership {
             Optional<Boolean> encrypted,
             Optional<Endpoint> reachedAt,
             OptionalLong roundTripUs,
-            OptionalLong clockAheadMs) {
+            OptionalLong clockAheadMs,
+            boolean neighbour) {
         public PeerView {
             filters = List.copyOf(filters);
+        }
+
+        /** The entry of a neighbour. */
+        public PeerView(
+                NodeIdentity peer,
+                State state,
+                long lastHeardMs,
+                long topicHash,
+                List<String> filters,
+                boolean linked,
+                Optional<Boolean> encrypted,
+                Optional<Endpoint> reachedAt,
+                OptionalLong roundTripUs,
+                OptionalLong clockAheadMs) {
+            this(
+                    peer,
+                    state,
+                    lastHeardMs,
+                    topicHash,
+                    filters,
+                    linked,
+                    encrypted,
+                    reachedAt,
+                    roundTripUs,
+                    clockAheadMs,
+                    true);
         }
 
         /** The same entry with a part of its interest. */
@@ -156,7 +184,8 @@ public final class Membership {
                     encrypted,
                     reachedAt,
                     roundTripUs,
-                    clockAheadMs);
+                    clockAheadMs,
+                    neighbour);
         }
     }
 }
