@@ -66,14 +66,14 @@ final class ColdServer implements AutoCloseable {
      *
      * @param javaHome the Java installation that runs a daemon
      * @param javaOptions additional options of its JVM, separated by spaces
-     * @param peers the endpoints of other nodes; empty for none
+     * @param peers the endpoints of other nodes, for NATS only one; empty for none
      */
     ColdServer(Kind kind, Path jar, Path javaHome, String javaOptions, int meshPort, String peers) {
         this.kind = kind;
         this.meshPort = meshPort;
         cgroup = kind.isLimited() ? new Cgroup("nexusd-cold-" + port, POD_BYTES, POD_CPU_MILLIS) : null;
         List<String> command = new ArrayList<>(cgroup == null ? List.of() : cgroup.prefix());
-        command.addAll(kind.isNats() ? nats() : daemon(jar, javaHome, javaOptions, peers));
+        command.addAll(kind.isNats() ? nats(peers) : daemon(jar, javaHome, javaOptions, peers));
         ProcessBuilder builder = new ProcessBuilder(command).redirectOutput(Redirect.DISCARD);
         builder.redirectError(kind.isNats() ? Redirect.DISCARD : Redirect.INHERIT);
         builder.environment().put("NEXUSD_JAR", jar.toAbsolutePath().toString());
@@ -94,8 +94,13 @@ final class ColdServer implements AutoCloseable {
         atReady = ProcessUse.of(List.of(process.pid()));
     }
 
-    private List<String> nats() {
-        return List.of("nats-server", "-a", "127.0.0.1", "-p", String.valueOf(port));
+    private List<String> nats(String peer) {
+        List<String> command = new ArrayList<>(List.of("nats-server", "-a", "127.0.0.1", "-p", String.valueOf(port)));
+        if (!peer.isEmpty()) {
+            command.addAll(List.of("--cluster_name", "cold", "--cluster", "nats://127.0.0.1:" + meshPort));
+            command.addAll(List.of("--routes", "nats://" + peer));
+        }
+        return command;
     }
 
     private List<String> daemon(Path jar, Path javaHome, String javaOptions, String peers) {
@@ -180,6 +185,11 @@ final class ColdServer implements AutoCloseable {
     /** The address for clients. */
     String address() {
         return (kind.isNats() ? "nats://" : "") + "127.0.0.1:" + port;
+    }
+
+    /** The port of a daemon's probes and metrics. */
+    int adminPort() {
+        return adminPort;
     }
 
     long pid() {

@@ -180,10 +180,10 @@ public final class ColdStart implements Runnable {
 
     private Run measure(Candidate one, int seconds) {
         int[] meshPorts = {FreePort.tcp(), FreePort.tcp()};
-        String peers = isMesh ? "127.0.0.1:" + meshPorts[0] + ",127.0.0.1:" + meshPorts[1] : "";
+        String peers = isMesh && !one.kind().isNats() ? "127.0.0.1:" + meshPorts[0] + ",127.0.0.1:" + meshPorts[1] : "";
         try (ColdServer server =
                         new ColdServer(one.kind(), jar, one.javaHome(), one.javaOptions(), meshPorts[0], peers);
-                ColdServer second = isMesh && !one.kind().isNats()
+                ColdServer second = !peers.isEmpty()
                         ? new ColdServer(one.kind(), jar, one.javaHome(), one.javaOptions(), meshPorts[1], peers)
                         : null) {
             Pause.seconds(idleS);
