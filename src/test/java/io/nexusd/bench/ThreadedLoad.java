@@ -24,6 +24,7 @@ abstract class ThreadedLoad implements Phases.Load {
     private static final int NOT_PUBLISHING = -1;
     private static final int PROBE_PAUSE_MS = 20;
     private static final int PROBES = 1500;
+    private static final int IDLE_POLL_NS = 100_000;
     private static final int TIMEOUT_MS = 5000;
 
     /** The connection of a publisher. */
@@ -153,7 +154,7 @@ abstract class ThreadedLoad implements Phases.Load {
         // The thread has published its last message once it has seen this flag.
         while (threads.stream().anyMatch(thread -> thread.isAlive() && !thread.idle)) {
             threads.forEach(LockSupport::unpark);
-            Thread.yield();
+            LockSupport.parkNanos(IDLE_POLL_NS);
         }
     }
 
