@@ -28,6 +28,10 @@ mesh:
   # TCP port of the listener for other nodes; 0 chooses a free port.
   # Value: an integer from 0 to 65535.
   port: 5671
+  # Up to this number of nodes, each keeps links to all others; in a larger mesh only to its neighbours, and other links open on
+  # demand.
+  # Value: an integer from 2 to 4096.
+  full-mesh-limit: 32
   # Maximum number of messages queued for one peer; publishers wait for a slow link first, then messages are dropped and counted
   # as link_overflow.
   # Value: an integer from 1 to 10000000.

@@ -49,8 +49,10 @@ public final class Interests {
     @Flow(from = MESH_GOSSIP, to = CORE_ROUTING)
     public static final Query<Void, InterestRevision> INTEREST_REVISION = new Query<>("interests.revision");
 
-    /** The router has applied an interest for which a peer waits. Dialer confirms it to the peer. Lost while there is no link to it. */
-    @Flow(from = CORE_ROUTING, to = MESH_DIALER)
+    /** The router has applied an interest for which a peer waits. Dialer confirms it over a link that is up, gossip by rumour. */
+    @Flow(
+            from = CORE_ROUTING,
+            to = {MESH_DIALER, MESH_GOSSIP})
     public static final Address<InterestApplied> INTEREST_APPLIED = new Address<>("interests.applied");
 
     /**

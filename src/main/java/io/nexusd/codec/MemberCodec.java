@@ -22,7 +22,11 @@ public final class MemberCodec {
 
     /** The hello of this node, without a sequence number. */
     public static LinkHello.Builder hello(LocalHeartbeat own) {
-        NodeIdentity self = own.self();
+        return hello(own.self()).setTopicStateHash(own.heartbeat().topicHash());
+    }
+
+    /** The identity of a node as a hello. */
+    static LinkHello.Builder hello(NodeIdentity self) {
         return LinkHello.newBuilder()
                 .setInstanceUuid(self.id().value())
                 .setClusterId(self.clusterId())
@@ -33,8 +37,7 @@ public final class MemberCodec {
                 .setProtocolVersion(self.protocolVersion())
                 .setVersion(self.version())
                 .setStartedAtMs(self.startedAtMs())
-                .setCapabilities(self.capabilities())
-                .setTopicStateHash(own.heartbeat().topicHash());
+                .setCapabilities(self.capabilities());
     }
 
     /** The identity in a hello. Links exist since protocol version 2, which is therefore the default. */

@@ -39,6 +39,7 @@ public record Settings(
      * Section {@code mesh}.
      *
      * @param port 0: any free port
+     * @param fullMeshLimit the most nodes of a mesh in which each keeps links to all others
      * @param outboundQueueLimit maximum number of queued messages per peer
      * @param outboundQueueBytes maximum size of the queued messages per peer
      * @param handshakeTimeoutMs time limit from the accept of a connection to the end of its TLS handshake and HTTP/2 preface
@@ -46,6 +47,7 @@ public record Settings(
     public record Mesh(
             String bind,
             int port,
+            int fullMeshLimit,
             int outboundQueueLimit,
             long outboundQueueBytes,
             int handshakeTimeoutMs,

@@ -37,6 +37,7 @@ class CheckConfigTest {
             node.advertise:   # default, first non-loopback address
             mesh.bind: '::1'  # flag --bind
             mesh.port: 7000  # environment MESH_PORT
+            mesh.full-mesh-limit: 32  # default
             mesh.outbound-queue-limit: 10000  # default
             mesh.outbound-queue-bytes: 33554432  # default
             mesh.handshake-timeout-ms: 10000  # default

@@ -23,7 +23,7 @@ public final class Scale implements Runnable {
     @Option(
             names = "--only",
             split = ",",
-            defaultValue = "filters,subscribers,connections,simulation,mesh,processes,console",
+            defaultValue = "filters,subscribers,connections,membership,simulation,mesh,processes,console",
             description = "What to measure; ${DEFAULT-VALUE}.")
     private List<String> only;
 
@@ -51,6 +51,19 @@ public final class Scale implements Runnable {
 
     @Option(names = "--connections", split = ",", defaultValue = "1000,5000,10000", description = "${DEFAULT-VALUE}.")
     private List<Integer> connections;
+
+    @Option(
+            names = "--membership",
+            split = ",",
+            defaultValue = "100,1000",
+            description = "State machines of the membership, on a simulated clock and network; ${DEFAULT-VALUE}.")
+    private List<Integer> membership;
+
+    @Option(names = "--seed", defaultValue = "1", description = "Of the simulated network; ${DEFAULT-VALUE}.")
+    private long seed;
+
+    @Option(names = "--starved-minutes", defaultValue = "60", description = "By the simulated clock; ${DEFAULT-VALUE}.")
+    private int starvedMinutes;
 
     @Option(
             names = "--simulation",
@@ -107,6 +120,11 @@ public final class Scale implements Runnable {
         }
         if (only.contains("connections")) {
             new ConnectionsScale(idleSeconds).run(connections).print();
+        }
+        if (only.contains("membership")) {
+            MembershipScale scale = new MembershipScale(seed, starvedMinutes);
+            membership.forEach(scale::measure);
+            scale.table().print();
         }
         if (only.contains("simulation")) {
             SimulationScale scale = new SimulationScale(beaconIntervalMs, idleSeconds);

@@ -67,6 +67,13 @@ public final class Keys {
             .flag("--mesh-port")
             .environment("MESH_PORT")
             .in("port");
+    static final Key<Integer> MESH_FULL_MESH_LIMIT = Key.of(
+                    "mesh.full-mesh-limit",
+                    integer(2, 4096),
+                    "mesh.gossip",
+                    "Up to this number of nodes, each keeps links to all others; in a larger mesh only to its neighbours, and other links open on demand.")
+            .defaultsTo(32)
+            .in("nodes");
     static final Key<Integer> MESH_OUTBOUND_QUEUE_LIMIT = Key.of(
                     "mesh.outbound-queue-limit",
                     integer(1, MANY),

@@ -3,6 +3,7 @@ package io.nexusd.mesh.gossip;
 import io.nexusd.bus.Membership.InformedMembers;
 import io.nexusd.model.NodeId;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -41,6 +42,14 @@ final class AppliedRevisions {
         long informed =
                 byMember.values().stream().filter(known -> known >= revision).count();
         return new InformedMembers(byMember.size(), (int) informed);
+    }
+
+    /** The members that have not confirmed this revision. */
+    List<NodeId> missing(long revision) {
+        return byMember.entrySet().stream()
+                .filter(member -> member.getValue() < revision)
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** The newest revision that every member has confirmed; the greatest number where there is no member. */

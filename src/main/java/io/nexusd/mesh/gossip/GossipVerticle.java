@@ -2,6 +2,7 @@ package io.nexusd.mesh.gossip;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Configuration;
+import io.nexusd.bus.Gossip;
 import io.nexusd.bus.Interests;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Lifecycle.ListenerRole;
@@ -15,11 +16,17 @@ import io.nexusd.bus.Links.WrongAddress;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Membership.Peers;
 import io.nexusd.bus.Retention;
+import io.nexusd.codec.RumourCodec;
+import io.nexusd.mesh.gossip.MembershipEvent.ConfigStated;
+import io.nexusd.mesh.gossip.MembershipEvent.FlushDue;
+import io.nexusd.mesh.gossip.MembershipEvent.InterestConfirmed;
 import io.nexusd.mesh.gossip.MembershipEvent.InterestFetchDue;
 import io.nexusd.mesh.gossip.MembershipEvent.Joined;
 import io.nexusd.mesh.gossip.MembershipEvent.Learned;
 import io.nexusd.mesh.gossip.MembershipEvent.MembersFetchDue;
 import io.nexusd.mesh.gossip.MembershipEvent.Removed;
+import io.nexusd.mesh.gossip.MembershipEvent.SuspicionChanged;
+import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Capability;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.Heartbeat;
@@ -27,13 +34,17 @@ import io.nexusd.model.IpAddress;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.Rumour;
 import io.nexusd.model.Settings;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
+import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +66,9 @@ public final class GossipVerticle extends VerticleBase {
     /** Interval at which the address of this host is determined again; the network of a laptop changes while the node runs. */
     private static final long ADDRESS_REFRESH_MS = 5_000;
 
+    /** The senders of invalid frames that are remembered, so that each is logged once. */
+    private static final int MAX_LOGGED_SENDERS = 256;
+
     private final Bus bus;
     private Settings settings;
     private final NodeId self;
@@ -63,9 +77,10 @@ public final class GossipVerticle extends VerticleBase {
     private long startedAtMs;
 
     private final Meters meters;
-    private final Members members;
-    private final MemberTable table;
     private final MembershipEventPublisher publisher;
+    private final Set<NodeId> loggedSenders = BoundedMap.newSet(MAX_LOGGED_SENDERS);
+    private GossipNode node;
+    private Members members;
     private PeerFetcher fetcher;
     private InterestWaits waits;
     /** Read by metrics scrapes on other threads. */
@@ -98,9 +113,6 @@ public final class GossipVerticle extends VerticleBase {
         this.clusterId = settings.cluster().id();
         this.meters = meters;
         this.publisher = new MembershipEventPublisher(self, bus, meters);
-        Settings.Discovery discovery = settings.discovery();
-        this.members = new Members(self);
-        this.table = new MemberTable(members, self, discovery.beaconIntervalMs(), discovery.peerTimeoutMs());
         this.interest = new NodeInterest(self, List.of(), 0);
     }
 
@@ -109,14 +121,21 @@ public final class GossipVerticle extends VerticleBase {
         meters.gauge(MeterId.MESH_PEERS, alive, "alive");
         meters.gauge(MeterId.MESH_PEERS, suspected, "suspected");
         configDrift.register(meters);
-        fetcher = new PeerFetcher(bus, meters, members, table, this::apply);
-        waits = new InterestWaits(vertx, bus, this::publishHeartbeat);
+        waits = new InterestWaits(
+                vertx,
+                bus,
+                this::publishHeartbeat,
+                revision -> apply(node.onAwaited(revision, MonotonicClock.nowMs())));
+        node = new GossipNode(identity(), waits, new SplittableRandom());
+        members = node.members();
+        fetcher = new PeerFetcher(bus, meters, node, this::apply);
+        configure();
         subscribeToLifecycle();
         subscribeToLinks();
         bus.answer(Links.INTEREST, () -> Future.succeededFuture(interest));
         bus.answer(Links.MEMBERS, () -> Future.succeededFuture(knownMembers()));
         bus.answer(Membership.AWAIT_INTEREST, waits::await);
-        bus.answer(Membership.PEERS, () -> Future.succeededFuture(new Peers(identity(), members.views())));
+        bus.answer(Membership.PEERS, () -> Future.succeededFuture(new Peers(identity(), node.views())));
         startTicking();
         vertx.setPeriodic(ADDRESS_REFRESH_MS, timer -> findHost());
         return findHost();
@@ -126,7 +145,7 @@ public final class GossipVerticle extends VerticleBase {
         int intervalMs = settings.discovery().beaconIntervalMs();
         long tickMs = Math.max(1, intervalMs / TICKS_PER_INTERVAL);
         tickTimer = vertx.setPeriodic(tickMs, timer -> {
-            apply(table.tick(tickMs, MonotonicClock.nowMs()));
+            apply(node.tick(tickMs, MonotonicClock.nowMs()));
             reportWrongAddresses();
             ticks++;
             if (ticks % TICKS_PER_INTERVAL == 0) {
@@ -156,6 +175,7 @@ public final class GossipVerticle extends VerticleBase {
         bus.on(Retention.LOCAL_RETAINED, changed -> retainedHash = changed.hash());
         bus.on(Interests.LOCAL_INTEREST, changed -> {
             interest = new NodeInterest(self, changed.filters(), changed.topicHash(), changed.revision());
+            apply(node.onLocalInterest(interest, MonotonicClock.nowMs()));
             waits.onAnnounced(changed.revision());
             // Routing has coalesced the changes already, so this one is published without delay.
             publishHeartbeat();
@@ -165,37 +185,74 @@ public final class GossipVerticle extends VerticleBase {
     private void subscribeToLinks() {
         bus.on(Links.LINK_UP, up -> {
             if (up.peer().clusterId().equals(clusterId)) {
-                apply(table.onLinkUp(up, MonotonicClock.nowMs(), System.currentTimeMillis()));
+                apply(node.onLinkUp(up, MonotonicClock.nowMs(), System.currentTimeMillis()));
                 onConnection(up.peer(), up.localIp(), up.dialed().host());
             }
         });
-        bus.on(Links.LINK_DOWN, down -> apply(table.onLinkDown(down.id())));
-        bus.on(Links.PEER_CONNECTED, connected -> {
-            if (connected.peer().clusterId().equals(clusterId)) {
-                apply(table.onPeerConnected(connected, MonotonicClock.nowMs(), System.currentTimeMillis()));
-                onConnection(connected.peer(), connected.localIp(), connected.fromIp());
-                waits.onConnected(connected.peer().id());
-            }
-        });
+        bus.on(Links.LINK_DOWN, down -> apply(node.onLinkDown(down, MonotonicClock.nowMs())));
+        bus.on(Links.PEER_CONNECTED, this::onPeerConnected);
         bus.on(Links.HEARTBEAT_RECEIVED, this::onHeartbeat);
         bus.on(
                 Links.PEER_ACTIVE,
-                active -> apply(table.onActivity(
-                        active.id(), active.agoMs(), MonotonicClock.nowMs(), System.currentTimeMillis())));
+                active -> apply(node.onActivity(active, MonotonicClock.nowMs(), System.currentTimeMillis())));
+        bus.on(
+                Gossip.LINKS_READ,
+                read -> apply(node.onLinksRead(read, MonotonicClock.nowMs(), System.currentTimeMillis())));
+        bus.on(Gossip.RECEIVED, this::onFrame);
         bus.on(
                 Links.BEACON_RECEIVED,
-                received -> apply(
-                        table.onBeacon(received.heartbeat(), MonotonicClock.nowMs(), System.currentTimeMillis())));
-        bus.on(Links.INTEREST_CONFIRMED, waits::onConfirmed);
+                received ->
+                        apply(node.onBeacon(received.heartbeat(), MonotonicClock.nowMs(), System.currentTimeMillis())));
+        bus.on(Links.INTEREST_CONFIRMED, confirmed -> waits.onConfirmed(List.of(confirmed.id()), confirmed.revision()));
+        bus.on(
+                Interests.INTEREST_APPLIED,
+                applied -> apply(node.onInterestApplied(applied.id(), applied.revision(), MonotonicClock.nowMs())));
         bus.on(Links.WRONG_ADDRESS, wrong -> wrongAddresses.add(wrong, MonotonicClock.nowMs()));
-        bus.on(Links.PEER_REMOVED, removed -> apply(table.dismiss(removed.id())));
+        bus.on(Links.PEER_REMOVED, removed -> apply(node.dismiss(removed.id(), MonotonicClock.nowMs())));
+    }
+
+    private void onPeerConnected(Links.PeerConnected connected) {
+        NodeId id = connected.peer().id();
+        if (connected.peer().clusterId().equals(clusterId)) {
+            apply(node.onPeerConnected(connected, MonotonicClock.nowMs(), System.currentTimeMillis()));
+            onConnection(connected.peer(), connected.localIp(), connected.fromIp());
+            // In a sparse mesh a new link is ordinary, and the confirmation is often what has caused it.
+            if (members.find(id).filter(members::isRumoured).isEmpty()) {
+                waits.onConnected(id);
+            }
+        }
+    }
+
+    private void onFrame(Gossip.Frame frame) {
+        List<Rumour> rumours;
+        try {
+            rumours = RumourCodec.decode(frame.bytes());
+        } catch (IllegalArgumentException e) {
+            if (loggedSenders.add(frame.peer())) {
+                LOG.warn(
+                        "invalid gossip frames of peer ignored peer={} error={}",
+                        frame.peer(),
+                        SafeText.of(String.valueOf(e.getMessage())));
+            }
+            return;
+        }
+        apply(node.onRumours(frame.peer(), rumours, MonotonicClock.nowMs(), System.currentTimeMillis()));
+    }
+
+    private void configure() {
+        Settings.Discovery discovery = settings.discovery();
+        apply(node.configure(
+                discovery.beaconIntervalMs(),
+                discovery.peerTimeoutMs(),
+                settings.mesh().fullMeshLimit(),
+                MonotonicClock.nowMs()));
     }
 
     private void onConfigChanged(Settings changed) {
         Settings.Discovery before = settings.discovery();
         Settings.Discovery discovery = changed.discovery();
         settings = changed;
-        table.setTimes(discovery.beaconIntervalMs(), discovery.peerTimeoutMs());
+        configure();
         if (before.beaconIntervalMs() != discovery.beaconIntervalMs()) {
             vertx.cancelTimer(tickTimer);
             startTicking();
@@ -218,7 +275,7 @@ public final class GossipVerticle extends VerticleBase {
                     "cluster changed old={} new={}",
                     clusterId,
                     settings.cluster().id());
-            apply(table.removeAll());
+            apply(node.leaveCluster(MonotonicClock.nowMs()));
             clusterId = settings.cluster().id();
             startedAtMs = Math.max(System.currentTimeMillis(), startedAtMs + 1);
             changingCluster = false;
@@ -232,11 +289,11 @@ public final class GossipVerticle extends VerticleBase {
             // After a change of the cluster, links of the old one may still deliver heartbeats.
             return;
         }
-        apply(table.onHeartbeat(received, MonotonicClock.nowMs(), System.currentTimeMillis()));
+        apply(node.onHeartbeat(received, MonotonicClock.nowMs(), System.currentTimeMillis()));
         if (members.contains(heartbeat.id())) {
             configDrift.heard(heartbeat.id(), received.configHash());
         }
-        if (heartbeat.retainedHash() != retainedHash && table.isLinked(heartbeat.id())) {
+        if (heartbeat.retainedHash() != retainedHash && node.table().isLinked(heartbeat.id())) {
             bus.publish(Retention.PEER_RETAINED, new Retention.PeerRetained(heartbeat.id(), heartbeat.retainedHash()));
         }
     }
@@ -326,21 +383,30 @@ public final class GossipVerticle extends VerticleBase {
                     Links.LOCAL_HEARTBEAT,
                     new LocalHeartbeat(
                             own, heartbeat, members.hash(), intervalMs, waits.awaitedRevision(), configDrift.own()));
+            apply(node.describe(own, configDrift.own(), heartbeat.leaving(), MonotonicClock.nowMs()));
         });
     }
 
     private void apply(List<MembershipEvent> events) {
+        boolean isCounted = false;
         for (MembershipEvent event : events) {
+            isCounted |= event instanceof Joined || event instanceof Removed || event instanceof SuspicionChanged;
             if (event instanceof InterestFetchDue due) {
                 fetcher.fetchInterest(due);
             } else if (event instanceof MembersFetchDue due) {
                 fetcher.fetchMembers(due.id());
+            } else if (event instanceof FlushDue due) {
+                vertx.setTimer(due.delayMs(), timer -> apply(node.flush(MonotonicClock.nowMs())));
+            } else if (event instanceof InterestConfirmed confirmed) {
+                waits.onConfirmed(confirmed.members(), confirmed.revision());
+            } else if (event instanceof ConfigStated stated) {
+                configDrift.heard(stated.id(), stated.hash());
             } else {
                 publisher.publish(event);
                 onPublished(event);
             }
         }
-        if (!events.isEmpty()) {
+        if (isCounted) {
             alive.set(members.count(false));
             suspected.set(members.count(true));
         }

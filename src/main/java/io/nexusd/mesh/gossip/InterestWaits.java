@@ -2,7 +2,6 @@ package io.nexusd.mesh.gossip;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Interests;
-import io.nexusd.bus.Links.InterestConfirmed;
 import io.nexusd.bus.Membership.AwaitInterest;
 import io.nexusd.bus.Membership.InformedMembers;
 import io.nexusd.model.NodeId;
@@ -11,12 +10,14 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
+import java.util.function.LongConsumer;
 
 /**
  * The subscriptions of this node that wait until every member routes messages to them. During such a wait, the heartbeats of this node
- * request confirmations from the members. Runs on gossip's event loop.
+ * request confirmations from the members, and in a sparse mesh its rumours. Runs on gossip's event loop.
  */
-final class InterestWaits {
+final class InterestWaits implements Confirmations.Waits {
     /** Further subscriptions get an answer without waiting. */
     private static final int MAX_WAITS = 16_384;
 
@@ -34,16 +35,18 @@ final class InterestWaits {
     private final Vertx vertx;
     private final Bus bus;
     private final Runnable publishHeartbeat;
+    private final LongConsumer askByRumour;
     private final AppliedRevisions applied = new AppliedRevisions();
     /** In the order of their revisions, because the revision of the interest only grows. */
     private final Deque<Wait> waits = new ArrayDeque<>();
     /** The revision in the heartbeats of this node. */
     private long announced;
 
-    InterestWaits(Vertx vertx, Bus bus, Runnable publishHeartbeat) {
+    InterestWaits(Vertx vertx, Bus bus, Runnable publishHeartbeat, LongConsumer askByRumour) {
         this.vertx = vertx;
         this.bus = bus;
         this.publishHeartbeat = publishHeartbeat;
+        this.askByRumour = askByRumour;
     }
 
     /** Completes when every member knows the subscriptions that the router has now, or the time has expired. */
@@ -67,18 +70,28 @@ final class InterestWaits {
         // A revision that is not announced yet will be announced with a separate heartbeat.
         if (isFirst && announced >= revision) {
             publishHeartbeat.run();
+            askByRumour.accept(announced);
         }
         return wait.reply.future();
     }
 
     /** The revision for which the heartbeats of this node request confirmations; 0 while no subscription waits. */
-    long awaitedRevision() {
+    @Override
+    public long awaitedRevision() {
         return waits.isEmpty() ? 0 : announced;
+    }
+
+    @Override
+    public List<NodeId> unconfirmed() {
+        return applied.missing(announced);
     }
 
     /** The heartbeats of this node now announce a new interest. */
     void onAnnounced(long revision) {
         announced = revision;
+        if (!waits.isEmpty()) {
+            askByRumour.accept(revision);
+        }
     }
 
     void onJoined(NodeId id) {
@@ -97,9 +110,9 @@ final class InterestWaits {
         askAgain();
     }
 
-    void onConfirmed(InterestConfirmed confirmed) {
+    void onConfirmed(List<NodeId> members, long revision) {
         if (!waits.isEmpty()) {
-            applied.confirmed(confirmed.id(), confirmed.revision());
+            members.forEach(id -> applied.confirmed(id, revision));
             answerInformed();
         }
     }
@@ -111,6 +124,9 @@ final class InterestWaits {
     }
 
     private void answerInformed() {
+        if (waits.isEmpty()) {
+            return;
+        }
         long confirmed = applied.confirmedByAll();
         while (!waits.isEmpty() && waits.peek().revision <= confirmed) {
             Wait wait = waits.poll();

@@ -89,6 +89,11 @@ final class MemberInterest {
         return revision;
     }
 
+    /** Whether an interest has been stored. */
+    boolean isKnown() {
+        return known;
+    }
+
     List<String> filters() {
         return filters;
     }

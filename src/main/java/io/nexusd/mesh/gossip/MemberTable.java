@@ -26,10 +26,10 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * The rules of the membership: which nodes are members, which are suspected, and when their interest is fetched. A node becomes a
- * member only by stating its identity over a connection. Beacons can be forged by every host on the LAN, so they change nothing about
- * members that send heartbeats over links. Each method takes the monotonic and, where it is stored, the wall clock in milliseconds,
- * and returns what has changed. Not thread-safe.
+ * The rules of the membership: which nodes are members, and when their interest is fetched. A node becomes a member by stating its
+ * identity over a connection, or when a member vouches for it. Beacons can be forged by every host on the LAN, so they change nothing
+ * about members that send heartbeats over links. Each method takes the monotonic and, where it is stored, the wall clock in
+ * milliseconds, and returns what has changed. Not thread-safe.
  */
 final class MemberTable {
     /** How long reports about a node that announced its departure are ignored. */
@@ -37,9 +37,6 @@ final class MemberTable {
 
     /** The shortest time between two fetches of the members that one member knows. */
     private static final long MEMBERS_FETCH_SPACING_MS = 2_000;
-
-    /** A member with a long interval of heartbeats is removed after this number of its intervals, not after the peer timeout. */
-    private static final long DEAD_INTERVALS = 3;
 
     /** Longer intervals of heartbeats count as this one when silence is judged. */
     private static final int MAX_INTERVAL_MS = 60_000;
@@ -51,7 +48,6 @@ final class MemberTable {
     private final Members members;
     private final Namesakes namesakes;
     private final Tombstones tombstones = new Tombstones(Members.MAX_MEMBERS, TOMBSTONE_MS);
-    private long lastTickMonoMs = Long.MIN_VALUE;
 
     MemberTable(Members members, NodeId self, int beaconIntervalMs, int peerTimeoutMs) {
         this.members = members;
@@ -65,6 +61,14 @@ final class MemberTable {
     void setTimes(int newBeaconIntervalMs, int newPeerTimeoutMs) {
         beaconIntervalMs = newBeaconIntervalMs;
         peerTimeoutMs = newPeerTimeoutMs;
+    }
+
+    int beaconIntervalMs() {
+        return beaconIntervalMs;
+    }
+
+    int peerTimeoutMs() {
+        return peerTimeoutMs;
     }
 
     /** Removes all members, because this node has left its cluster. */
@@ -89,6 +93,9 @@ final class MemberTable {
         }
         join(up.peer(), nowMonoMs, nowWallMs, events).ifPresent(member -> {
             member.linkUp(up.dialed(), up.encrypted());
+            if (members.isRumoured(member)) {
+                return;
+            }
             member.interest().advertised(up.topicHash(), 0);
             // The hash of an empty interest is 0, and practically no other interest has this hash: no fetch is needed.
             // An interest that is known already may be newer than this link.
@@ -105,12 +112,18 @@ final class MemberTable {
     List<MembershipEvent> onLinkDown(NodeId id) {
         List<MembershipEvent> events = new ArrayList<>();
         members.find(id).filter(RemoteMember::isLinked).ifPresent(member -> {
-            member.linkDown();
+            member.linkDown(true);
             member.challenge()
                     .ifPresent(challenge ->
                             namesakes.replace(member, challenge.challenger(), challenge.atMonoMs(), events));
         });
         return events;
+    }
+
+    /** The link to a peer was closed because it was idle. */
+    List<MembershipEvent> onLinkClosed(NodeId id) {
+        members.find(id).ifPresent(member -> member.linkDown(false));
+        return new ArrayList<>();
     }
 
     /** A peer has connected to this node and stated its identity. */
@@ -145,6 +158,9 @@ final class MemberTable {
         }
         heard(member, nowMonoMs, nowWallMs, events);
         member.measured(received.roundTripUs(), received.clockAheadMs());
+        if (members.isRumoured(member)) {
+            return events;
+        }
         advertised(member, heartbeat.topicHash(), received.awaitedRevision(), nowMonoMs, events);
         if (received.membersHash() != members.hash()
                 && canFetchMembers(member)
@@ -204,37 +220,57 @@ final class MemberTable {
     /** The list of members that a member knows was fetched. */
     List<MembershipEvent> onMembersFetched(KnownMembers known, long nowMonoMs) {
         List<MembershipEvent> events = new ArrayList<>();
-        for (KnownMember member : known.members()) {
-            if (isNew(member.id()) && !tombstones.covers(member.id(), nowMonoMs)) {
-                events.add(new Learned(member));
-            }
-        }
+        known.members().forEach(member -> onNamed(member, nowMonoMs, events));
         return events;
     }
 
-    /**
-     * Suspects, replaces and removes silent members. To be called several times per beacon interval.
-     *
-     * @param tickMs the period of the calls
-     */
-    List<MembershipEvent> tick(long tickMs, long nowMonoMs) {
-        List<MembershipEvent> events = new ArrayList<>();
-        ignoreOwnPause(tickMs, nowMonoMs);
-        for (RemoteMember member : members.all()) {
-            long silentMs = nowMonoMs - member.heardMonoMs();
-            int intervalMs = Math.max(beaconIntervalMs, member.beaconIntervalMs());
-            Optional<RemoteMember.Challenge> unanswered = member.challenge()
-                    .filter(challenge -> nowMonoMs - challenge.atMonoMs() > intervalMs + intervalMs / 2);
-            if (unanswered.isPresent()) {
-                namesakes.replace(member, unanswered.get().challenger(), nowMonoMs, events);
-            } else if (silentMs >= Math.max(peerTimeoutMs, DEAD_INTERVALS * member.beaconIntervalMs())) {
-                remove(member, RemovalReason.DEAD, events);
-            } else if (silentMs > 2L * intervalMs && !member.isSuspected()) {
-                member.suspect();
-                events.add(new SuspicionChanged(member.identity(), true, silentMs));
+    /** A member has named a node, which is dialed if it is unknown. */
+    void onNamed(KnownMember member, long nowMonoMs, List<MembershipEvent> events) {
+        if (isNew(member.id()) && !tombstones.covers(member.id(), nowMonoMs)) {
+            events.add(new Learned(member));
+        }
+    }
+
+    /** A member vouches for a node that has not {@link #hasLeft left}. Adds it or updates its identity; empty if the table is full. */
+    Optional<RemoteMember> onVouched(NodeIdentity peer, long nowMonoMs, long nowWallMs, List<MembershipEvent> events) {
+        boolean isNew = isNew(peer.id());
+        if (isNew) {
+            namesakes.onNewInstance(peer, Optional.empty(), nowMonoMs, events);
+        }
+        Optional<RemoteMember> member = admit(peer, nowMonoMs, events);
+        if (isNew && member.isPresent()) {
+            member.get().setVouchedWallMs(nowWallMs);
+            if (!members.isSparse()) {
+                events.add(new Learned(member.get().description()));
             }
         }
-        return events;
+        return member;
+    }
+
+    /** Whether this instance has announced its departure a short time ago. */
+    boolean hasLeft(NodeIdentity peer, long nowMonoMs) {
+        return tombstones.covers(peer.id(), peer.startedAtMs(), nowMonoMs);
+    }
+
+    /** A member reports the departure of a node that started at the given time. Returns whether that is news. */
+    boolean onLeft(NodeId id, long startedAtMs, long nowMonoMs, List<MembershipEvent> events) {
+        Optional<RemoteMember> member = members.find(id);
+        if (tombstones.covers(id, startedAtMs, nowMonoMs)
+                || member.filter(later -> later.identity().startedAtMs() > startedAtMs)
+                        .isPresent()) {
+            return false;
+        }
+        tombstones.add(id, startedAtMs, nowMonoMs);
+        member.ifPresent(left -> remove(left, RemovalReason.LEFT, events));
+        return true;
+    }
+
+    /** Replaces a member that has not been heard since a later instance appeared. Returns whether it did. */
+    boolean replaceIfUnanswered(RemoteMember member, int intervalMs, long nowMonoMs, List<MembershipEvent> events) {
+        Optional<RemoteMember.Challenge> unanswered =
+                member.challenge().filter(challenge -> nowMonoMs - challenge.atMonoMs() > intervalMs + intervalMs / 2);
+        unanswered.ifPresent(challenge -> namesakes.replace(member, challenge.challenger(), nowMonoMs, events));
+        return unanswered.isPresent();
     }
 
     /** Whether an outbound link to a member is up over which its members and retained messages can be fetched. */
@@ -250,10 +286,17 @@ final class MemberTable {
         return !id.equals(self) && !members.contains(id);
     }
 
-    /** Adds a node or updates its identity; empty if it is this node, left a short time ago, or the table is full. */
+    /** As {@link #admit}, for a node that this one has heard itself. */
     private Optional<RemoteMember> join(
             NodeIdentity peer, long nowMonoMs, long nowWallMs, List<MembershipEvent> events) {
-        if (peer.id().equals(self) || tombstones.covers(peer.id(), peer.startedAtMs(), nowMonoMs)) {
+        Optional<RemoteMember> member = admit(peer, nowMonoMs, events);
+        member.ifPresent(admitted -> heard(admitted, nowMonoMs, nowWallMs, events));
+        return member;
+    }
+
+    /** Adds a node or updates its identity; empty if it is this node, left a short time ago, or the table is full. */
+    private Optional<RemoteMember> admit(NodeIdentity peer, long nowMonoMs, List<MembershipEvent> events) {
+        if (peer.id().equals(self) || hasLeft(peer, nowMonoMs)) {
             return Optional.empty();
         }
         Optional<RemoteMember> found = members.find(peer.id());
@@ -263,6 +306,9 @@ final class MemberTable {
         RemoteMember member = found.orElseGet(() -> new RemoteMember(peer, random));
         if (found.isEmpty()) {
             members.add(member);
+            if (!members.isRumoured(member)) {
+                member.watchFrom(nowMonoMs);
+            }
             tombstones.rejoined(peer.id());
             events.add(new Joined(peer));
         } else if (!member.isLinked()
@@ -271,9 +317,8 @@ final class MemberTable {
             if (!peer.name().equals(before.name()) || !peer.mesh().equals(before.mesh())) {
                 events.add(new IdentityChanged(before, peer));
             }
-            member.setIdentity(peer);
+            members.setIdentity(member, peer);
         }
-        heard(member, nowMonoMs, nowWallMs, events);
         return Optional.of(member);
     }
 
@@ -301,9 +346,10 @@ final class MemberTable {
         }
     }
 
-    private static void advertised(
+    private void advertised(
             RemoteMember member, long hash, long awaitedRevision, long nowMonoMs, List<MembershipEvent> events) {
         member.interest().advertised(hash, awaitedRevision);
+        members.changed(member);
         if (member.interest().isCurrent()) {
             confirm(member, events);
         } else if (member.isLinked()
@@ -318,7 +364,7 @@ final class MemberTable {
         events.add(new InterestFetchDue(member.id(), trigger));
     }
 
-    private static void store(RemoteMember member, NodeInterest state, List<MembershipEvent> events) {
+    private void store(RemoteMember member, NodeInterest state, List<MembershipEvent> events) {
         if (state.revision() < member.interest().revision()) {
             // A response to an abandoned fetch. What was confirmed to the member must not be lost.
             return;
@@ -326,6 +372,7 @@ final class MemberTable {
         if (member.interest().store(state.filters(), state.topicHash(), state.revision())) {
             events.add(new InterestChanged(member.id(), state.filters()));
         }
+        members.changed(member);
         confirm(member, events);
     }
 
@@ -340,17 +387,10 @@ final class MemberTable {
         remove(member, RemovalReason.LEFT, events);
     }
 
-    private void remove(RemoteMember member, RemovalReason reason, List<MembershipEvent> events) {
-        members.remove(member.id());
-        events.add(new Removed(member.identity(), reason, Optional.empty()));
-    }
-
-    /** While this process was paused it received nothing, so the silence of that time is not held against the members. */
-    private void ignoreOwnPause(long tickMs, long nowMonoMs) {
-        long pausedMs = lastTickMonoMs == Long.MIN_VALUE ? 0 : nowMonoMs - lastTickMonoMs - tickMs;
-        lastTickMonoMs = nowMonoMs;
-        if (pausedMs > Math.max(tickMs, beaconIntervalMs / 2)) {
-            members.all().forEach(member -> member.ignoreSilence(pausedMs, nowMonoMs));
+    void remove(RemoteMember member, RemovalReason reason, List<MembershipEvent> events) {
+        if (members.contains(member.id())) {
+            members.remove(member.id());
+            events.add(new Removed(member.identity(), reason, Optional.empty()));
         }
     }
 }

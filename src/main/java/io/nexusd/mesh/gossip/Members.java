@@ -1,23 +1,37 @@
 package io.nexusd.mesh.gossip;
 
 import io.nexusd.bus.Links.KnownMember;
-import io.nexusd.bus.Membership.PeerView;
 import io.nexusd.model.Crc64;
+import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/** The members by id, without this node, and the hash over their ids. Bounded. Not thread-safe. */
+/** The members by id, without this node, and the indexes and hashes over them. Bounded. Not thread-safe. */
 final class Members {
-    /** Further members are refused. A full mesh of links is far smaller. */
-    static final int MAX_MEMBERS = 4096;
+    /** Further members are refused. */
+    static final int MAX_MEMBERS = 8192;
+
+    private static final Comparator<RemoteMember> BY_ID = Comparator.comparing(RemoteMember::id);
 
     private final NodeId self;
-    private final Map<NodeId, RemoteMember> byId = new TreeMap<>();
+    private final Map<NodeId, RemoteMember> byId = new HashMap<>();
+    /** The members that do not gossip. */
+    private final Map<NodeId, RemoteMember> others = new TreeMap<>();
+    /** The latest member that gossips at each advertised endpoint. */
+    private final Map<Endpoint, RemoteMember> byEndpoint = new HashMap<>();
+
+    private final MemberBuckets buckets = new MemberBuckets();
+    private final FormerMembers former = new FormerMembers();
+    private int fullMeshLimit = Integer.MAX_VALUE;
     /** Compared with the hash in every heartbeat, therefore kept; empty after a change. */
     private OptionalLong hash = OptionalLong.empty();
 
@@ -25,8 +39,43 @@ final class Members {
         this.self = self;
     }
 
+    /** Sets the largest number of nodes that gossip, this one included, in which all are neighbours. */
+    void setFullMeshLimit(int limit) {
+        fullMeshLimit = limit;
+    }
+
+    int fullMeshLimit() {
+        return fullMeshLimit;
+    }
+
+    /** Whether only some of the members are neighbours. */
+    boolean isSparse() {
+        return gossiping() >= fullMeshLimit;
+    }
+
+    /** Whether this node learns about the member from rumours, and not by its own fetches and timeouts alone. */
+    boolean isRumoured(RemoteMember member) {
+        return member.gossips() && isSparse();
+    }
+
+    /** The number of members that gossip. */
+    int gossiping() {
+        return byId.size() - others.size();
+    }
+
     Optional<RemoteMember> find(NodeId id) {
         return Optional.ofNullable(byId.get(id));
+    }
+
+    /** The member with this id if it gossips; otherwise null. */
+    RemoteMember gossiper(NodeId id) {
+        RemoteMember member = byId.get(id);
+        return member != null && member.gossips() ? member : null;
+    }
+
+    /** The latest member that gossips and advertises this endpoint. */
+    Optional<RemoteMember> at(Endpoint endpoint) {
+        return Optional.ofNullable(byEndpoint.get(endpoint));
     }
 
     boolean contains(NodeId id) {
@@ -39,17 +88,82 @@ final class Members {
 
     void add(RemoteMember member) {
         byId.put(member.id(), member);
+        index(member);
         hash = OptionalLong.empty();
     }
 
+    /** Removes a member, and remembers it as a former one. */
     void remove(NodeId id) {
-        byId.remove(id);
-        hash = OptionalLong.empty();
+        RemoteMember member = byId.remove(id);
+        if (member != null) {
+            unindex(member);
+            former.add(member);
+            hash = OptionalLong.empty();
+        }
     }
 
-    /** A copy, so that members can be removed while it is read. */
+    void setIdentity(RemoteMember member, NodeIdentity identity) {
+        if (!identity.equals(member.identity())) {
+            unindex(member);
+            member.setIdentity(identity);
+            index(member);
+        }
+    }
+
+    private void index(RemoteMember member) {
+        if (member.gossips()) {
+            byEndpoint.merge(
+                    member.identity().mesh(), member, (known, added) -> added.startedAfter(known) ? added : known);
+            buckets.add(member);
+        } else {
+            others.put(member.id(), member);
+        }
+    }
+
+    private void unindex(RemoteMember member) {
+        if (member.gossips()) {
+            byEndpoint.remove(member.identity().mesh(), member);
+            buckets.remove(member);
+        } else {
+            others.remove(member.id());
+        }
+    }
+
+    /** To be called after a change of the incarnation of a member, or of the revision of its interest. */
+    void changed(RemoteMember member) {
+        if (member.gossips()) {
+            buckets.update(member);
+        }
+    }
+
+    MemberBuckets buckets() {
+        return buckets;
+    }
+
+    FormerMembers former() {
+        return former;
+    }
+
+    /** A copy in the order of the ids, so that members can be removed while it is read. */
     List<RemoteMember> all() {
-        return List.copyOf(byId.values());
+        List<RemoteMember> all = new ArrayList<>(byId.values());
+        all.sort(BY_ID);
+        return all;
+    }
+
+    /** The members in any order, without a copy. */
+    Collection<RemoteMember> unordered() {
+        return byId.values();
+    }
+
+    /** A copy of the members that do not gossip. */
+    List<RemoteMember> others() {
+        return List.copyOf(others.values());
+    }
+
+    /** A copy of the members that are not {@link #isRumoured rumoured}. */
+    List<RemoteMember> unrumoured() {
+        return isSparse() ? others() : all();
     }
 
     long count(boolean suspected) {
@@ -58,13 +172,9 @@ final class Members {
                 .count();
     }
 
-    List<PeerView> views() {
-        return byId.values().stream().map(RemoteMember::view).toList();
-    }
-
     /** The members as described to other nodes. */
     List<KnownMember> descriptions() {
-        return byId.values().stream().map(RemoteMember::description).toList();
+        return all().stream().map(RemoteMember::description).toList();
     }
 
     /** The hash over the ids of all members and of this node. Equal on two nodes that know the same members. */

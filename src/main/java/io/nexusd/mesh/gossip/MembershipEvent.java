@@ -1,14 +1,16 @@
 package io.nexusd.mesh.gossip;
 
+import io.nexusd.bus.Gossip.Neighbours;
 import io.nexusd.bus.Links.KnownMember;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.RemovalReason;
+import io.nexusd.model.Rumour;
 import io.nexusd.telemetry.Meters.Sync;
 import java.util.List;
 import java.util.Optional;
 
-/** A change of the membership table, or a fetch that became due by one. Returned by {@link MemberTable}. */
+/** A change of the membership table, or something that became due by one. Returned by {@link GossipNode}. */
 sealed interface MembershipEvent {
     /** A node became a member. */
     record Joined(NodeIdentity peer) implements MembershipEvent {}
@@ -43,4 +45,25 @@ sealed interface MembershipEvent {
 
     /** A member became suspected, or was heard again. */
     record SuspicionChanged(NodeIdentity peer, boolean suspected, long silentMs) implements MembershipEvent {}
+
+    /** The members with lasting links are others. */
+    record NeighboursChanged(Neighbours neighbours) implements MembershipEvent {}
+
+    /** A rumour has told the endpoints of a member. */
+    record Located(KnownMember member) implements MembershipEvent {}
+
+    /** A rumour has told the hash of the configuration of a member. */
+    record ConfigStated(NodeId id, long hash) implements MembershipEvent {}
+
+    /** These members route by a revision of the interest of this node, or by a later one. */
+    record InterestConfirmed(List<NodeId> members, long revision) implements MembershipEvent {}
+
+    /** An outbound link is to be closed and dialed again. */
+    record LinkSilent(NodeId id, long silentMs) implements MembershipEvent {}
+
+    /** Rumours are to be sent to each of the receivers. */
+    record Send(List<NodeId> receivers, List<Rumour> rumours) implements MembershipEvent {}
+
+    /** {@link GossipNode#flush} is to be called after this time. */
+    record FlushDue(long delayMs) implements MembershipEvent {}
 }

@@ -1,16 +1,23 @@
 package io.nexusd.mesh.gossip;
 
 import io.nexusd.bus.Bus;
+import io.nexusd.bus.Gossip;
 import io.nexusd.bus.Links;
 import io.nexusd.bus.Membership;
+import io.nexusd.codec.RumourCodec;
 import io.nexusd.mesh.gossip.MembershipEvent.Conflict;
 import io.nexusd.mesh.gossip.MembershipEvent.IdentityChanged;
 import io.nexusd.mesh.gossip.MembershipEvent.InterestAwaited;
 import io.nexusd.mesh.gossip.MembershipEvent.InterestChanged;
 import io.nexusd.mesh.gossip.MembershipEvent.Joined;
 import io.nexusd.mesh.gossip.MembershipEvent.Learned;
+import io.nexusd.mesh.gossip.MembershipEvent.LinkSilent;
+import io.nexusd.mesh.gossip.MembershipEvent.Located;
+import io.nexusd.mesh.gossip.MembershipEvent.NeighboursChanged;
 import io.nexusd.mesh.gossip.MembershipEvent.Removed;
+import io.nexusd.mesh.gossip.MembershipEvent.Send;
 import io.nexusd.mesh.gossip.MembershipEvent.SuspicionChanged;
+import io.nexusd.model.Bytes;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.telemetry.Meters;
@@ -25,6 +32,7 @@ final class MembershipEventPublisher {
     private final NodeId self;
     private final Bus bus;
     private final Meters meters;
+    private boolean sparse;
 
     MembershipEventPublisher(NodeId self, Bus bus, Meters meters) {
         this.self = self;
@@ -50,7 +58,28 @@ final class MembershipEventPublisher {
             bus.publish(Membership.INTEREST_AWAITED, new Membership.InterestAwaited(awaited.id(), awaited.revision()));
         } else if (event instanceof Learned learned) {
             bus.publish(Links.PEER_LEARNED, new Links.PeerLearned(learned.member()));
+        } else if (event instanceof Located located) {
+            bus.publish(Gossip.LOCATED, located.member());
+        } else if (event instanceof NeighboursChanged changed) {
+            onNeighboursChanged(changed.neighbours());
+        } else if (event instanceof LinkSilent link) {
+            bus.publish(Gossip.LINK_SILENT, new Gossip.SilentLink(link.id(), link.silentMs()));
+        } else if (event instanceof Send send) {
+            for (Bytes frame : RumourCodec.encode(send.rumours())) {
+                send.receivers().forEach(id -> bus.publish(Gossip.SEND, new Gossip.Frame(id, frame)));
+            }
         }
+    }
+
+    private void onNeighboursChanged(Gossip.Neighbours neighbours) {
+        if (neighbours.sparse() != sparse) {
+            sparse = neighbours.sparse();
+            LOG.info(
+                    sparse
+                            ? "mesh is above mesh.full-mesh-limit; only links to neighbours last"
+                            : "mesh is within mesh.full-mesh-limit; all links last");
+        }
+        bus.publish(Gossip.NEIGHBOURS, neighbours);
     }
 
     private void onJoined(Joined joined) {

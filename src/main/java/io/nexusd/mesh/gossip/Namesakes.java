@@ -55,7 +55,13 @@ final class Namesakes {
     void onNewInstance(NodeIdentity newer, Optional<Endpoint> dialed, long nowMonoMs, List<MembershipEvent> events) {
         takeReturned(newer.id(), 0, nowMonoMs)
                 .ifPresent(returned -> reportConflict(newer, returned.successor(), events));
-        for (RemoteMember older : members.all()) {
+        if (members.isSparse()) {
+            members.at(newer.mesh())
+                    .filter(older ->
+                            !rivals.contains(Pair.of(newer.id(), older.id())) && isRestart(older, newer, dialed))
+                    .ifPresent(older -> replace(older, newer.id(), nowMonoMs, events));
+        }
+        for (RemoteMember older : members.unrumoured()) {
             boolean sameName = !newer.name().isEmpty()
                     && newer.name().equals(older.identity().name());
             boolean sameEndpoint = newer.mesh().equals(older.identity().mesh());
@@ -68,6 +74,16 @@ final class Namesakes {
                 older.challengedBy(newer.id(), sameName && sameEndpoint, nowMonoMs);
             }
         }
+    }
+
+    /**
+     * Whether a member of a sparse mesh was restarted at its endpoint. Most nodes cannot hear it, so it is not challenged. If it is alive, it
+     * returns by a refutation, and being the earlier one it replaces nobody.
+     */
+    private static boolean isRestart(RemoteMember older, NodeIdentity newer, Optional<Endpoint> dialed) {
+        return newer.startedAtMs() > older.identity().startedAtMs()
+                && (newer.name().equals(older.identity().name())
+                        || (dialed.isPresent() && dialed.equals(older.reachedAt())));
     }
 
     private static boolean isEnded(
@@ -86,7 +102,7 @@ final class Namesakes {
         replaced.values().removeIf(entry -> nowMonoMs - entry.atMonoMs() > KEEP_REPLACED_MS);
         replaced.put(older.id(), new Replaced(older.identity(), older.connectedFrom(), successor, nowMonoMs));
         members.remove(older.id());
-        members.all().forEach(other -> other.challengerReplaced(older.id(), successor));
+        members.unrumoured().forEach(other -> other.challengerReplaced(older.id(), successor));
         events.add(new Removed(older.identity(), RemovalReason.REPLACED, Optional.of(successor)));
     }
 

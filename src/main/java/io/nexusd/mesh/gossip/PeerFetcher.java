@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Fetches the interest and the members of peers over the bus and passes them to the {@link MemberTable}. Runs on gossip's event loop. */
+/** Fetches the interest and the members of peers over the bus and passes them to the {@link GossipNode}. Runs on gossip's event loop. */
 final class PeerFetcher {
     /** Publishes the events that follow from a fetch. */
     @FunctionalInterface
@@ -27,16 +27,16 @@ final class PeerFetcher {
     private final Bus bus;
     private final Meters meters;
     private final Members members;
-    private final MemberTable table;
+    private final GossipNode node;
     private final EventSink events;
     private final FetchLog log;
     private final Timer duration;
 
-    PeerFetcher(Bus bus, Meters meters, Members members, MemberTable table, EventSink events) {
+    PeerFetcher(Bus bus, Meters meters, GossipNode node, EventSink events) {
         this.bus = bus;
         this.meters = meters;
-        this.members = members;
-        this.table = table;
+        this.members = node.members();
+        this.node = node;
         this.events = events;
         this.log = new FetchLog(meters);
         this.duration = Meters.exchangeTimer(MeterId.SYNC_DURATION).register(meters.registry());
@@ -49,11 +49,11 @@ final class PeerFetcher {
                     meters.synced(due.trigger());
                     duration.record(Duration.ofNanos(System.nanoTime() - startedNs));
                     succeeded(Fetched.STATE, due.id(), RemoteMember::interestFetches);
-                    events.apply(table.onInterestFetched(state, MonotonicClock.nowMs(), System.currentTimeMillis()));
+                    events.apply(node.onInterestFetched(state, MonotonicClock.nowMs(), System.currentTimeMillis()));
                 })
                 .onFailure(e -> {
                     failed(Fetched.STATE, due.id(), RemoteMember::interestFetches, e);
-                    table.onInterestFetchFailed(due.id());
+                    node.table().onInterestFetchFailed(due.id());
                 });
     }
 
@@ -61,7 +61,7 @@ final class PeerFetcher {
         bus.request(Links.FETCH_MEMBERS, new Links.FetchMembers(id))
                 .onSuccess(known -> {
                     succeeded(Fetched.MEMBERS, id, RemoteMember::membersFetches);
-                    events.apply(table.onMembersFetched(known, MonotonicClock.nowMs()));
+                    events.apply(node.onMembersFetched(id, known, MonotonicClock.nowMs()));
                 })
                 .onFailure(e -> failed(Fetched.MEMBERS, id, RemoteMember::membersFetches, e));
     }

@@ -3,10 +3,12 @@ package io.nexusd.mesh.gossip;
 import io.nexusd.bus.Links.KnownMember;
 import io.nexusd.bus.Membership.PeerView;
 import io.nexusd.bus.Membership.State;
+import io.nexusd.model.Capability;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.FetchAttempts;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.Rumour;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -33,7 +35,24 @@ final class RemoteMember {
     /** The source of its last connection; empty when it has made none. */
     private String connectedFrom = "";
 
-    private long heardMonoMs;
+    private final long key;
+    private boolean gossips;
+    /** As far as this node knows; 0 before a rumour has told it. */
+    private long incarnation;
+
+    private long configHash;
+    /** Further endpoints at which other members have seen it. */
+    private List<Endpoint> vouchedEndpoints = List.of();
+    /** As counted in the sum of its bucket. */
+    private long fingerprint;
+
+    /** Whether a lasting link is expected, so that its silence counts. */
+    private boolean watched;
+    /** From when its silence counts; later than it was heard after a pause of this node, and for a new neighbour. */
+    private long silentSinceMonoMs;
+    /** When this node itself last heard it. */
+    private long heardMonoMs = Long.MIN_VALUE / 2;
+
     private long heardWallMs;
     private boolean suspected;
     /** Its interval of heartbeats; 0 where it does not state one. */
@@ -51,7 +70,8 @@ final class RemoteMember {
     private OptionalLong clockAheadMs = OptionalLong.empty();
 
     RemoteMember(NodeIdentity identity, RandomGenerator random) {
-        this.identity = identity;
+        this.key = Fingerprint.key(identity.id());
+        setIdentity(identity);
         this.interestFetches = new FetchAttempts(random);
         this.membersFetches = new FetchAttempts(random);
     }
@@ -66,6 +86,66 @@ final class RemoteMember {
 
     void setIdentity(NodeIdentity changed) {
         identity = changed;
+        gossips = changed.has(Capability.GOSSIP);
+    }
+
+    /** Whether it sends and relays rumours. */
+    boolean gossips() {
+        return gossips;
+    }
+
+    boolean startedAfter(RemoteMember other) {
+        return identity.startedAtMs() > other.identity.startedAtMs();
+    }
+
+    long key() {
+        return key;
+    }
+
+    long incarnation() {
+        return incarnation;
+    }
+
+    void setIncarnation(long changed) {
+        incarnation = changed;
+    }
+
+    /** Takes a later incarnation from a rumour. Returns whether the hash of its configuration is new. */
+    boolean vouched(Rumour.Alive alive) {
+        boolean isNewConfig = alive.configHash() != 0 && alive.configHash() != configHash;
+        incarnation = alive.incarnation();
+        configHash = alive.configHash();
+        vouchedEndpoints = alive.observed();
+        return isNewConfig;
+    }
+
+    /** The rumours that make the member and its interest known to another node. */
+    List<Rumour> introduction() {
+        List<Endpoint> observed = vouchedEndpoints;
+        if (reachedAt != null || !connectedFrom.isEmpty()) {
+            KnownMember seen = description();
+            observed = Stream.concat(Stream.of(seen.mesh()), seen.observed().stream())
+                    .filter(endpoint -> !endpoint.equals(identity.mesh()))
+                    .toList();
+        }
+        Rumour alive = new Rumour.Alive(identity, incarnation, configHash, observed);
+        return interest.isKnown()
+                ? List.of(alive, new Rumour.InterestOffer(id(), interest.revision()))
+                : List.of(alive);
+    }
+
+    /** The revision of its stored interest, or {@link Fingerprint#NO_REVISION}. */
+    long interestRevision() {
+        return interest.isKnown() ? interest.revision() : Fingerprint.NO_REVISION;
+    }
+
+    long fingerprint() {
+        return fingerprint;
+    }
+
+    long renewFingerprint() {
+        fingerprint = Fingerprint.of(key, incarnation, interestRevision());
+        return fingerprint;
     }
 
     /** Whether the member speaks protocol version 1: it sends no heartbeats over links, only beacons. */
@@ -102,9 +182,10 @@ final class RemoteMember {
         interest.fetchEnded();
     }
 
-    void linkDown() {
+    /** The link has ended; it is lost unless it was closed because it was idle. */
+    void linkDown(boolean isLost) {
         linked = false;
-        linkLost = true;
+        linkLost = isLost;
         interest.fetchEnded();
     }
 
@@ -145,9 +226,39 @@ final class RemoteMember {
         return heardMonoMs;
     }
 
+    boolean wasHeardWithin(long timeMs, long nowMonoMs) {
+        return nowMonoMs - heardMonoMs <= timeMs;
+    }
+
+    /** The time for which a watched member has been silent. */
+    long silentMs(long nowMonoMs) {
+        return nowMonoMs - silentSinceMonoMs;
+    }
+
+    /** Begins to count its silence at the given time, unless it is watched already. */
+    void watchFrom(long monoMs) {
+        silentSinceMonoMs = watched ? silentSinceMonoMs : monoMs;
+        watched = true;
+    }
+
+    void unwatch() {
+        watched = false;
+        challenge = null;
+    }
+
+    boolean isWatched() {
+        return watched;
+    }
+
+    /** Another member has vouched for it. */
+    void setVouchedWallMs(long nowWallMs) {
+        heardWallMs = nowWallMs;
+    }
+
     /** The member was heard, which answers a challenge and ends a suspicion. Returns whether it was suspected. */
     boolean heard(long nowMonoMs, long nowWallMs) {
         heardMonoMs = nowMonoMs;
+        silentSinceMonoMs = Math.max(silentSinceMonoMs, nowMonoMs);
         heardWallMs = nowWallMs;
         if (challenge != null && nowMonoMs >= challenge.atMonoMs()) {
             challenge = null;
@@ -157,8 +268,8 @@ final class RemoteMember {
         return wasSuspected;
     }
 
-    void suspect() {
-        suspected = true;
+    void setSuspected(boolean isSuspected) {
+        suspected = isSuspected;
     }
 
     boolean isSuspected() {
@@ -167,7 +278,7 @@ final class RemoteMember {
 
     /** This process was paused for that long and could not receive anything: the silence does not count. */
     void ignoreSilence(long pausedMs, long nowMonoMs) {
-        heardMonoMs = Math.min(nowMonoMs, heardMonoMs + pausedMs);
+        silentSinceMonoMs = Math.max(silentSinceMonoMs, Math.min(nowMonoMs, silentSinceMonoMs + pausedMs));
         if (challenge != null) {
             challenge = new Challenge(challenge.challenger(), nowMonoMs);
         }
@@ -215,18 +326,24 @@ final class RemoteMember {
         return Optional.of(id);
     }
 
-    PeerView view() {
+    /**
+     * Its entry in the membership table.
+     *
+     * @param rumouredWallMs when this node last heard rumours, which would have told of the silence of a member that is no neighbour
+     */
+    PeerView view(boolean isNeighbour, long rumouredWallMs) {
         return new PeerView(
                 identity,
                 suspected ? State.SUSPECTED : State.ALIVE,
-                heardWallMs,
+                isNeighbour || suspected ? heardWallMs : Math.max(heardWallMs, rumouredWallMs),
                 interest.hash(),
                 interest.filters(),
                 linked,
                 linked ? Optional.of(encrypted) : Optional.empty(),
                 Optional.ofNullable(reachedAt),
                 roundTripUs,
-                clockAheadMs);
+                clockAheadMs,
+                isNeighbour);
     }
 
     /** Whether the advertised endpoint is its own as far as known; several nodes may advertise the same one. */
@@ -241,6 +358,9 @@ final class RemoteMember {
 
     /** The member as described to other nodes. A loopback address is replaced by the address at which the member answered. */
     KnownMember description() {
+        if (reachedAt == null && connectedFrom.isEmpty()) {
+            return new KnownMember(identity.id(), identity.name(), identity.mesh(), vouchedEndpoints);
+        }
         boolean useReached = reachedAt != null && isLoopback(identity.mesh().host()) && !isLoopback(reachedAt.host());
         Endpoint mesh = useReached ? reachedAt : identity.mesh();
         return new KnownMember(identity.id(), identity.name(), mesh, observed(mesh));

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class MemberTableTest {
@@ -36,8 +37,14 @@ class MemberTableTest {
     private static final NodeIdentity A = node("a", "alpha", "10.0.0.1", 2);
     private static final NodeIdentity B = node("b", "beta", "10.0.0.2", 2);
 
-    private final Members members = new Members(SELF);
-    private final MemberTable table = new MemberTable(members, SELF, INTERVAL_MS, TIMEOUT_MS);
+    private final GossipNode node =
+            new GossipNode(node("self", "", "10.0.0.99", 2), new NoWaits(), new SplittableRandom(1));
+    private final Members members = node.members();
+    private final MemberTable table = node.table();
+
+    MemberTableTest() {
+        node.configure(INTERVAL_MS, TIMEOUT_MS, 32, 0);
+    }
 
     private static NodeIdentity node(String id, String name, String host, int protocol) {
         return new NodeIdentity(new NodeId(id), "c", name, new Endpoint(host, 5671), 5672, protocol, "1", 1);
@@ -68,7 +75,7 @@ class MemberTableTest {
     private List<MembershipEvent> passTime(long fromMonoMs, long toMonoMs) {
         List<MembershipEvent> events = new ArrayList<>();
         for (long now = fromMonoMs; now <= toMonoMs; now += TICK_MS) {
-            events.addAll(table.tick(TICK_MS, now));
+            events.addAll(node.tick(TICK_MS, now));
         }
         return events;
     }
@@ -173,7 +180,7 @@ class MemberTableTest {
         assertThat(hear(A, 0, 4_600)).containsExactly(new SuspicionChanged(A, false, 0));
         List<MembershipEvent> end = passTime(5_000, 12_000);
         assertThat(end).last().isEqualTo(new Removed(A, RemovalReason.DEAD, Optional.empty()));
-        assertThat(members.views()).isEmpty();
+        assertThat(node.views()).isEmpty();
     }
 
     @Test
@@ -181,7 +188,7 @@ class MemberTableTest {
         table.onLinkUp(up(A, 0), 0, 0);
         for (long now = TICK_MS; now <= 20_000; now += TICK_MS) {
             assertThat(table.onActivity(A.id(), 0, now, now)).isEmpty();
-            assertThat(table.tick(TICK_MS, now)).isEmpty();
+            assertThat(node.tick(TICK_MS, now)).isEmpty();
         }
         assertThat(table.onActivity(B.id(), 0, 20_000, 20_000)).isEmpty();
     }
@@ -189,9 +196,9 @@ class MemberTableTest {
     @Test
     void shouldIgnoreTheSilenceOfItsOwnPause() {
         table.onLinkUp(up(A, 0), 0, 0);
-        table.tick(TICK_MS, 500);
+        node.tick(TICK_MS, 500);
         // Paused for ten seconds; the heartbeats of that time are read after this tick.
-        assertThat(table.tick(TICK_MS, 10_500)).isEmpty();
+        assertThat(node.tick(TICK_MS, 10_500)).isEmpty();
         assertThat(hear(A, 0, 10_501)).isEmpty();
     }
 
@@ -221,7 +228,7 @@ class MemberTableTest {
         assertThat(table.onBeacon(beacon(A, 99, true), 10, 10)).isEmpty();
         assertThat(table.onBeacon(beacon(A, 99, false), 10, 10)).isEmpty();
         assertThat(table.onBeacon(beacon(B, 99, false), 10, 10)).isEmpty();
-        assertThat(members.views()).hasSize(1);
+        assertThat(node.views()).hasSize(1);
         assertThat(passTime(500, 6_000)).last().isEqualTo(new Removed(A, RemovalReason.DEAD, Optional.empty()));
     }
 
@@ -263,7 +270,7 @@ class MemberTableTest {
         hear(A, 0, 900);
         hear(namesake, 0, 900);
         passTime(500, 2_500);
-        assertThat(members.views()).hasSize(2);
+        assertThat(node.views()).hasSize(2);
     }
 
     @Test
@@ -274,7 +281,7 @@ class MemberTableTest {
         List<MembershipEvent> events = new ArrayList<>();
         for (long now = 500; now <= 2_000; now += TICK_MS) {
             hear(moved, 0, now);
-            events.addAll(table.tick(TICK_MS, now));
+            events.addAll(node.tick(TICK_MS, now));
         }
         assertThat(events).contains(new Removed(A, RemovalReason.REPLACED, Optional.of(moved.id())));
     }
@@ -296,10 +303,10 @@ class MemberTableTest {
             later.addAll(table.onPeerConnected(new PeerConnected(copy, "10.0.0.2", 0), now, now));
             hear(A, 0, now);
             hear(copy, 0, now);
-            later.addAll(table.tick(TICK_MS, now));
+            later.addAll(node.tick(TICK_MS, now));
         }
         assertThat(later).noneMatch(event -> event instanceof Removed || event instanceof MembershipEvent.Conflict);
-        assertThat(members.views()).hasSize(2);
+        assertThat(node.views()).hasSize(2);
     }
 
     @Test
@@ -396,7 +403,7 @@ class MemberTableTest {
         NodeIdentity renamed = node("a", "omega", "10.0.0.9", 2);
         assertThat(table.onPeerConnected(new PeerConnected(renamed, "10.0.0.9", 0), 1, 1))
                 .containsExactly(new IdentityChanged(A, renamed));
-        assertThat(members.views().get(0).peer()).isEqualTo(renamed);
+        assertThat(node.views().get(0).peer()).isEqualTo(renamed);
         assertThat(table.onPeerConnected(new PeerConnected(renamed, "10.0.0.9", 0), 2, 2))
                 .isEmpty();
     }
@@ -418,7 +425,7 @@ class MemberTableTest {
         assertThat(table.removeAll())
                 .hasSize(2)
                 .allMatch(event -> event instanceof Removed removed && removed.reason() == RemovalReason.LEFT);
-        assertThat(members.views()).isEmpty();
+        assertThat(node.views()).isEmpty();
         assertThat(table.onLinkUp(up(A, 0), 1, 1))
                 .as("this node left, not the peer")
                 .contains(new Joined(A));
@@ -439,7 +446,7 @@ class MemberTableTest {
         table.setTimes(100, 400);
         List<MembershipEvent> events = new ArrayList<>();
         for (long now = 0; now <= 500; now += 50) {
-            events.addAll(table.tick(50, now));
+            events.addAll(node.tick(50, now));
         }
         assertThat(events).anyMatch(SuspicionChanged.class::isInstance).anyMatch(Removed.class::isInstance);
     }

@@ -1,0 +1,110 @@
+package io.nexusd.mesh.gossip;
+
+import io.nexusd.bus.Links.NodeInterest;
+import io.nexusd.mesh.gossip.MembershipEvent.InterestChanged;
+import io.nexusd.model.Crc64;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.Rumour;
+import java.util.List;
+
+/**
+ * Spreads interest as differences. A node relays a difference once it has applied it and the hash is right. Where one is missing or too
+ * large for a frame, it pulls the complete interest from the neighbour that is ahead, and offers it to the others. Not thread-safe.
+ */
+final class InterestSpread {
+    /** The limit for the added filters of a change, and for the removed ones. Together they fit into a frame. */
+    private static final int MAX_CHANGE_BYTES = 28 * 1024;
+
+    private final OwnState own;
+    private final Members members;
+    private final RumourQueue queue;
+    private final InterestPulls pulls;
+    private final Confirmations confirmations;
+
+    InterestSpread(OwnState own, Members members, RumourQueue queue, InterestPulls pulls, Confirmations confirmations) {
+        this.own = own;
+        this.members = members;
+        this.queue = queue;
+        this.pulls = pulls;
+        this.confirmations = confirmations;
+    }
+
+    /** The rumour that takes other nodes from one revision of an interest to the next. */
+    static Rumour difference(NodeInterest before, NodeInterest after) {
+        List<String> added = FilterLists.without(after.filters(), before.filters());
+        List<String> removed = FilterLists.without(before.filters(), after.filters());
+        boolean fits = FilterLists.endWithin(added, 0, MAX_CHANGE_BYTES) == added.size()
+                && FilterLists.endWithin(removed, 0, MAX_CHANGE_BYTES) == removed.size();
+        return fits
+                ? new Rumour.InterestChange(
+                        after.id(), before.revision(), after.revision(), after.topicHash(), added, removed)
+                : new Rumour.InterestOffer(after.id(), after.revision());
+    }
+
+    void on(NodeId from, Rumour.OfInterest rumour, List<MembershipEvent> events) {
+        if (rumour instanceof Rumour.InterestChange change) {
+            RemoteMember member = behind(change.id(), change.revision());
+            if (member != null && !apply(member, change, events)) {
+                pulls.offered(from, change);
+            }
+        } else if (rumour instanceof Rumour.InterestOffer offer) {
+            if (behind(offer.id(), offer.revision()) != null) {
+                pulls.offered(from, offer.id(), offer.revision());
+            }
+        } else if (rumour instanceof Rumour.InterestRequest request) {
+            onRequest(from, request);
+        } else if (rumour instanceof Rumour.InterestPage page) {
+            pulls.onPage(from, page).ifPresent(pulled -> onPulled(pulled, events));
+        }
+    }
+
+    /** The member if this node lacks that revision of its interest; otherwise null. */
+    private RemoteMember behind(NodeId id, long revision) {
+        RemoteMember member = members.gossiper(id);
+        return member != null && member.interestRevision() < revision ? member : null;
+    }
+
+    private boolean apply(RemoteMember member, Rumour.InterestChange change, List<MembershipEvent> events) {
+        if (member.interestRevision() != change.fromRevision() || change.revision() <= change.fromRevision()) {
+            return false;
+        }
+        List<String> filters =
+                FilterLists.union(FilterLists.without(member.interest().filters(), change.removed()), change.added());
+        if (Crc64.ofLines(filters) != change.hash()) {
+            return false;
+        }
+        store(member, filters, change.hash(), change.revision(), events);
+        queue.spread(change);
+        return true;
+    }
+
+    private void onPulled(InterestPulls.Pulled pulled, List<MembershipEvent> events) {
+        NodeInterest interest = pulled.interest();
+        RemoteMember member = behind(interest.id(), interest.revision());
+        if (member != null) {
+            store(member, interest.filters(), interest.topicHash(), interest.revision(), events);
+            queue.spread(new Rumour.InterestOffer(member.id(), interest.revision()));
+            pulled.changes().forEach(change -> apply(member, change, events));
+        }
+    }
+
+    private void store(
+            RemoteMember member, List<String> filters, long hash, long revision, List<MembershipEvent> events) {
+        if (member.interest().store(filters, hash, revision)) {
+            events.add(new InterestChanged(member.id(), filters));
+        }
+        members.changed(member);
+        confirmations.onStored(member, events);
+    }
+
+    private void onRequest(NodeId from, Rumour.InterestRequest request) {
+        RemoteMember member = behind(request.id(), Long.MAX_VALUE);
+        if (request.id().equals(own.id())) {
+            pulls.serve(from, request.from(), own.interest());
+        } else if (member != null && member.interestRevision() != Fingerprint.NO_REVISION) {
+            MemberInterest held = member.interest();
+            pulls.serve(
+                    from, request.from(), new NodeInterest(member.id(), held.filters(), held.hash(), held.revision()));
+        }
+    }
+}
