@@ -236,20 +236,23 @@ class DeliveryIT {
 
     @Test
     void shouldCountMessagesAfterACancellationSeparately() {
-        double dropped = daemon.metric("nexusd_messages_dropped_total", "");
-        double unsubscribed = daemon.metric("nexusd_messages_dropped_total", "reason=\"unsubscribed\"");
-        ForeignClient leaving = new ForeignClient(daemon.address(), daemon.appPort());
-        leaving.subscribe("left").cancel();
-        leaving.close();
-        ForeignSubscription paused = client.subscribe("left");
-        client.pause(paused.id());
-        await().until(() -> daemon.metric("nexusd_active_subscriptions", "") == 0);
-        publish("left", 0, 10);
-        client.unsubscribe(paused.id());
-        await().atMost(Duration.ofSeconds(60)).until(() -> !client.topics().containsKey("left"));
-        assertThat(daemon.metric("nexusd_messages_dropped_total", "reason=\"unsubscribed\"") - unsubscribed)
-                .isEqualTo(20);
-        assertThat(daemon.metric("nexusd_messages_dropped_total", "")).isEqualTo(dropped + 20);
+        // On the shared daemon, the subscriptions that other tests have left end at any time.
+        try (TestDaemon own = TestDaemon.onLoopback("cancellation").start().awaitReady()) {
+            ForeignClient staying = own.client();
+            ForeignClient leaving = new ForeignClient(own.address(), own.appPort());
+            leaving.subscribe("left").cancel();
+            leaving.close();
+            ForeignSubscription paused = staying.subscribe("left");
+            staying.pause(paused.id());
+            await().until(() -> own.metric("nexusd_active_subscriptions", "") == 0);
+            numbers(0, 10).forEach(number -> staying.publish("left", number));
+            staying.unsubscribe(paused.id());
+            await().atMost(Duration.ofSeconds(60)).until(() -> !staying.topics().containsKey("left"));
+            assertThat(own.metric("nexusd_messages_dropped_total", "reason=\"unsubscribed\""))
+                    .isEqualTo(20);
+            assertThat(own.metric("nexusd_messages_dropped_total", "")).isEqualTo(20);
+            LedgerCheck.awaitBalance(own);
+        }
     }
 
     @Test
