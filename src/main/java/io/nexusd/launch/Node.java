@@ -260,6 +260,8 @@ public final class Node implements ProcessSignals.Running {
         bus.answer(LogControl.LEVEL, this::onLogLevel);
         RouterVerticle router = new RouterVerticle(bus, settings, id, startedAtMs, meters);
         SidecarVerticle sidecar = new SidecarVerticle(bus, settings, security, id, meters);
+        DialerVerticle dialer = new DialerVerticle(bus, settings, security, id, meters);
+        MeshApiVerticle links = new MeshApiVerticle(bus, settings, id, meters);
         // Receivers of events are deployed before their senders, the mesh listener after the components that serve
         // peers, and the source of configuration changes last.
         List<Deployable> inOrder = new ArrayList<>();
@@ -267,15 +269,18 @@ public final class Node implements ProcessSignals.Running {
         inOrder.addAll(List.of(
                 new AdminVerticle(bus, settings, security, config.isAdminPortDefault(), meters, registry),
                 router,
-                new DialerVerticle(bus, settings, security, id, meters),
+                dialer,
                 new GossipVerticle(bus, settings, id, Version.current(), startedAtMs, meters),
                 sidecar,
                 new DiscoveryVerticle(bus, settings, security, id, meters),
-                new MeshApiVerticle(bus, settings, id, meters),
+                links,
                 new TracingVerticle(bus, settings, id, Version.current()),
                 new ConfigVerticle(bus, meters, config)));
         // On a shared event loop, a message is usually read, routed and written without a change of thread.
-        Set<Deployable> onMessageLoop = Set.of(router, sidecar);
+        // Links get loops of their own only where there are processors for them.
+        Set<Deployable> onMessageLoop = Runtime.getRuntime().availableProcessors() <= 2
+                ? Set.of(router, sidecar, dialer, links)
+                : Set.of(router, sidecar);
         SharedLoop messageLoop = new SharedLoop();
         Future<?> done = Future.succeededFuture();
         for (Deployable verticle : inOrder) {
