@@ -91,8 +91,7 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
      *     oldest element
      */
     public Offered offer(E element, BackpressurePolicy policy, long waitUntilNs, WaitingProducer producer) {
-        if (accepts(element)) {
-            add(element);
+        if (offerIfRoom(element)) {
             return Offered.QUEUED;
         }
         if (policy == BackpressurePolicy.DROP_NEWEST) {
@@ -108,6 +107,15 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
             admitByEviction();
         }
         return addByEviction(element) ? Offered.DROPPED : Offered.QUEUED;
+    }
+
+    /** Adds an element if it need not wait; returns whether it was added. */
+    public boolean offerIfRoom(E element) {
+        boolean isAccepted = accepts(element);
+        if (isAccepted) {
+            add(element);
+        }
+        return isAccepted;
     }
 
     /** Removes and returns the next element that has not expired, and admits waiting ones; null when the queue is empty. */

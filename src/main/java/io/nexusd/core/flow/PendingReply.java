@@ -43,9 +43,9 @@ public final class PendingReply<R> {
         proceed();
     }
 
-    /** A receiver of the message with this index has no stream; it gets the message when it resumes. */
-    public void detached(int index) {
-        overflows.waiting(index);
+    /** A receiver of the messages from {@code from} to before {@code to} has no stream; it gets them when it resumes. */
+    public void detached(int from, int to) {
+        overflows.waiting(from, to);
     }
 
     /** Delays the reply until {@link #proceed} is called once more. */

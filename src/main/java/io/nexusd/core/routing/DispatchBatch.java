@@ -148,12 +148,12 @@ final class DispatchBatch {
 
     /** Counts by delivery as counts by message of the burst. */
     List<OverflowCount> byMessageOfDeliveries(List<OverflowCount> overflows) {
-        return byMessage(deliveryIndexes, overflows);
+        return byMessage(deliveryIndexes, deliveries.size(), overflows);
     }
 
     /** Counts by forwarding as counts by message of the burst. */
     List<OverflowCount> byMessageOfForwardings(List<OverflowCount> overflows) {
-        return byMessage(forwardingIndexes, overflows);
+        return byMessage(forwardingIndexes, forwardings.size(), overflows);
     }
 
     /**
@@ -178,8 +178,9 @@ final class DispatchBatch {
         return new Received(counts);
     }
 
-    private static List<OverflowCount> byMessage(int[] indexes, List<OverflowCount> overflows) {
-        if (overflows.isEmpty()) {
+    private static List<OverflowCount> byMessage(int[] indexes, int count, List<OverflowCount> overflows) {
+        // The indexes ascend, so none differs if the last one does not.
+        if (overflows.isEmpty() || indexes[count - 1] == count - 1) {
             return overflows;
         }
         return overflows.stream()

@@ -54,9 +54,9 @@ final class DeliveryQueue implements BackpressureMonitor.Receiver {
         throttle = new ProducerThrottle(queue);
     }
 
-    /** Whether there is room for a message, so that its producer need not wait. */
-    boolean accepts(QueuedMessage message) {
-        return queue.accepts(message);
+    /** Queues a message if there is room for it; returns whether there was. */
+    boolean offerIfRoom(QueuedMessage message) {
+        return queue.offerIfRoom(message);
     }
 
     /**

@@ -29,7 +29,6 @@ final class DeliveryRound {
     /** A subscriber that is not behind, null if there is none. */
     private Session keepingUp;
 
-    private int index;
     private boolean fromPeer;
 
     DeliveryRound(Settings.Delivery rules, BackpressureMonitor backpressure, LinkReceivers linkReceivers, long nowNs) {
@@ -39,29 +38,24 @@ final class DeliveryRound {
         this.nowNs = nowNs;
     }
 
-    /** Later offers are for the message with this index in the DELIVER. */
-    void begin(int newIndex, boolean isFromPeer) {
-        index = newIndex;
-        fromPeer = isFromPeer;
-    }
-
-    /** Puts the message into the queue of one subscriber. */
-    void offer(QueuedMessage message, Session session) {
+    /**
+     * Puts consecutive messages into the queue of one subscriber.
+     *
+     * @param first the index of the first one in the DELIVER
+     */
+    void offer(QueuedMessage[] messages, int first, Session session) {
+        fromPeer = messages[0].fromPeer();
         if (fromPeer) {
             linkReceivers.note(session, nowNs);
         }
-        BoundedQueue.Offered offered = session.offer(message, rules, producerOf(message, session), nowNs);
-        if (offered == BoundedQueue.Offered.BLOCKED) {
-            if (!fromPeer) {
-                reply.blocked(index);
+        if (!session.misses(messages)) {
+            for (int i = 0; i < messages.length; i++) {
+                offer(messages[i], first + i, session);
             }
-            backpressure.watch(session.queue());
-        } else if (offered == BoundedQueue.Offered.DROPPED) {
-            reply.dropped(index);
         }
         if (session.isAway()) {
             if (!fromPeer) {
-                reply.detached(index);
+                reply.detached(first, first + messages.length);
             }
         } else if (session.queue().isFilling()) {
             behind = behind == null ? new LinkedHashSet<>() : behind;
@@ -71,17 +65,31 @@ final class DeliveryRound {
         }
     }
 
-    /** Null if the message need not wait for room, or may not. */
-    private BoundedQueue.WaitingProducer producerOf(QueuedMessage message, Session session) {
-        if (rules.blockTimeoutMs() == 0 || session.queue().accepts(message)) {
+    private void offer(QueuedMessage message, int index, Session session) {
+        if (session.queue().offerIfRoom(message)) {
+            return;
+        }
+        BoundedQueue.Offered offered = session.offer(message, rules, producerOf(index), nowNs);
+        if (offered == BoundedQueue.Offered.BLOCKED) {
+            if (!fromPeer) {
+                reply.blocked(index);
+            }
+            backpressure.watch(session.queue());
+        } else if (offered == BoundedQueue.Offered.DROPPED) {
+            reply.dropped(index);
+        }
+    }
+
+    /** The producer of a message for which there is no room; null if it may not wait. */
+    private BoundedQueue.WaitingProducer producerOf(int index) {
+        if (rules.blockTimeoutMs() == 0) {
             return null;
         }
         if (fromPeer) {
             // What a peer had sent before the link was held waits too. The link itself is held at the end of the round.
             return evicted -> {};
         }
-        int waiting = index;
-        return evicted -> reply.released(waiting, evicted);
+        return evicted -> reply.released(index, evicted);
     }
 
     /**

@@ -31,21 +31,39 @@ final class MissedMessages {
 
     /** Records a message that arrived for the subscription, or was queued. Messages of a topic may be recorded in any order. */
     void note(Envelope envelope, long sequence) {
-        String topic = envelope.topic();
-        missed++;
+        note(envelope, sequence, 1);
+    }
+
+    /** Records messages, in the order of their arrival. */
+    void note(QueuedMessage[] messages) {
+        int first = 0;
+        long lowest = Long.MAX_VALUE;
+        for (int i = 0; i < messages.length; i++) {
+            lowest = Math.min(lowest, messages[i].sequence());
+            if (i + 1 == messages.length || !messages[i + 1].topic().equals(messages[i].topic())) {
+                note(messages[i].envelope(), lowest, i + 1 - first);
+                first = i + 1;
+                lowest = Long.MAX_VALUE;
+            }
+        }
+    }
+
+    private void note(Envelope last, long lowestSequence, int count) {
+        String topic = last.topic();
+        missed += count;
         OnTopic onTopic = byTopic.get(topic);
         if (onTopic == null) {
             if (byTopic.size() >= MAX_TOPICS) {
-                beyondTopics++;
+                beyondTopics += count;
                 return;
             }
-            onTopic = new OnTopic(sequence - 1);
+            onTopic = new OnTopic(lowestSequence - 1);
             byTopic.put(topic, onTopic);
         }
-        lastPositioned = beyondTopics == 0 ? envelope.messageId() : lastPositioned;
+        lastPositioned = beyondTopics == 0 ? last.messageId() : lastPositioned;
         // A message that was dropped as the newest one is recorded before the messages that were queued at that time.
-        onTopic.lastSequence = Math.min(onTopic.lastSequence, sequence - 1);
-        onTopic.messages++;
+        onTopic.lastSequence = Math.min(onTopic.lastSequence, lowestSequence - 1);
+        onTopic.messages += count;
     }
 
     /** The last number that the subscription has received, by topic, for topics with missed messages. */

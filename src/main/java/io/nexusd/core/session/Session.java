@@ -234,11 +234,19 @@ final class Session {
         return shared;
     }
 
+    /** Counts messages as missed if the session has no queue for them at present; returns whether that is so. */
+    boolean misses(QueuedMessage... messages) {
+        if (state instanceof SessionState.Detached detached && !keepsMessages()) {
+            detached.missed().note(messages);
+            return true;
+        }
+        return false;
+    }
+
     /** Queues a message, or counts it as missed; {@link #flush} writes it. */
     BoundedQueue.Offered offer(
             QueuedMessage message, Settings.Delivery rules, BoundedQueue.WaitingProducer producer, long nowNs) {
-        if (state instanceof SessionState.Detached detached && !keepsMessages()) {
-            detached.missed().note(message.envelope(), message.sequence());
+        if (misses(message)) {
             return BoundedQueue.Offered.QUEUED;
         }
         // A detached session does not empty its queue, so a producer would wait in vain.

@@ -16,7 +16,6 @@ import io.nexusd.bus.SessionOwner;
 import io.nexusd.core.flow.BackpressureMonitor;
 import io.nexusd.core.session.QueuedMessage.Kind;
 import io.nexusd.model.BoundedMap;
-import io.nexusd.model.Envelope;
 import io.nexusd.model.Settings;
 import io.nexusd.model.note.JobNote;
 import io.nexusd.security.Caller;
@@ -26,6 +25,7 @@ import io.nexusd.telemetry.SubscriberGauges;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -219,9 +219,9 @@ final class SessionRegistry {
                 new DeliveryRound(settings.get().delivery(), backpressure, linkReceivers, System.nanoTime());
         List<Delivery> deliveries = deliver.deliveries();
         boolean fromPeer = false;
-        for (int i = 0; i < deliveries.size(); i++) {
-            fromPeer = deliveries.get(i).fromPeer();
-            deliver(deliveries.get(i), i, round);
+        for (int first = 0; first < deliveries.size(); ) {
+            fromPeer = deliveries.get(first).fromPeer();
+            first += deliverRun(deliveries, first, round);
         }
         if (fromPeer) {
             round.reply().delay();
@@ -231,35 +231,39 @@ final class SessionRegistry {
         return round.end(deliver.elsewhere());
     }
 
-    private void deliver(Delivery delivery, int index, DeliveryRound round) {
-        Envelope envelope = delivery.envelope();
-        if (envelope.expiredAt(round.nowNs())) {
-            meters.dropped(Meters.Dropped.EXPIRED, envelope.topic(), delivery.targets());
+    /** Delivers a message, and those after it that have the same subscribers; returns their number. */
+    private int deliverRun(List<Delivery> deliveries, int first, DeliveryRound round) {
+        Delivery delivery = deliveries.get(first);
+        if (delivery.envelope().expiredAt(round.nowNs())) {
+            meters.dropped(Meters.Dropped.EXPIRED, delivery.envelope().topic(), delivery.targets());
             settlements.add(delivery.receipt(), delivery.targets(), false);
-            return;
+            return 1;
         }
-        round.begin(index, delivery.fromPeer());
-        QueuedMessage message = new QueuedMessage(
-                        envelope, delivery.sequence(), Kind.LIVE, delivery.fromPeer(), round.nowNs())
-                .confirmedAs(delivery.receipt());
+        QueuedMessage[] run = DeliveryRuns.from(deliveries, first, round.nowNs());
         // Without iterators, which only the second compiler of the JVM removes.
         List<Long> handles = delivery.subscriptions();
         for (int i = 0, count = handles.size(); i < count; i++) {
-            Long handle = handles.get(i);
-            Session session = byHandle.get(handle);
+            Session session = byHandle.get(handles.get(i));
             if (session == null) {
-                meters.dropped(ended.getOrDefault(handle, Meters.Dropped.DISCONNECTED), envelope.topic(), 1);
-                settlements.add(delivery.receipt(), 1, false);
+                drop(run, ended.getOrDefault(handles.get(i), Meters.Dropped.DISCONNECTED));
             } else {
-                offer(message, session, round);
+                offer(run, first, session, round);
             }
         }
         if (!delivery.assignments().isEmpty()) {
-            deliverToGroups(delivery, message, round);
+            deliverToGroups(delivery, run[0], first, round);
+        }
+        return run.length;
+    }
+
+    private void drop(QueuedMessage[] run, Meters.Dropped reason) {
+        for (QueuedMessage message : run) {
+            meters.dropped(reason, message.topic(), 1);
+            settlements.add(message.receipt(), 1, false);
         }
     }
 
-    private void deliverToGroups(Delivery delivery, QueuedMessage message, DeliveryRound round) {
+    private void deliverToGroups(Delivery delivery, QueuedMessage message, int index, DeliveryRound round) {
         for (Assignment pick : delivery.assignments()) {
             Redelivery redelivery = new Redelivery(
                     delivery.envelope(),
@@ -273,14 +277,21 @@ final class SessionRegistry {
             if (session == null) {
                 reassign(List.of(redelivery));
             } else {
-                offer(message.assignedWith(redelivery), session, round);
+                offer(new QueuedMessage[] {message.assignedWith(redelivery)}, index, session, round);
             }
         }
     }
 
-    private void offer(QueuedMessage message, Session session, DeliveryRound round) {
+    private void offer(QueuedMessage[] run, int first, Session session, DeliveryRound round) {
         Spans.Maker spans = bus.spans().maker();
-        round.offer(spans == null ? message : traced(spans, message, session), session);
+        round.offer(
+                spans == null
+                        ? run
+                        : Arrays.stream(run)
+                                .map(message -> traced(spans, message, session))
+                                .toArray(QueuedMessage[]::new),
+                first,
+                session);
         addUnflushed(session);
     }
 
