@@ -94,6 +94,16 @@ public final class EnvelopeEncoder {
         return new EncodedEnvelope(headOf(envelope), tail);
     }
 
+    /** The cached head of a message to which {@link #forApplications} would add only its two numbers; null for any other. */
+    public static byte[] headOfPlain(Envelope envelope) {
+        return envelope.encoded() instanceof MessageHead cached
+                        && !envelope.retain()
+                        && envelope.correlationId().isEmpty()
+                        && envelope.headers().isEmpty()
+                ? cached.bytes()
+                : null;
+    }
+
     /** Encodes a message as a MessageEnvelope, for nodes. */
     public static EncodedEnvelope forNodes(Envelope envelope) {
         byte[] tail = NONE;

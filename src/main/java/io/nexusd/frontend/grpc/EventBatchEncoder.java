@@ -9,8 +9,11 @@ import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.MessageBatch;
 import io.nexusd.proto.sidecar.MessageEvent;
+import io.nexusd.transport.grpc.FrameArrays;
 import io.nexusd.transport.grpc.FrameBuilder;
 import io.nexusd.transport.grpc.GrpcFrames;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +28,9 @@ final class EventBatchEncoder implements FlushListener {
 
     /** The largest number of writes that are kept during a flush; with the bytes of a write this is a megabyte. */
     private static final int MAX_KEPT = 16;
+
+    /** Fits a full write of small messages. */
+    private static final int ARRAY_BYTES = 68 * 1024;
 
     private record Written(List<QueuedMessage> messages, boolean batch, Buffer bytes) {
         boolean isOf(List<QueuedMessage> others, boolean asBatch) {
@@ -41,16 +47,19 @@ final class EventBatchEncoder implements FlushListener {
     }
 
     private final List<Written> kept = new ArrayList<>();
-    private boolean sharing;
+    private final FrameArrays arrays = new FrameArrays(ARRAY_BYTES);
+    /** Completes with the flush whose writes are shared; null outside of one. */
+    private Promise<Void> sharing;
 
     @Override
     public void onFlushStarted() {
-        sharing = true;
+        sharing = Promise.promise();
     }
 
     @Override
     public void onFlushEnded() {
-        sharing = false;
+        sharing.complete();
+        sharing = null;
         kept.clear();
     }
 
@@ -65,55 +74,66 @@ final class EventBatchEncoder implements FlushListener {
                 return written.bytes();
             }
         }
-        Buffer bytes = batch ? batch(messages) : frames(messages);
-        if (sharing && kept.size() < MAX_KEPT) {
+        Buffer bytes = encode(messages, batch, arrays);
+        if (sharing != null && kept.size() < MAX_KEPT) {
+            arrays.onWrite(bytes, sharing.future());
             kept.add(new Written(List.copyOf(messages), batch, bytes));
         }
         return bytes;
     }
 
+    /** Notes a write of the result of {@link #write}, after which its memory is used again. */
+    void onWrite(Buffer bytes, Future<?> write) {
+        arrays.onWrite(bytes, write);
+    }
+
     /** Returns a gRPC frame for each message, one after the other. */
     static Buffer frames(List<QueuedMessage> messages) {
-        int size = 0;
-        int shared = 0;
-        for (QueuedMessage message : messages) {
-            size += message.deliveryId() == 0
-                    ? message.bytes()
-                    : GrpcFrames.PREFIX_BYTES + ProtoFieldWriter.delimitedBytes(bytes(message));
-            shared += FrameBuilder.sharedBytes(message.encoded(MESSAGE));
-        }
-        FrameBuilder frames = new FrameBuilder(size, shared);
-        for (QueuedMessage message : messages) {
-            int bytes = bytes(message);
-            frames.prefix(ProtoFieldWriter.delimitedBytes(bytes));
-            frames.delimiter(field(message.kind()), bytes);
-            write(message, frames);
-        }
-        return frames.toBuffer();
+        return encode(messages, false, FrameArrays.NONE);
     }
 
     /** Returns one gRPC frame with all messages as a {@code message_batch}. */
     static Buffer batch(List<QueuedMessage> messages) {
-        int batchBytes = 0;
-        int shared = 0;
-        for (QueuedMessage message : messages) {
-            batchBytes += ProtoFieldWriter.delimitedBytes(bytes(message));
-            shared += FrameBuilder.sharedBytes(message.encoded(MESSAGE));
-        }
-        int eventBytes = ProtoFieldWriter.delimitedBytes(batchBytes);
-        FrameBuilder frame = new FrameBuilder(GrpcFrames.PREFIX_BYTES + eventBytes, shared);
-        frame.prefix(eventBytes);
-        frame.delimiter(MessageEvent.MESSAGE_BATCH_FIELD_NUMBER, batchBytes);
-        for (QueuedMessage message : messages) {
-            frame.delimiter(MessageBatch.MESSAGES_FIELD_NUMBER, bytes(message));
-            write(message, frame);
-        }
-        return frame.toBuffer();
+        return encode(messages, true, FrameArrays.NONE);
     }
 
-    /** The size of a message with its delivery id and count, which belong to one subscription and are not shared. */
-    private static int bytes(QueuedMessage message) {
-        int bytes = message.encoded(MESSAGE).size();
+    private static Buffer encode(List<QueuedMessage> messages, boolean batch, FrameArrays arrays) {
+        int fieldBytes = 0;
+        int shared = 0;
+        for (int i = 0; i < messages.size(); i++) {
+            QueuedMessage message = messages.get(i);
+            byte[] head = EnvelopeEncoder.headOfPlain(message.envelope());
+            shared += FrameBuilder.sharedBytes(
+                    head == null ? message.encoded(MESSAGE).head() : head);
+            fieldBytes += message.deliveryId() == 0
+                    ? message.bytes() - GrpcFrames.PREFIX_BYTES
+                    : ProtoFieldWriter.delimitedBytes(bytes(message, head));
+        }
+        int size = batch
+                ? GrpcFrames.PREFIX_BYTES + ProtoFieldWriter.delimitedBytes(fieldBytes)
+                : messages.size() * GrpcFrames.PREFIX_BYTES + fieldBytes;
+        FrameBuilder frames = new FrameBuilder(size, shared, arrays);
+        if (batch) {
+            frames.prefix(size - GrpcFrames.PREFIX_BYTES);
+            frames.delimiter(MessageEvent.MESSAGE_BATCH_FIELD_NUMBER, fieldBytes);
+        }
+        for (int i = 0; i < messages.size(); i++) {
+            write(messages.get(i), batch, frames);
+        }
+        return frames.toBuffer();
+    }
+
+    /**
+     * The size of a message with its delivery id and count, which belong to one subscription and are not shared.
+     *
+     * @param head null unless the message is plain
+     */
+    private static int bytes(QueuedMessage message, byte[] head) {
+        int bytes = head == null
+                ? message.encoded(MESSAGE).size()
+                : head.length
+                        + (message.sequence() == 0 ? 0 : 1 + ProtoFieldWriter.varintBytes(message.sequence()))
+                        + (message.envelope().number() == 0 ? 0 : ProtoFieldWriter.FIXED64_BYTES);
         return message.deliveryId() == 0
                 ? bytes
                 : bytes
@@ -123,8 +143,27 @@ final class EventBatchEncoder implements FlushListener {
                         + ProtoFieldWriter.varintBytes(message.deliveries());
     }
 
-    private static void write(QueuedMessage message, FrameBuilder frame) {
-        frame.message(message.encoded(MESSAGE));
+    private static void write(QueuedMessage message, boolean batch, FrameBuilder frame) {
+        byte[] head = EnvelopeEncoder.headOfPlain(message.envelope());
+        int bytes = bytes(message, head);
+        if (batch) {
+            frame.delimiter(MessageBatch.MESSAGES_FIELD_NUMBER, bytes);
+        } else {
+            frame.prefix(ProtoFieldWriter.delimitedBytes(bytes));
+            frame.delimiter(field(message.kind()), bytes);
+        }
+        if (head == null) {
+            frame.message(message.encoded(MESSAGE));
+        } else {
+            frame.head(head);
+            if (message.sequence() != 0) {
+                frame.number(Message.SEQUENCE_NUMBER_FIELD_NUMBER, message.sequence());
+            }
+            if (message.envelope().number() != 0) {
+                frame.fixed64(
+                        Message.SOURCE_SEQUENCE_FIELD_NUMBER, message.envelope().number());
+            }
+        }
         if (message.deliveryId() != 0) {
             frame.number(Message.DELIVERY_ID_FIELD_NUMBER, message.deliveryId());
             frame.number(Message.DELIVERY_COUNT_FIELD_NUMBER, message.deliveries());

@@ -48,11 +48,15 @@ final class GrpcSink implements SubscriberSink {
     public void write(List<QueuedMessage> messages) {
         int last = messages.size() - 1;
         if (batches && last > 0 && messages.get(last).bytes() > LARGE_MESSAGE_BYTES) {
-            call.write(encoder.write(messages.subList(0, last), true));
-            call.write(encoder.write(messages.subList(last, last + 1), true));
+            send(encoder.write(messages.subList(0, last), true));
+            send(encoder.write(messages.subList(last, last + 1), true));
         } else {
-            call.write(encoder.write(messages, batches));
+            send(encoder.write(messages, batches));
         }
+    }
+
+    private void send(Buffer frames) {
+        encoder.onWrite(frames, call.write(frames));
     }
 
     @Override

@@ -116,13 +116,13 @@ final class PublishBurst implements Publisher.Accepted {
     static final int MAX_HEADERS = 100_000;
 
     private final boolean batches;
-    private final List<Result> results = new ArrayList<>();
+    private final ArrayList<Result> results = new ArrayList<>();
     /** For each frame, the number of requests up to its end. */
     private final List<Integer> frameEnds = new ArrayList<>();
     /** The messages of the accepted requests. */
-    private List<Envelope> envelopes = new ArrayList<>();
+    private final ArrayList<Envelope> envelopes = new ArrayList<>();
     /** The results of the accepted requests. */
-    private List<Result> accepted = new ArrayList<>();
+    private final ArrayList<Result> accepted = new ArrayList<>();
 
     /** For accepted messages whose publisher waits for receipts, the longest wait in milliseconds. Null while there are none. */
     private Map<Integer, Integer> waitMsByIndex;
@@ -148,6 +148,13 @@ final class PublishBurst implements Publisher.Accepted {
     /** The time of the read on the monotonic clock. */
     long nowNs() {
         return nowNs;
+    }
+
+    /** Makes room for further requests. */
+    void expect(int requests) {
+        results.ensureCapacity(results.size() + requests);
+        envelopes.ensureCapacity(envelopes.size() + requests);
+        accepted.ensureCapacity(accepted.size() + requests);
     }
 
     /** Counts the headers of a request; returns false if they would exceed the limit for all requests together. */
@@ -241,8 +248,8 @@ final class PublishBurst implements Publisher.Accepted {
     void settle() {
         settled = true;
         // The responses may have to wait for those of earlier requests.
-        envelopes = List.of();
-        accepted = List.of();
+        envelopes.clear();
+        accepted.clear();
     }
 
     boolean isSettled() {

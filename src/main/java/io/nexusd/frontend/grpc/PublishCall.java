@@ -70,6 +70,7 @@ final class PublishCall {
         this.call = call;
         this.intake = intake;
         this.batch = batch;
+        call.reuseMemory();
         call.onMessages(this::onMessages);
         call.onHalfClose(this::onHalfClose);
         call.onWritable(this::respond);
@@ -124,6 +125,7 @@ final class PublishCall {
             }
             return;
         }
+        burst.expect(requests);
         fields.reset(message.array(), message.from(), message.to());
         while (requests > 0 && fields.next()) {
             if (fields.is(PublishBatch.REQUESTS_FIELD_NUMBER, ProtoFieldReader.LENGTH_DELIMITED)) {

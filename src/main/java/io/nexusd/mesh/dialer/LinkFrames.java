@@ -13,6 +13,7 @@ import io.nexusd.proto.mesh.LinkFrame;
 import io.nexusd.proto.mesh.LinkHeartbeat;
 import io.nexusd.proto.mesh.LinkNote;
 import io.nexusd.proto.mesh.MembersRequest;
+import io.nexusd.transport.grpc.FrameArrays;
 import io.nexusd.transport.grpc.FrameBuilder;
 import io.nexusd.transport.grpc.GrpcFrames;
 import io.vertx.core.buffer.Buffer;
@@ -55,7 +56,7 @@ final class LinkFrames {
      * @param nowMs wall clock
      * @param nowNs monotonic clock
      */
-    static Buffer batch(Outbox.Batch batch, boolean withNumbers, long nowMs, long nowNs) {
+    static Buffer batch(Outbox.Batch batch, boolean withNumbers, long nowMs, long nowNs, FrameArrays arrays) {
         byte[] numbers = withNumbers ? numbers(batch) : NO_BYTES;
         byte[] targets = groupTargets(batch);
         byte[] receipts = receiptsFor(batch);
@@ -77,7 +78,7 @@ final class LinkFrames {
             shared += FrameBuilder.sharedBytes(entry.encoded);
         }
         int frameBytes = ProtoFieldWriter.delimitedBytes(batchBytes);
-        FrameBuilder frame = new FrameBuilder(GrpcFrames.PREFIX_BYTES + frameBytes, shared);
+        FrameBuilder frame = new FrameBuilder(GrpcFrames.PREFIX_BYTES + frameBytes, shared, arrays);
         frame.prefix(frameBytes);
         frame.delimiter(LinkFrame.BATCH_FIELD_NUMBER, batchBytes);
         frame.number(EnvelopeBatch.FIRST_SEQUENCE_FIELD_NUMBER, batch.firstSequence());

@@ -24,6 +24,7 @@ import io.nexusd.telemetry.Meters;
 import io.nexusd.transport.connect.SilenceLimit;
 import io.nexusd.transport.connect.SilenceWatch;
 import io.nexusd.transport.grpc.ClientCall;
+import io.nexusd.transport.grpc.FrameArrays;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -39,6 +40,9 @@ import java.util.Optional;
  * loop.
  */
 final class V2Link implements Link {
+    /** For the batches of all links of an event loop. Those of a busy publisher have the size of its reads. */
+    private static final ThreadLocal<FrameArrays> ARRAYS = ThreadLocal.withInitial(() -> new FrameArrays(192 * 1024));
+
     private static final int MAX_MEMBERS_REQUESTS = 4;
 
     private final MeshClient client;
@@ -131,7 +135,10 @@ final class V2Link implements Link {
 
     @Override
     public void send(Outbox.Batch batch) {
-        write(LinkFrames.batch(batch, peer.has(Capability.REPLAY), System.currentTimeMillis(), System.nanoTime()));
+        FrameArrays arrays = ARRAYS.get();
+        Buffer frames = LinkFrames.batch(
+                batch, peer.has(Capability.REPLAY), System.currentTimeMillis(), System.nanoTime(), arrays);
+        arrays.onWrite(frames, write(frames));
     }
 
     @Override
@@ -247,9 +254,9 @@ final class V2Link implements Link {
         membersRequests.clear();
     }
 
-    private void write(Buffer frames) {
+    private Future<Void> write(Buffer frames) {
         meters.meshBytesSent(frames.length());
-        call.write(frames);
+        return call.write(frames);
     }
 
     private void messageReceived() {

@@ -226,8 +226,8 @@ final class BatchReader {
                 if (large && EventSize.of(envelope) > limit) {
                     onRefused.accept(Meters.Refused.OVERSIZED);
                 } else {
-                    long receipt = receiptsFor.contains(i) ? firstSequence + i : 0;
-                    messages.add(incoming(envelope, groupTargets.get(i), receipt));
+                    long receipt = !receiptsFor.isEmpty() && receiptsFor.contains(i) ? firstSequence + i : 0;
+                    messages.add(incoming(envelope, groupTargets.isEmpty() ? null : groupTargets.get(i), receipt));
                 }
             } else {
                 onRefused.accept(Meters.Refused.INVALID_TOPIC);

@@ -97,6 +97,7 @@ final class InboundLink {
         this.localIp = localIp;
         this.flowControl = new InboundFlowControl(shared.bus(), call);
         this.batches = new BatchReader(transit, shared.maxEventBytes(), this::onRefused);
+        call.reuseMemory();
         call.onMessages(this::onFrames);
         call.onHalfClose(() -> call.end(GrpcStatus.OK, ""));
         activity = ConnectionActivity.of(call.connection());

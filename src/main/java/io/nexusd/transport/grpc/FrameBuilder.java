@@ -21,6 +21,9 @@ public final class FrameBuilder {
     private static final int MIN_SHARED_BYTES = 1024;
 
     private final byte[] copied;
+    /** Null unless the array may be of this pool. */
+    private final FrameArrays arrays;
+
     private int at;
     /** The start of the copied bytes that are not in the list of parts yet. */
     private int open;
@@ -35,12 +38,24 @@ public final class FrameBuilder {
      */
     public FrameBuilder(int size, int sharedBytes) {
         copied = new byte[size - sharedBytes];
+        arrays = null;
+    }
+
+    /** As {@link #FrameBuilder(int, int)}, with an array of a pool. */
+    public FrameBuilder(int size, int sharedBytes, FrameArrays arrays) {
+        // Frames with shared heads would keep these alive in the pool.
+        this.arrays = sharedBytes == 0 ? arrays : null;
+        copied = sharedBytes == 0 ? arrays.take(size) : new byte[size - sharedBytes];
     }
 
     /** The number of bytes of a message that are shared. */
     public static int sharedBytes(EncodedEnvelope message) {
-        int headBytes = message.head().length;
-        return headBytes < MIN_SHARED_BYTES ? 0 : headBytes;
+        return sharedBytes(message.head());
+    }
+
+    /** The number of bytes of a head that are shared. */
+    public static int sharedBytes(byte[] head) {
+        return head.length < MIN_SHARED_BYTES ? 0 : head.length;
     }
 
     /** Writes the gRPC prefix of a message of this size. */
@@ -65,20 +80,36 @@ public final class FrameBuilder {
         at += content.length;
     }
 
+    /** Writes a fixed64 field. */
+    public void fixed64(int field, long value) {
+        at = ProtoFieldWriter.fixed64(copied, at, field, value);
+    }
+
     /** Writes the content of a message. */
     public void message(EncodedEnvelope message) {
-        if (sharedBytes(message) > 0) {
-            share(message.head());
+        head(message.head());
+        if (message.tail().length > 0) {
             bytes(message.tail());
+        }
+    }
+
+    /** Writes the head of a message. */
+    public void head(byte[] head) {
+        if (sharedBytes(head) > 0) {
+            share(head);
         } else {
-            at = message.writeTo(copied, at);
+            bytes(head);
         }
     }
 
     /** Returns all bytes. Nothing can be written afterwards. */
     public Buffer toBuffer() {
         if (parts == null) {
-            return GrpcFrames.wrap(copied);
+            Buffer frames = GrpcFrames.wrap(copied, 0, at);
+            if (arrays != null) {
+                arrays.onBuilt(copied, frames);
+            }
+            return frames;
         }
         close();
         return NettyBuffers.toVertx(new CompositeByteBuf(

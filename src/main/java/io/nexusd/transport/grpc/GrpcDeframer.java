@@ -27,7 +27,7 @@ final class GrpcDeframer implements PartialMessage {
     private static final int INFLATED_AT_ONCE_BYTES = 1024 * 1024;
 
     /** The largest array that is kept for later messages. */
-    private static final int MAX_KEPT_BYTES = 128 * 1024;
+    private static final int MAX_KEPT_BYTES = 320 * 1024;
 
     private static final byte[] EMPTY = new byte[0];
     private static final MessageSlice NO_REST = MessageSlice.of(EMPTY);
@@ -131,6 +131,13 @@ final class GrpcDeframer implements PartialMessage {
         return read(copy, 0, copy.length);
     }
 
+    /** Gives up the array of a message of the last read, so that an idle stream holds none; null if there is none to be used again. */
+    byte[] takeLent() {
+        byte[] taken = lent;
+        lent = null;
+        return taken;
+    }
+
     /** Whether a part of the last chunk has to wait until the messages before it are processed. */
     boolean hasRest() {
         return rest != NO_REST;
@@ -205,8 +212,8 @@ final class GrpcDeframer implements PartialMessage {
 
     private void append(byte[] chunk, int position, int count) {
         int needed = partialFilled + count;
-        if (partial == null && spare != null) {
-            partial = spare;
+        if (partial == null && reusesMemory) {
+            partial = spare == null ? SpareArray.take(messageLength) : spare;
             spare = null;
         }
         if (partial == null) {

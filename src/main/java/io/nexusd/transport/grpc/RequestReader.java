@@ -48,6 +48,12 @@ final class RequestReader {
         request.handler(this::read);
     }
 
+    void reuseMemory() {
+        if (!crosses) {
+            deframer.reuseMemory();
+        }
+    }
+
     void pause() {
         isPaused = true;
         request.pause();
@@ -154,7 +160,9 @@ final class RequestReader {
             if (crosses && account != null) {
                 cross(messages);
             } else {
+                byte[] lent = deframer.takeLent();
                 handlerLoop.execute(() -> call.received(messages));
+                SpareArray.put(lent);
             }
         }
         if (account != null && !call.hasEnded()) {

@@ -213,6 +213,11 @@ public final class ServerCall implements OpenCall, RequestAccount.Call {
         return this;
     }
 
+    /** Lets messages be valid only until their receiver returns, if that runs on the event loop of the connection. */
+    public void reuseMemory() {
+        reader.reuseMemory();
+    }
+
     /** Sets the handler for the end of the request. */
     public ServerCall onHalfClose(Runnable handler) {
         onHalfClose = handler;
@@ -270,11 +275,13 @@ public final class ServerCall implements OpenCall, RequestAccount.Call {
         return !ended && !closed && !response.writeQueueFull();
     }
 
-    /** Writes one or more frames; has no effect after the end. The caller checks {@link #writable()} before. */
-    public void write(Buffer frames) {
-        if (!ended && !closed) {
-            response.write(frames);
-        }
+    /**
+     * Writes one or more frames; has no effect after the end. The caller checks {@link #writable()} before.
+     *
+     * @return succeeds when the memory of the frames may be used again
+     */
+    public Future<Void> write(Buffer frames) {
+        return ended || closed ? Future.succeededFuture() : response.write(frames);
     }
 
     /** Ends the call with a status, after everything that was written. Further writes and ends have no effect. */

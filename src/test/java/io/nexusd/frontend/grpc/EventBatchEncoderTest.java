@@ -2,14 +2,20 @@ package io.nexusd.frontend.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.nexusd.codec.EnvelopeEncoder;
+import io.nexusd.codec.Utf8StringCache.Utf8String;
 import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.MessageEvent;
+import io.nexusd.proto.sidecar.PublishRequest;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +47,50 @@ class EventBatchEncoderTest {
                 events(EventBatchEncoder.batch(encoded.subList(0, 1)).getBytes());
 
         assertThat(events.get(0).getMessageBatch().getMessagesList()).isEqualTo(messages.subList(0, 1));
+    }
+
+    @Test
+    void shouldKeepSharedBytesUntilTheFlushEndsAlthoughTheirFirstWriteIsDone() throws InvalidProtocolBufferException {
+        List<QueuedMessage> some = plain("a");
+        EventBatchEncoder writer = new EventBatchEncoder();
+        writer.onFlushStarted();
+        writer.onWrite(writer.write(some, true), Future.succeededFuture());
+        writer.write(plain("b"), true);
+
+        assertThat(events(writer.write(some, true).getBytes())
+                        .get(0)
+                        .getMessageBatch()
+                        .getMessagesList())
+                .hasSize(some.size())
+                .allSatisfy(message -> assertThat(message.getTopic()).isEqualTo("a"));
+    }
+
+    @Test
+    void shouldEncodeAPlainMessageAsAnyOther() throws InvalidProtocolBufferException {
+        for (QueuedMessage message : plain("a")) {
+            assertThat(MessageFramesTest.parse(message).getMessage())
+                    .isEqualTo(Message.parseFrom(EnvelopeEncoder.forApplications(message.envelope(), message.sequence())
+                            .toByteArray()));
+        }
+    }
+
+    /** Accepted messages without headers, some 40 KB in all. */
+    private static List<QueuedMessage> plain(String topic) {
+        PublishRequestDecoder request = new PublishRequestDecoder();
+        List<QueuedMessage> accepted = new ArrayList<>();
+        for (int i = 0; i < 200; i++) {
+            byte[] bytes = PublishRequest.newBuilder()
+                    .setTopic(topic)
+                    .setPayload(ByteString.copyFrom(new byte[2 * i]))
+                    .build()
+                    .toByteArray();
+            request.read(bytes, 0, bytes.length);
+            accepted.add(MessageFramesTest.message(
+                    request.envelope("id", 1, 0, Utf8String.of("node"), Map.of(), 0)
+                            .numbered(i % 3),
+                    i));
+        }
+        return accepted;
     }
 
     @Test

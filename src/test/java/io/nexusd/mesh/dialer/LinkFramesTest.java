@@ -12,6 +12,7 @@ import io.nexusd.model.Settings.BackpressurePolicy;
 import io.nexusd.proto.mesh.EnvelopeBatch;
 import io.nexusd.proto.mesh.GroupTarget;
 import io.nexusd.proto.mesh.LinkFrame;
+import io.nexusd.transport.grpc.FrameArrays;
 import io.nexusd.transport.grpc.GrpcFrames;
 import java.util.List;
 import java.util.Map;
@@ -61,8 +62,8 @@ class LinkFramesTest {
                         .setDeliveries(i % 2));
             }
         }
-        byte[] frame =
-                LinkFrames.batch(outbox.nextBatch(NOW_NS), false, 77, NOW_NS).getBytes();
+        byte[] frame = LinkFrames.batch(outbox.nextBatch(NOW_NS), false, 77, NOW_NS, FrameArrays.NONE)
+                .getBytes();
         ByteString message =
                 ByteString.copyFrom(frame, GrpcFrames.PREFIX_BYTES, frame.length - GrpcFrames.PREFIX_BYTES);
         assertThat(LinkFrame.parseFrom(message))
