@@ -51,6 +51,13 @@ mesh:
     # Value: a list of DNS names such as *.mesh.example and URIs such as spiffe://example/node/*. Not set: any certificate of
     # tls.ca.
     peers:
+  # Maximum size of the queues of all peers together; the largest ones are full first. At most half of the heap applies, and at
+  # least 1.5 times mesh.outbound-queue-bytes.
+  # Value: an integer from 1024 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
+  outbound-total-bytes: 268435456
+  # In a sparse mesh, the time without use after which the link to a member that is no neighbour is closed.
+  # Value: an integer from 100 to 86400000.
+  link-idle-ms: 15000
 
 # The listener for applications.
 app:

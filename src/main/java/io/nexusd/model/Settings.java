@@ -42,6 +42,8 @@ public record Settings(
      * @param fullMeshLimit the most nodes of a mesh in which each keeps links to all others
      * @param outboundQueueLimit maximum number of queued messages per peer
      * @param outboundQueueBytes maximum size of the queued messages per peer
+     * @param outboundTotalBytes maximum size of the queues of all peers together
+     * @param linkIdleMs time without use after which a link that was opened on demand is closed
      * @param handshakeTimeoutMs time limit from the accept of a connection to the end of its TLS handshake and HTTP/2 preface
      */
     public record Mesh(
@@ -51,7 +53,9 @@ public record Settings(
             int outboundQueueLimit,
             long outboundQueueBytes,
             int handshakeTimeoutMs,
-            MeshTls tls) {}
+            MeshTls tls,
+            long outboundTotalBytes,
+            int linkIdleMs) {}
 
     /**
      * Section {@code mesh.tls}.

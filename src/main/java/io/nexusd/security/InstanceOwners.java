@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 public final class InstanceOwners {
     /** A name with more ids loses its own oldest ones, so that no node can make others lose theirs. */
-    private static final int MAX_IDS_OF_NAME = 256;
+    private static final int MAX_IDS_OF_NAME = 16_384;
 
     private static final int MAX_NAMES = 4096;
 

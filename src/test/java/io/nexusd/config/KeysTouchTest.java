@@ -105,7 +105,7 @@ class KeysTouchTest {
         // Any change of this section reopens the sockets.
         readers.forEach((path, components) -> {
             if (path.startsWith("discovery.multicast.")) {
-                assertThat(components).as(path).contains("discovery");
+                assertThat(components).as(path).contains("mesh.discovery");
             }
         });
     }

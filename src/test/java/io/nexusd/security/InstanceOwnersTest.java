@@ -63,6 +63,15 @@ class InstanceOwnersTest {
     }
 
     @Test
+    void shouldKeepTheIdsOfAThousandPodsWithOneNameThroughRollouts() {
+        owners.claim(id, "pods");
+        for (int i = 0; i < 5_000; i++) {
+            owners.claim(NodeId.random(), "pods");
+        }
+        assertThat(owners.claim(id, "b")).isPresent();
+    }
+
+    @Test
     void shouldNotForgetAnOwnerBecauseAnotherNodeUsesManyIds() {
         owners.claim(id, "a");
         for (int i = 0; i < MANY; i++) {

@@ -21,6 +21,8 @@ public final class TestSettings {
     public int maxTopicsPerSubscription = 1000;
     public int maxPayloadBytes = 4 * 1024 * 1024;
     public int outboundQueueLimit = 10_000;
+    public long outboundQueueBytes = 32 * 1024 * 1024;
+    public long outboundTotalBytes = 256 * 1024 * 1024;
     public long retainedMaxBytes = 67_108_864;
     public int appPort;
     public int adminPort;
@@ -32,6 +34,8 @@ public final class TestSettings {
                 entry("mesh.bind", "127.0.0.1"),
                 entry("mesh.port", 0),
                 entry("mesh.outbound-queue-limit", outboundQueueLimit),
+                entry("mesh.outbound-queue-bytes", outboundQueueBytes),
+                entry("mesh.outbound-total-bytes", outboundTotalBytes),
                 entry("app.port", appPort),
                 entry("app.max-payload-bytes", maxPayloadBytes),
                 entry("app.max-subscriptions", maxSubscriptions),

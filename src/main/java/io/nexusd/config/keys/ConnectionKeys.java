@@ -65,7 +65,7 @@ final class ConnectionKeys {
     static final Key<Integer> MAX_METADATA_BYTES = Key.of(
                     "connections.max-metadata-bytes",
                     integer(1024, Settings.Connections.MAX_METADATA_BYTES),
-                    "frontend.admin, frontend.grpc, meshapi",
+                    "frontend.admin, frontend.grpc, mesh.link",
                     "Maximum size of the headers of one call, with 32 bytes added for each header as in HTTP/2; larger calls are rejected.")
             .defaultsTo(8 * 1024)
             .in("bytes");

@@ -37,7 +37,7 @@ final class DeliveryKeys {
     static final Key<BackpressurePolicy> BACKPRESSURE_POLICY = Key.of(
                     "delivery.backpressure-policy",
                     oneOf(BackpressurePolicy.class, BackpressurePolicy::text),
-                    "core.routing, dialer, frontend.grpc",
+                    "core.routing, frontend.grpc, mesh.dialer",
                     "Handling of a message for a subscription whose queue is full.")
             .defaultsTo("drop-oldest")
             .flag("--backpressure-policy")
@@ -46,7 +46,7 @@ final class DeliveryKeys {
     static final Key<Integer> BLOCK_TIMEOUT_MS = Key.of(
                     "delivery.block-timeout-ms",
                     integer(0, Settings.Delivery.MAX_BLOCK_TIMEOUT_MS),
-                    "core.routing, dialer, frontend.grpc",
+                    "core.routing, frontend.grpc, mesh.dialer",
                     "Maximum time that a publish waits for a slow receiver; with the policy block, the oldest message is dropped then.")
             .defaultsTo(5 * SECOND)
             .flag("--block-timeout-ms")
@@ -76,7 +76,7 @@ final class DeliveryKeys {
     static final Key<Integer> TTL_REAPER_INTERVAL_MS = Key.of(
                     "delivery.ttl-reaper-interval-ms",
                     integer(10, HOUR),
-                    "core.routing, dialer",
+                    "core.routing, mesh.dialer",
                     "Interval at which expired messages are removed from memory; they are never delivered, even before that.")
             .defaultsTo(SECOND)
             .flag("--ttl-reaper-interval")
@@ -122,7 +122,7 @@ final class DeliveryKeys {
     static final Key<Integer> LINGER_MS = Key.of(
                     "history.linger-ms",
                     integer(0, DAY),
-                    "core.routing, dialer, frontend.grpc",
+                    "core.routing, frontend.grpc, mesh.dialer",
                     "Time for which a subscription can be resumed after its stream broke.")
             .defaultsTo(30 * SECOND)
             .in("ms");

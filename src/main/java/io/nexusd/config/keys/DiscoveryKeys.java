@@ -21,7 +21,7 @@ public final class DiscoveryKeys {
     public static final Key<Switch> MULTICAST_ENABLED = Key.of(
                     "discovery.multicast.enabled",
                     oneOf(Switch.class, ValueTypes::lowerCase),
-                    "dialer, discovery",
+                    "mesh.dialer, mesh.discovery",
                     "Whether nodes discover each other by multicast; auto means only if neither static nor DNS peers are configured.")
             .defaultsTo("auto")
             .flag("--multicast");
@@ -29,7 +29,7 @@ public final class DiscoveryKeys {
     static final Key<String> MULTICAST_GROUP = Key.of(
                     "discovery.multicast.group",
                     ValueTypes.multicastGroup(),
-                    "discovery",
+                    "mesh.discovery",
                     "Multicast address of the beacons.")
             .defaultsTo(Settings.Multicast.DEFAULT_GROUP)
             .flag("--mcast-addr")
@@ -40,7 +40,7 @@ public final class DiscoveryKeys {
     static final Key<Integer> MULTICAST_PORT = Key.of(
                     "discovery.multicast.port",
                     integer(1, 65535),
-                    "discovery",
+                    "mesh.discovery",
                     "UDP port of the beacons; several daemons on one host can share it.")
             .defaultsTo(Settings.Multicast.DEFAULT_PORT)
             .flag("--mcast-port")
@@ -50,7 +50,7 @@ public final class DiscoveryKeys {
     static final Key<Integer> MULTICAST_TTL = Key.of(
                     "discovery.multicast.ttl",
                     integer(0, 255),
-                    "discovery",
+                    "mesh.discovery",
                     "Multicast TTL of the beacons: 0 reaches this host only, 1 the local network.")
             .defaultsTo(1)
             .in("hops");
@@ -58,14 +58,14 @@ public final class DiscoveryKeys {
     static final Key<String> MULTICAST_INTERFACE = Key.of(
                     "discovery.multicast.interface",
                     ValueTypes.networkInterface(),
-                    "discovery",
+                    "mesh.discovery",
                     "Network interface of the beacons; auto uses all interfaces that support multicast.")
             .defaultsTo("auto");
 
     static final Key<Integer> BEACON_INTERVAL_MS = Key.of(
                     "discovery.beacon-interval-ms",
                     integer(10, HOUR),
-                    "dialer, gossip, meshapi",
+                    "mesh.dialer, mesh.gossip, mesh.link",
                     "Interval of beacons and heartbeats; a node that is silent for two intervals is suspected.")
             .defaultsTo(SECOND)
             .in("ms");
@@ -73,7 +73,7 @@ public final class DiscoveryKeys {
     static final Key<Integer> PEER_TIMEOUT_MS = Key.of(
                     "discovery.peer-timeout-ms",
                     integer(20, DAY),
-                    "dialer, gossip, meshapi",
+                    "mesh.dialer, mesh.gossip, mesh.link",
                     "Time without heartbeats after which a node is removed as dead; greater than the beacon interval.")
             .defaultsTo(5 * SECOND)
             .in("ms");
@@ -81,7 +81,7 @@ public final class DiscoveryKeys {
     public static final Key<List<Endpoint>> PEERS_STATIC = Key.of(
                     "peers.static",
                     endpoints(),
-                    "dialer, discovery, gossip",
+                    "mesh.dialer, mesh.discovery, mesh.gossip",
                     "Nodes that are always dialed; of two nodes, one needs to list the other.")
             .defaultIs("none")
             .flag("--peers")
@@ -91,7 +91,7 @@ public final class DiscoveryKeys {
     static final Key<List<PeerName>> PEERS_DNS = Key.of(
                     "peers.dns",
                     peerNames(),
-                    "dialer, discovery",
+                    "mesh.dialer, mesh.discovery",
                     "DNS names, such as a headless Service, whose addresses are all dialed; names starting with _ are looked up as SRV records. They are resolved periodically.")
             .defaultIs("none")
             .flag("--peers-dns")
@@ -100,7 +100,7 @@ public final class DiscoveryKeys {
     static final Key<Integer> PEERS_DNS_REFRESH_MS = Key.of(
                     "peers.dns-refresh-ms",
                     integer(100, DAY),
-                    "dialer",
+                    "mesh.dialer",
                     "Interval at which the names in peers.dns are resolved.")
             .defaultsTo(5 * SECOND)
             .in("ms");
@@ -108,7 +108,7 @@ public final class DiscoveryKeys {
     static final Key<Integer> PEERS_RETRY_COUNT = Key.of(
                     "peers.retry-count",
                     integer(0, 1_000_000),
-                    "dialer",
+                    "mesh.dialer",
                     "Number of failed dials at the fixed interval before a warning is logged and the interval grows.")
             .defaultsTo(10)
             .flag("--peer-retry-count")
@@ -117,7 +117,7 @@ public final class DiscoveryKeys {
     static final Key<Integer> PEERS_RETRY_INTERVAL_MS = Key.of(
                     "peers.retry-interval-ms",
                     integer(10, HOUR),
-                    "dialer",
+                    "mesh.dialer",
                     "Interval of the first retry-count dials of a peer.")
             .defaultsTo(2 * SECOND)
             .flag("--peer-retry-interval")
@@ -126,7 +126,7 @@ public final class DiscoveryKeys {
     static final Key<Integer> PEERS_RETRY_MAX_INTERVAL_MS = Key.of(
                     "peers.retry-max-interval-ms",
                     integer(10, DAY),
-                    "dialer",
+                    "mesh.dialer",
                     "Maximum interval of later dials, which never stop; at least the retry interval.")
             .defaultsTo(60 * SECOND)
             .flag("--peer-retry-max-interval")
@@ -135,7 +135,7 @@ public final class DiscoveryKeys {
     static final Key<Integer> PEERS_DIAL_TIMEOUT_MS = Key.of(
                     "peers.dial-timeout-ms",
                     integer(10, 600 * SECOND),
-                    "dialer, meshapi",
+                    "mesh.dialer, mesh.link",
                     "Time limit for one dial: name resolution, connection and exchange of identities.")
             .defaultsTo(5 * SECOND)
             .in("ms");

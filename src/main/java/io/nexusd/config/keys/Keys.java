@@ -29,7 +29,7 @@ public final class Keys {
     static final Key<String> CLUSTER_ID = Key.of(
                     "cluster.id",
                     visible(128),
-                    "core.routing, discovery, frontend.grpc, gossip, launch, meshapi",
+                    "core.routing, frontend.grpc, launch, mesh.discovery, mesh.gossip, mesh.link",
                     "Only nodes with the same cluster id connect to each other.")
             .defaultsTo("default")
             .flag("--cluster")
@@ -38,7 +38,7 @@ public final class Keys {
     public static final Key<String> NODE_NAME = Key.of(
                     "node.name",
                     visible(253),
-                    "core.routing, frontend.admin, gossip, launch, tracing",
+                    "core.routing, frontend.admin, launch, mesh.gossip, tracing",
                     "Name of this node in logs, metrics and the member lists of other nodes; it should be unique.")
             .defaultIs("host name")
             .flag("--name")
@@ -46,14 +46,17 @@ public final class Keys {
     static final Key<String> NODE_ADVERTISE = Key.of(
                     "node.advertise",
                     ValueTypes.optionalAddress(),
-                    "discovery, gossip",
+                    "mesh.discovery, mesh.gossip",
                     "Address that other nodes dial to reach this node; by default the one that the routing table prefers.")
             .defaultIs("first non-loopback address")
             .flag("--advertise")
             .environment("POD_IP");
 
     static final Key<String> MESH_BIND = Key.of(
-                    "mesh.bind", address(), "discovery, gossip, meshapi", "Address of the listener for other nodes.")
+                    "mesh.bind",
+                    address(),
+                    "mesh.discovery, mesh.gossip, mesh.link",
+                    "Address of the listener for other nodes.")
             .defaultsTo("0.0.0.0")
             .flag("--bind")
             .environment("NEXUSD_BIND_ADDR")
@@ -61,7 +64,7 @@ public final class Keys {
     public static final Key<Integer> MESH_PORT = Key.of(
                     "mesh.port",
                     integer(0, 65535),
-                    "gossip, meshapi",
+                    "mesh.gossip, mesh.link",
                     "TCP port of the listener for other nodes; 0 chooses a free port.")
             .defaultsTo(5671)
             .flag("--mesh-port")
@@ -77,17 +80,31 @@ public final class Keys {
     static final Key<Integer> MESH_OUTBOUND_QUEUE_LIMIT = Key.of(
                     "mesh.outbound-queue-limit",
                     integer(1, MANY),
-                    "core.routing, dialer",
+                    "core.routing, mesh.dialer",
                     "Maximum number of messages queued for one peer; publishers wait for a slow link first, then messages are dropped and counted as link_overflow.")
             .defaultsTo(10_000)
             .in("messages");
     static final Key<Long> MESH_OUTBOUND_QUEUE_BYTES = Key.of(
                     "mesh.outbound-queue-bytes",
                     longInteger(1024, ONE_TIB),
-                    "core.routing, dialer",
+                    "core.routing, mesh.dialer",
                     "Maximum size of the queue of one peer, with the same effect.")
             .defaultsTo(32 * MIB)
             .in("bytes");
+    static final Key<Long> MESH_OUTBOUND_TOTAL_BYTES = Key.of(
+                    "mesh.outbound-total-bytes",
+                    longInteger(1024, ONE_TIB),
+                    "mesh.dialer",
+                    "Maximum size of the queues of all peers together; the largest ones are full first. At most half of the heap applies, and at least 1.5 times mesh.outbound-queue-bytes.")
+            .defaultsTo(256 * MIB)
+            .in("bytes");
+    static final Key<Integer> MESH_LINK_IDLE_MS = Key.of(
+                    "mesh.link-idle-ms",
+                    integer(100, 86_400_000),
+                    "mesh.dialer",
+                    "In a sparse mesh, the time without use after which the link to a member that is no neighbour is closed.")
+            .defaultsTo(15_000)
+            .in("ms");
 
     static final Key<String> APP_BIND = Key.of(
                     "app.bind", address(), "frontend.grpc", "Address of the listener for applications.")
@@ -107,7 +124,7 @@ public final class Keys {
     static final Key<Integer> APP_MAX_PAYLOAD_BYTES = Key.of(
                     "app.max-payload-bytes",
                     integer(1, 256 * MIB),
-                    "core.routing, frontend.admin, frontend.grpc, meshapi",
+                    "core.routing, frontend.admin, frontend.grpc, mesh.link",
                     "Maximum payload of a message; it should be the same on all nodes.")
             .defaultsTo(Settings.App.DEFAULT_MAX_PAYLOAD_BYTES)
             .flag("--max-payload")

@@ -8,8 +8,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 
 /**
@@ -140,6 +142,15 @@ final class AddressBook {
 
     /** Returns the candidates that are due and marks them as being dialed. */
     List<Candidate> takeDue(Predicate<NodeId> isLinked, long nowMonoMs) {
+        return takeDue(isLinked, (due, open) -> due, nowMonoMs);
+    }
+
+    /**
+     * As above.
+     *
+     * @param ration gets the due candidates and all that wait or are being dialed, and returns those to dial now
+     */
+    List<Candidate> takeDue(Predicate<NodeId> isLinked, BinaryOperator<List<Candidate>> ration, long nowMonoMs) {
         List<Candidate> due = new ArrayList<>();
         long unverifiedDials = candidates.values().stream()
                 .filter(candidate -> candidate.isDialing() && candidate.isUnverified())
@@ -156,12 +167,38 @@ final class AddressBook {
             }
             if (candidate.peer().filter(isLinked).isPresent()) {
                 candidate.skipped();
-            } else if (!candidate.isUnverified() || unverifiedDials++ < MAX_UNVERIFIED_DIALS) {
-                candidate.attemptStarted(nowMonoMs);
+            } else {
                 due.add(candidate);
             }
         }
-        return due;
+        List<Candidate> open = candidates.values().stream()
+                .filter(candidate -> candidate.isWaiting() || candidate.isDialing())
+                .toList();
+        List<Candidate> taken = new ArrayList<>();
+        for (Candidate candidate : ration.apply(due, open)) {
+            if (!candidate.isUnverified() || unverifiedDials++ < MAX_UNVERIFIED_DIALS) {
+                candidate.attemptStarted(nowMonoMs);
+                taken.add(candidate);
+            }
+        }
+        return taken;
+    }
+
+    /** A member of a sparse mesh has this endpoint, so it need not be dialed to find out. */
+    void located(Endpoint endpoint, NodeId member) {
+        Optional.ofNullable(candidates.get(endpoint)).ifPresent(candidate -> candidate.locatedAs(member));
+    }
+
+    /** Forgets the waiting endpoints that are not configured. In a sparse mesh, gossip and beacons name those that matter again. */
+    void forgetDiscovered() {
+        candidates.values().removeIf(candidate -> candidate.isWaiting() && !candidate.isConfigured());
+    }
+
+    /** Forgets an endpoint unless it is configured. */
+    void forget(Candidate candidate) {
+        if (!candidate.isConfigured()) {
+            candidates.remove(candidate.endpoint(), candidate);
+        }
     }
 
     /** When the next candidate is due; empty when none waits. */

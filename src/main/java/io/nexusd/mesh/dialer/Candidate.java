@@ -54,6 +54,8 @@ final class Candidate {
     private boolean inherited;
 
     private boolean everLinked;
+    /** Whether a member has named it, or its node has connected, since the last attempt. */
+    private boolean named;
     /** The last refusal because of another cluster; empty when there was none. */
     private String refusedCluster = "";
 
@@ -92,6 +94,22 @@ final class Candidate {
         return nextAttemptMonoMs;
     }
 
+    long attemptStartedMonoMs() {
+        return attemptStartedMonoMs;
+    }
+
+    /** Whether a member has named it, or its node has connected, since the last attempt. */
+    boolean isNamed() {
+        return named;
+    }
+
+    /** A member is known to have this endpoint. */
+    void locatedAs(NodeId member) {
+        if (phase == Phase.WAITING || phase == Phase.ALIAS) {
+            peer = member;
+        }
+    }
+
     boolean isConfigured() {
         return sources.stream().anyMatch(Source::isConfigured);
     }
@@ -128,6 +146,7 @@ final class Candidate {
 
     void addSource(Source source) {
         sources.add(source);
+        named |= source == Source.LEARNED || source == Source.INBOUND;
     }
 
     /** Returns whether the source was the last one. */
@@ -163,6 +182,7 @@ final class Candidate {
 
     void attemptStarted(long nowMonoMs) {
         phase = Phase.DIALING;
+        named = false;
         attemptStartedMonoMs = nowMonoMs;
     }
 

@@ -41,6 +41,8 @@ final class Channels {
     /** The largest number of removed nodes whose next sequence number is remembered. */
     private static final int MAX_REMEMBERED = 4096;
 
+    private static final int PART_OF_HEAP = 2;
+
     /** Notified when the link to a node breaks. */
     @FunctionalInterface
     interface BrokenLinkHandler {
@@ -56,6 +58,8 @@ final class Channels {
     private final Map<NodeId, Link> links = new HashMap<>();
     private final UndeliveredMessages undelivered;
     private final Settlements settlements;
+    private final QueueBudget budget = new QueueBudget();
+    private PeerChannel.Demand demand = PeerChannel.Demand.NONE;
     private final Map<NodeId, Long> nextSequences = new BoundedMap<>(MAX_REMEMBERED);
 
     Channels(Vertx vertx, Bus bus, Meters meters, Supplier<Settings> settings, BrokenLinkHandler onBroken) {
@@ -66,6 +70,12 @@ final class Channels {
         backpressure = new BackpressureMonitor(vertx);
         undelivered = new UndeliveredMessages(bus, meters, settings);
         settlements = new Settlements(bus);
+        applyLimits();
+    }
+
+    /** Sets who opens links on demand. To be called before the first member. */
+    void setDemand(PeerChannel.Demand newDemand) {
+        demand = newDemand;
     }
 
     /** Sends over a new link. */
@@ -189,6 +199,9 @@ final class Channels {
                     undelivered.drop(List.of(entry), "");
                     continue;
                 }
+                if (touched.add(channel)) {
+                    channel.balance();
+                }
                 if (spans != null) {
                     trace(spans, entry, channel);
                 }
@@ -202,7 +215,6 @@ final class Channels {
                     case DROPPED -> reply.dropped(index);
                     case QUEUED -> {}
                 }
-                touched.add(channel);
             }
         }
         for (PeerChannel channel : touched) {
@@ -232,7 +244,28 @@ final class Channels {
 
     /** Applies the limits of the current settings. */
     void applyLimits() {
-        members.values().forEach(channel -> channel.setLimits(settings.get().mesh()));
+        Settings.Mesh mesh = settings.get().mesh();
+        budget.setLimits(
+                mesh.outboundQueueBytes(),
+                Math.min(mesh.outboundTotalBytes(), Runtime.getRuntime().maxMemory() / PART_OF_HEAP));
+        members.values().forEach(channel -> channel.setLimits(mesh));
+    }
+
+    /** Whether nothing waits for a node, or for its acknowledgement. */
+    boolean isQuiet(NodeId id) {
+        PeerChannel channel = members.get(id);
+        return channel == null || channel.isQuiet();
+    }
+
+    /** The number of the next message or note for a member, 0 for any other node. */
+    long nextSequence(NodeId id) {
+        PeerChannel channel = members.get(id);
+        return channel == null ? 0 : channel.nextSequence();
+    }
+
+    /** The size of all queues. */
+    long bytes() {
+        return budget.usedBytes();
     }
 
     Link link(NodeId id) {
@@ -271,7 +304,7 @@ final class Channels {
         Settings.Mesh mesh = settings.get().mesh();
         Outbox outbox =
                 new Outbox(mesh.outboundQueueLimit(), mesh.outboundQueueBytes(), nextSequences.getOrDefault(id, 1L));
-        return new PeerChannel(id, id.value(), bus, meters, settlements, outbox, reason -> {
+        return new PeerChannel(id, id.value(), bus, meters, settlements, outbox, budget, demand, reason -> {
             links.remove(id);
             onBroken.onBroken(id, reason);
         });

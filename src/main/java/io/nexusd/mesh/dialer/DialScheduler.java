@@ -14,14 +14,18 @@ import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Settings;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.RateLimitedLog;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Dials the endpoints that are due in the address book and passes new links to the {@link Channels}. Owns the timer of the next dial. Runs
@@ -30,6 +34,8 @@ import org.slf4j.LoggerFactory;
 final class DialScheduler {
     private static final Logger LOG = LoggerFactory.getLogger(DialScheduler.class);
     private static final long NO_TIMER = -1;
+    /** The least time between two looks at endpoints that wait for their turn. */
+    private static final long RATION_POLL_MS = 250;
 
     /** Log lines per window about unverified endpoints, which a forged datagram can name; the rest is logged at DEBUG. */
     private static final int UNVERIFIED_LINES = 10;
@@ -45,6 +51,9 @@ final class DialScheduler {
     private final PeerConnector connector;
     private final Channels channels;
     private final InitialDialRound initialRound;
+    private final LinkPlan plan;
+    private final SeedRation ration = new SeedRation(new SplittableRandom());
+    private final Consumer<Link> beforeUse;
     private final RateLimitedLog unverifiedLog;
     /** Names of the nodes that are or were linked. Cleared when it grows too large. */
     private final Map<NodeId, String> nameByLinked = new HashMap<>();
@@ -64,7 +73,11 @@ final class DialScheduler {
             AddressBook book,
             PeerConnector connector,
             Channels channels,
-            InitialDialRound initialRound) {
+            InitialDialRound initialRound,
+            LinkPlan plan,
+            Consumer<Link> beforeUse) {
+        this.plan = plan;
+        this.beforeUse = beforeUse;
         this.vertx = vertx;
         this.bus = bus;
         this.meters = meters;
@@ -111,6 +124,14 @@ final class DialScheduler {
         dialDue();
     }
 
+    /** Adds the endpoint in a beacon of a node that will probably be a member before it is due. */
+    void offerLater(Endpoint advertised, NodeId id, long delayMs) {
+        offer(advertised, Source.MULTICAST, id, delayMs);
+        if (dialTimer == NO_TIMER) {
+            dialDue();
+        }
+    }
+
     /** Whether the address has all that this host needs; a link-local address of another node lacks the local interface. */
     static boolean isDialable(Endpoint endpoint) {
         return IpAddress.parse(endpoint.host()).filter(IpAddress::lacksZone).isEmpty();
@@ -123,16 +144,69 @@ final class DialScheduler {
             return;
         }
         long nowMonoMs = MonotonicClock.nowMs();
-        book.takeDue(channels::isLinked, nowMonoMs).forEach(this::dial);
+        book.takeDue(this::isServed, (due, open) -> ration.choose(due, open, plan, nowMonoMs), nowMonoMs)
+                .forEach(this::dial);
+        long leastMs = ration.isRationing() ? RATION_POLL_MS : 1;
         if (dialTimer != NO_TIMER) {
             vertx.cancelTimer(dialTimer);
             dialTimer = NO_TIMER;
         }
         book.nextDueMonoMs()
-                .ifPresent(due -> dialTimer = vertx.setTimer(Math.max(1, due - nowMonoMs), timer -> {
+                .ifPresent(due -> dialTimer = vertx.setTimer(Math.max(leastMs, due - nowMonoMs), timer -> {
                     dialTimer = NO_TIMER;
                     dialDue();
                 }));
+    }
+
+    /** Whether a node needs no dial from the address book. */
+    private boolean isServed(NodeId id) {
+        return channels.isLinked(id) || (plan.isSparse() && plan.isMember(id));
+    }
+
+    /** Dials a node of a sparse mesh, apart from the address book. Succeeds when the node has a link. */
+    Future<Void> dialMember(NodeId id, Endpoint endpoint) {
+        LocalHeartbeat sent = heartbeat;
+        if (sent == null) {
+            return Future.failedFuture("this node is starting");
+        }
+        return connector
+                .dial(
+                        endpoint,
+                        sent,
+                        link -> link.peer().id().equals(self),
+                        settings.get().peers().dialTimeoutMs())
+                .onFailure(e -> reportRefusal(endpoint, e))
+                .compose(link -> {
+                    NodeId answered = link.peer().id();
+                    if (!answered.equals(id)) {
+                        bus.publish(Links.WRONG_ADDRESS, new Links.WrongAddress(id, endpoint, link.peer()));
+                    }
+                    boolean isNeeded = answered.equals(id)
+                            ? plan.isMember(id) || plan.isWanted(id)
+                            : !answered.equals(self) && !plan.isMember(answered) && !stopped;
+                    if (isNeeded
+                            && !channels.isLinked(answered)
+                            && link.peer().clusterId().equals(heartbeat.self().clusterId())) {
+                        onLinked(link, sent);
+                    } else {
+                        link.close();
+                    }
+                    return channels.isLinked(id)
+                            ? Future.succeededFuture()
+                            : Future.failedFuture("the node " + answered + " answered");
+                });
+    }
+
+    /** The link to a node was closed because it was idle. The next one is no reconnect. */
+    void onIdle(NodeId id) {
+        nameByLinked.remove(id);
+        book.linkLost(id, MonotonicClock.nowMs());
+    }
+
+    private void reportRefusal(Endpoint endpoint, Throwable e) {
+        if (String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT).contains("connection refused")) {
+            bus.publish(Links.DIAL_REFUSED, endpoint);
+        }
     }
 
     private void dial(Candidate candidate) {
@@ -169,33 +243,39 @@ final class DialScheduler {
             // This node has changed its cluster during the dial.
             link.close();
             book.refused(candidate, "", nowMonoMs);
-        } else if (channels.isLinked(id)) {
+        } else if (isServed(id) && !plan.isWanted(id)) {
             book.alias(candidate, id, nowMonoMs);
             link.close();
         } else {
             book.linked(candidate, id, nowMonoMs);
-            onLinked(link);
-            if (!sent.self().equals(heartbeat.self())) {
-                // The name or the address of this node has changed during the dial.
-                link.sendIdentity(heartbeat);
+            onLinked(link, sent);
+            ration.onAnswered(nowMonoMs);
+            if (ration.isRationing()) {
+                initialRound.finish();
             }
         }
     }
 
-    private void onLinked(Link link) {
+    private void onLinked(Link link, LocalHeartbeat sent) {
         NodeId id = link.peer().id();
-        LOG.info(
-                "link up peer={} name={} endpoint={} protocol={}",
-                id,
-                link.peer().name(),
-                link.dialed(),
-                link.peer().protocolVersion());
+        LOG.atLevel(plan.isLasting(id) ? Level.INFO : Level.DEBUG)
+                .log(
+                        "link up peer={} name={} endpoint={} protocol={}",
+                        id,
+                        link.peer().name(),
+                        link.dialed(),
+                        link.peer().protocolVersion());
         countReconnect(link.peer());
         bus.publish(
                 Links.LINK_UP,
                 new Links.LinkUp(link.peer(), link.dialed(), link.topicHash(), link.localIp(), link.isEncrypted()));
         link.sendHeartbeat(heartbeat);
+        beforeUse.accept(link);
         channels.linked(link);
+        if (!sent.self().equals(heartbeat.self())) {
+            // The name or the address of this node has changed during the dial.
+            link.sendIdentity(heartbeat);
+        }
         if (!link.retained().isEmpty()) {
             bus.publish(Retention.V1_RETAINED, new Retention.V1Retained(id, link.retained()));
         }
@@ -209,10 +289,12 @@ final class DialScheduler {
             }
             return;
         }
-        if (String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT).contains("connection refused")) {
-            bus.publish(Links.DIAL_REFUSED, candidate.endpoint());
-        }
+        reportRefusal(candidate.endpoint(), e);
         Failure failure = book.failed(candidate, MonotonicClock.nowMs());
+        if (plan.isSparse() && !candidate.isConfigured()) {
+            book.forget(candidate);
+            failure = Failure.REPEATED;
+        }
         switch (failure != Failure.REPEATED && mayLog(candidate) ? failure : Failure.REPEATED) {
             case FIRST ->
                 LOG.info("dial failed, will retry endpoint={} error={}", candidate.endpoint(), e.getMessage());

@@ -1,6 +1,7 @@
 package io.nexusd.mesh.dialer;
 
 import io.nexusd.bus.Bus;
+import io.nexusd.bus.Gossip;
 import io.nexusd.bus.Inspection;
 import io.nexusd.bus.Interests;
 import io.nexusd.bus.Lifecycle;
@@ -16,8 +17,10 @@ import io.nexusd.bus.Retention;
 import io.nexusd.bus.Routing;
 import io.nexusd.core.flow.DrainWait;
 import io.nexusd.mesh.dialer.Candidate.Source;
+import io.nexusd.model.Endpoint;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.model.Settings;
 import io.nexusd.security.SecuritySettings;
@@ -27,6 +30,7 @@ import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.grpc.common.GrpcStatus;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
@@ -45,6 +49,9 @@ public final class DialerVerticle extends VerticleBase {
     /** Time for the queue of a leaving peer to drain. The drain of the peer itself is not much longer. */
     private static final int DEPARTURE_MS = 1_000;
 
+    /** In a sparse mesh, the sender of a beacon gets this time to become a member before it is dialed. */
+    private static final int NEWCOMER_MS = 3_000;
+
     private final Bus bus;
     private Settings settings;
     private TlsSettings tls;
@@ -54,6 +61,8 @@ public final class DialerVerticle extends VerticleBase {
     private final InitialDialRound initialRound;
     private final DepartingPeers<Link> departing = new DepartingPeers<>();
 
+    private final LinkPlan plan = new LinkPlan();
+    private MemberLinks memberLinks;
     private Channels channels;
     private LinkSupervisor supervisor;
     private Resolver resolver;
@@ -89,10 +98,22 @@ public final class DialerVerticle extends VerticleBase {
         channels = new Channels(vertx, bus, meters, () -> settings, this::onLinkBroken);
         resolver = new Resolver(context);
         connector = new PeerConnector(vertx, resolver, settings, tls, meters);
-        scheduler =
-                new DialScheduler(vertx, bus, meters, self, () -> settings, book, connector, channels, initialRound);
+        scheduler = new DialScheduler(
+                vertx,
+                bus,
+                meters,
+                self,
+                () -> settings,
+                book,
+                connector,
+                channels,
+                initialRound,
+                plan,
+                link -> memberLinks.onLinked(link));
+        memberLinks = new MemberLinks(vertx, bus, plan, channels, scheduler, () -> settings);
+        channels.setDemand(memberLinks);
         supervisor = new LinkSupervisor(bus, meters, self, connector, channels, () -> settings, this::onLinkBroken);
-        configured = new ConfiguredPeers(vertx, bus, settings, book, resolver, initialRound, scheduler::dialDue);
+        configured = new ConfiguredPeers(vertx, bus, settings, book, resolver, initialRound, this::onConfigured);
         subscribe();
         answerQueries();
         meters.gauge(MeterId.MESSAGES_QUEUED, waiting, "links");
@@ -114,7 +135,11 @@ public final class DialerVerticle extends VerticleBase {
         bus.on(Links.BEACON_RECEIVED, this::onBeacon);
         bus.on(Links.PEER_CONNECTED, this::onPeerConnected);
         bus.on(Links.PEER_LEARNED, learned -> onPeerLearned(learned.member()));
-        bus.on(Membership.PEER_UP, up -> onPeerUp(up.peer().id()));
+        bus.on(Membership.PEER_UP, up -> onPeerUp(up.peer()));
+        bus.on(Gossip.NEIGHBOURS, this::onNeighbours);
+        bus.on(Gossip.LOCATED, this::onLocated);
+        bus.on(Gossip.SEND, memberLinks::send);
+        bus.on(Gossip.LINK_SILENT, supervisor::onSilent);
         bus.on(Membership.PEER_DOWN, this::onPeerDown);
         bus.on(Membership.PEER_SUSPECTED, supervisor::onSuspected);
         bus.on(Notes.SEND, channels::send);
@@ -126,6 +151,7 @@ public final class DialerVerticle extends VerticleBase {
         bus.on(Lifecycle.LEAVING, () -> {
             stopping = true;
             scheduler.stop();
+            memberLinks.leave();
             supervisor.stop();
         });
     }
@@ -149,8 +175,53 @@ public final class DialerVerticle extends VerticleBase {
     }
 
     private <T> Future<T> overLink(NodeId id, Function<Link, Future<T>> fetch) {
-        Link link = channels.link(id);
-        return link == null ? Future.failedFuture("no link to " + id) : fetch.apply(link);
+        return memberLinks.overLink(id, fetch);
+    }
+
+    private void onNeighbours(Gossip.Neighbours neighbours) {
+        boolean wasSparse = plan.isSparse();
+        plan.setNeighbours(neighbours);
+        if (neighbours.sparse() != wasSparse) {
+            book.forgetDiscovered();
+            for (NodeId id : plan.members()) {
+                if (!channels.isLinked(id)) {
+                    book.linkLost(id, MonotonicClock.nowMs());
+                }
+                enter(id);
+            }
+            initialRound.finish();
+            scheduler.dialDue();
+        }
+        memberLinks.dialSoon();
+    }
+
+    private void onLocated(KnownMember member) {
+        plan.onLocated(member);
+        if (plan.isMember(member.id())) {
+            enter(member.id());
+        }
+    }
+
+    /** Enters the endpoints of a member in the address book: in a full mesh to be dialed, in a sparse one to be passed over. */
+    private void enter(NodeId id) {
+        List<Endpoint> endpoints = plan.endpoints(id);
+        for (int i = 0; i < endpoints.size(); i++) {
+            if (plan.isSparse()) {
+                book.located(endpoints.get(i), id);
+            } else {
+                scheduler.offer(endpoints.get(i), Source.LEARNED, id, i == 0 ? 0 : AddressBook.ALTERNATIVE_DELAY_MS);
+            }
+        }
+        if (!channels.isQuiet(id)) {
+            memberLinks.want(id);
+        }
+    }
+
+    private void onConfigured() {
+        if (plan.isSparse()) {
+            plan.members().forEach(this::enter);
+        }
+        scheduler.dialDue();
     }
 
     private void limitInitialRound() {
@@ -185,7 +256,7 @@ public final class DialerVerticle extends VerticleBase {
             book.setTimes(backoff(peers), peers.retryMaxIntervalMs(), longestWaitMs, MonotonicClock.nowMs());
             configured.apply(before, changed);
         }
-        scheduler.dialDue();
+        onConfigured();
     }
 
     private void onLocalHeartbeat(LocalHeartbeat local) {
@@ -199,6 +270,7 @@ public final class DialerVerticle extends VerticleBase {
         }
         channels.links().forEach(link -> link.sendHeartbeat(local));
         supervisor.onLocalHeartbeat(local);
+        memberLinks.tick();
         if (before == null) {
             scheduler.dialDue();
         }
@@ -210,6 +282,10 @@ public final class DialerVerticle extends VerticleBase {
         configured.heard(id);
         if (link != null) {
             link.beaconReceived();
+        } else if (plan.isSparse()) {
+            if (!plan.isMember(id) && !beacon.heartbeat().leaving()) {
+                scheduler.offerLater(beacon.heartbeat().mesh(), id, NEWCOMER_MS);
+            }
         } else if (!beacon.heartbeat().leaving()) {
             scheduler.offerBoth(beacon.heartbeat().mesh(), beacon.fromIp(), Source.MULTICAST, id);
         }
@@ -237,6 +313,10 @@ public final class DialerVerticle extends VerticleBase {
     private void onPeerConnected(PeerConnected connected) {
         NodeId id = connected.peer().id();
         configured.heard(id);
+        plan.onConnected(connected.peer(), connected.fromIp());
+        if (plan.isSparse()) {
+            return;
+        }
         if (channels.isLinked(id)) {
             // The address may be new. It is dialed when the current link breaks.
             if (DialScheduler.isDialable(connected.peer().mesh())) {
@@ -249,6 +329,8 @@ public final class DialerVerticle extends VerticleBase {
     }
 
     private void onLinkBroken(NodeId id, String reason) {
+        plan.onBroken(id);
+        memberLinks.dialSoon();
         if (stopping) {
             LOG.debug("link down peer={} reason={}", id, reason);
             return;
@@ -272,9 +354,20 @@ public final class DialerVerticle extends VerticleBase {
         }
     }
 
-    private void onPeerUp(NodeId id) {
+    private void onPeerUp(NodeIdentity peer) {
+        NodeId id = peer.id();
+        boolean isVouchedFor = plan.isVouchedFor(id);
+        plan.onUp(peer);
+        if (plan.isSparse()) {
+            enter(id);
+            memberLinks.dialSoon();
+        } else if (isVouchedFor) {
+            enter(id);
+            scheduler.dialDue();
+        }
         if (departing.rejoinedOverOldLink(id, channels.link(id))) {
             channels.unlink(id);
+            plan.onBroken(id);
             book.linkLost(id, MonotonicClock.nowMs());
             scheduler.dialDue();
         }
@@ -314,10 +407,12 @@ public final class DialerVerticle extends VerticleBase {
      */
     private void removePeer(NodeId id, boolean hasEnded, Optional<NodeId> successor) {
         channels.memberDown(id, successor);
+        plan.onDown(id);
+        memberLinks.abandon(id, "it is no member");
         long nowMonoMs = MonotonicClock.nowMs();
         book.linkLost(id, nowMonoMs);
         successor.ifPresent(instance -> book.replaced(id, instance, nowMonoMs));
-        if (hasEnded) {
+        if (hasEnded || plan.isSparse()) {
             book.forget(id);
         }
         scheduler.dialDue();

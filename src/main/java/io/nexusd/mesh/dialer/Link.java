@@ -7,6 +7,7 @@ import io.nexusd.bus.Links.LocalHeartbeat;
 import io.nexusd.bus.Links.NodeInterest;
 import io.nexusd.bus.Membership.Peers;
 import io.nexusd.bus.Retention;
+import io.nexusd.model.Bytes;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeIdentity;
@@ -54,6 +55,12 @@ interface Link {
 
     /** Sends a note. A peer of protocol version 1 gets none. */
     default void send(NoteQueue.Numbered note) {}
+
+    /** Sends a frame of gossip, even while the link takes no batch. It is dropped if too many of them wait. */
+    default void sendGossip(Bytes frame) {}
+
+    /** Tells the peer that the {@link #close} which follows means only that nothing needs the link. */
+    default void announceIdle() {}
 
     /** Writes batches that the link has buffered. To be called at the end of a turn of the event loop. */
     void flush();

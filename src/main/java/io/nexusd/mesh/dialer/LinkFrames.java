@@ -4,6 +4,7 @@ import io.nexusd.bus.Links.LocalHeartbeat;
 import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.codec.MemberCodec;
 import io.nexusd.codec.ProtoFieldWriter;
+import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.proto.mesh.EnvelopeBatch;
@@ -37,6 +38,14 @@ final class LinkFrames {
                 .setNote(LinkNote.newBuilder()
                         .setSequence(note.sequence())
                         .setNote(EnvelopeEncoder.toProto(note.note()))));
+    }
+
+    static Buffer gossip(Bytes gossip) {
+        return frame(LinkFrame.newBuilder().setGossip(EnvelopeEncoder.toProto(gossip)));
+    }
+
+    static Buffer idle() {
+        return frame(LinkFrame.newBuilder().setIdle(true));
     }
 
     static Buffer membersRequest() {

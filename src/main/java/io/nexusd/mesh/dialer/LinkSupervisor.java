@@ -1,6 +1,7 @@
 package io.nexusd.mesh.dialer;
 
 import io.nexusd.bus.Bus;
+import io.nexusd.bus.Gossip;
 import io.nexusd.bus.Links;
 import io.nexusd.bus.Links.LocalHeartbeat;
 import io.nexusd.bus.Membership.PeerSuspected;
@@ -151,6 +152,16 @@ final class LinkSupervisor {
         }
     }
 
+    /** Closes a link that gossip has found silent. A host that vanishes does not close its connections. */
+    void onSilent(Gossip.SilentLink silent) {
+        Link link = channels.link(silent.id());
+        // The link may have been renewed since the last report.
+        if (link != null && MonotonicClock.nowMs() - link.lastReadMonoMs() >= silent.silentMs() / 2) {
+            channels.unlink(silent.id());
+            handler.onClosed(silent.id(), "silent for " + silent.silentMs() + " ms");
+        }
+    }
+
     void forget(NodeId id) {
         suspected.remove(id);
     }
@@ -219,6 +230,11 @@ final class LinkSupervisor {
                 bus.publish(Links.PEER_ACTIVE, new Links.PeerActive(link.peer().id(), nowMonoMs - readMonoMs));
             }
         }
+        List<Links.PeerActive> read = channels.links().stream()
+                .filter(link -> link.lastReadMonoMs() >= lastReportMonoMs)
+                .map(link -> new Links.PeerActive(link.peer().id(), nowMonoMs - link.lastReadMonoMs()))
+                .toList();
+        bus.publish(Gossip.LINKS_READ, new Gossip.LinksRead(read));
         lastReportMonoMs = nowMonoMs;
     }
 

@@ -45,6 +45,16 @@ final class NoteQueue {
         return hasHole || !unsent.isEmpty();
     }
 
+    /** Whether no note waits or is unacknowledged. */
+    boolean isEmpty() {
+        return !hasUnsent() && sent.isEmpty() && again.isEmpty();
+    }
+
+    /** The size of the notes that were never sent. */
+    long bytes() {
+        return bytes;
+    }
+
     /** Takes the next note that was never sent. */
     Numbered takeUnsent(long sequence) {
         Bytes note = unsent.poll();

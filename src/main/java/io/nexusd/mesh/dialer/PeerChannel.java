@@ -37,7 +37,22 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
         void onBroken(String reason);
     }
 
+    /** Opens links when something waits for them. */
+    interface Demand {
+        /** That of a mesh in which every link lasts. */
+        Demand NONE = new Demand() {};
+
+        default void want(NodeId id) {}
+
+        /** Whether a missing link to a member is no sign of a failure. */
+        default boolean opensOnDemand(NodeId id) {
+            return false;
+        }
+    }
+
     private final NodeId id;
+    private final Demand demand;
+    private final QueueBudget budget;
     private final Bus bus;
     private final Meters meters;
     private final Outbox outbox;
@@ -50,6 +65,7 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
     private String name;
     private Link link;
     private boolean takesNotes;
+    private long chargedBytes;
     private long overflowed;
     private long overflowLoggedNs = System.nanoTime() - OVERFLOW_LOG_INTERVAL_NS;
     private long heardPublishedNs = System.nanoTime();
@@ -61,7 +77,11 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
             Meters meters,
             Settlements settlements,
             Outbox outbox,
+            QueueBudget budget,
+            Demand demand,
             BrokenLinkHandler onBroken) {
+        this.budget = budget;
+        this.demand = demand;
         this.settlements = settlements;
         outbox.queue().recoverWith((lost, loss) -> {
             Dropped reason = loss == BoundedQueue.Loss.EXPIRED ? Dropped.EXPIRED : Dropped.LINK_OVERFLOW;
@@ -94,7 +114,25 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
 
     /** Changes the limits of the queue. Messages that are above them now may still be sent. */
     void setLimits(Settings.Mesh mesh) {
-        outbox.queue().setLimits(mesh.outboundQueueLimit(), mesh.outboundQueueBytes());
+        outbox.queue().setLimits(mesh.outboundQueueLimit(), budget.queueLimitBytes());
+    }
+
+    /** Charges the queue to the budget, and takes from it the limit for the next messages. */
+    void balance() {
+        BoundedQueue<?> queue = outbox.queue();
+ long bytes = queue.bytes() + outbox.notes().bytes();
+        budget.charge(bytes - chargedBytes);
+        chargedBytes = bytes;
+        queue.setLimits(queue.limit(), budget.nextLimitBytes(queue.byteLimit(), queue.bytes()));
+    }
+
+    /** Whether no message or note waits or is unacknowledged. */
+    boolean isQuiet() {
+        return waiting() == 0 && outbox.notes().isEmpty();
+    }
+
+    private boolean expectsProgress() {
+        return link != null || demand.opensOnDemand(id);
     }
 
     /** Whether there is room for a message, so that its producer need not wait. */
@@ -108,7 +146,7 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
      */
     BoundedQueue.Offered offer(
             Outbox.Entry entry, BackpressurePolicy policy, long waitUntilNs, BoundedQueue.WaitingProducer producer) {
-        boolean mayWait = link != null && producer != null;
+        boolean mayWait = producer != null && expectsProgress();
         BackpressurePolicy applied = mayWait ? throttle.policyOfWaiting(policy, System.nanoTime()) : policy;
         BoundedQueue.Offered offered = outbox.queue().offer(entry, applied, waitUntilNs, producer);
         if (offered == BoundedQueue.Offered.DROPPED) {
@@ -129,7 +167,7 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
 
     /** Whether producers should wait, because the link is behind but makes progress. They may, however long that lasts. */
     boolean shouldThrottle(long nowNs) {
-        return link != null && throttle.shouldThrottle(ProducerThrottle.OtherReceivers.NONE, nowNs);
+        return expectsProgress() && throttle.shouldThrottle(ProducerThrottle.OtherReceivers.NONE, nowNs);
     }
 
     /** Runs the action when the queue is no longer filling up, or the link makes no progress, at this time at the latest. */
@@ -148,12 +186,17 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
     /** Drops what has expired. */
     void reap(long nowNs) {
         outbox.queue().removeExpired(nowNs);
+        balance();
         logLosses();
     }
 
     /** Sends queued messages while the link accepts them. */
     void pump() {
+        balance();
         if (link == null) {
+            if (!isQuiet()) {
+                demand.want(id);
+            }
             return;
         }
         long nowNs = System.nanoTime();
@@ -189,6 +232,8 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
     List<Outbox.Entry> close() {
         logLosses();
         List<Outbox.Entry> left = outbox.takeAll();
+        budget.charge(-chargedBytes);
+        chargedBytes = 0;
         throttle.release();
         detach();
         return left;
@@ -222,6 +267,7 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
             heardPublishedNs = nowNs;
             bus.publish(Links.PEER_ACTIVE, new Links.PeerActive(id, 0));
         }
+        balance();
         outbox.queue().admit(nowNs);
         pump();
         throttle.update(nowNs);
@@ -271,7 +317,8 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
         if (losses.dropped() > 0 && nowNs - overflowLoggedNs >= OVERFLOW_LOG_INTERVAL_NS) {
             LOG.warn(
                     "outbound queue is full, messages for the peer are dropped peer={} name={} dropped={} waiting={}"
-                            + " waiting_bytes={}; see mesh.outbound-queue-limit and mesh.outbound-queue-bytes",
+                            + " waiting_bytes={}; see mesh.outbound-queue-limit, mesh.outbound-queue-bytes and"
+                            + " mesh.outbound-total-bytes",
                     id,
                     name,
                     overflowed,

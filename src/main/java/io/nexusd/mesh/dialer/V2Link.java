@@ -12,6 +12,7 @@ import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.HeartbeatExchange;
 import io.nexusd.codec.MemberCodec;
 import io.nexusd.codec.MessageSlice;
+import io.nexusd.model.Bytes;
 import io.nexusd.model.Capability;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.MonotonicClock;
@@ -44,6 +45,10 @@ final class V2Link implements Link {
     private static final ThreadLocal<FrameArrays> ARRAYS = ThreadLocal.withInitial(() -> new FrameArrays(192 * 1024));
 
     private static final int MAX_MEMBERS_REQUESTS = 4;
+    /** The gossip that may wait behind a full window. */
+    private static final int MAX_GOSSIP_BYTES = 4 * 1024 * 1024;
+    /** The time in which the peer answers the idle frame by ending the call. */
+    private static final long IDLE_END_MS = 2_000;
 
     private final MeshClient client;
     private final ClientCall call;
@@ -58,6 +63,8 @@ final class V2Link implements Link {
     private int beaconIntervalMs;
     private String broken;
     private boolean closed;
+    private boolean isIdle;
+    private int waitingGossipBytes;
 
     private V2Link(MeshClient client, ClientCall call, Meters meters) {
         this.client = client;
@@ -66,6 +73,7 @@ final class V2Link implements Link {
         call.onMessages(this::onFrames);
         call.onEnd(this::onEnd);
         call.onWritable(() -> {
+            waitingGossipBytes = 0;
             if (listener != null) {
                 listener.onWritable();
             }
@@ -144,6 +152,21 @@ final class V2Link implements Link {
     @Override
     public void send(NoteQueue.Numbered note) {
         write(LinkFrames.note(note));
+    }
+
+    @Override
+    public void sendGossip(Bytes frame) {
+        if (call.writable() || waitingGossipBytes < MAX_GOSSIP_BYTES) {
+            waitingGossipBytes += call.writable() ? 0 : frame.size();
+            write(LinkFrames.gossip(frame));
+        }
+    }
+
+    @Override
+    public void announceIdle() {
+        isIdle = true;
+        listener = null;
+        write(LinkFrames.idle());
     }
 
     @Override
@@ -249,7 +272,11 @@ final class V2Link implements Link {
     public void close() {
         closed = true;
         call.halfClose();
-        client.close();
+        if (isIdle) {
+            Vertx.currentContext().owner().setTimer(IDLE_END_MS, timer -> client.close());
+        } else {
+            client.close();
+        }
         membersRequests.forEach(request -> request.tryFail("the link was closed"));
         membersRequests.clear();
     }
@@ -315,7 +342,9 @@ final class V2Link implements Link {
         helloReceived.tryFail(new GrpcStatusException(status, reason));
         membersRequests.forEach(request -> request.tryFail("the link broke"));
         membersRequests.clear();
-        if (!closed && broken == null) {
+        if (isIdle) {
+            client.close();
+        } else if (!closed && broken == null) {
             broken = reason;
             client.close();
             if (listener != null) {

@@ -183,6 +183,7 @@ final class InboundLink {
                 case MEMBERS_REQUEST -> onMembersRequest();
                 case INTEREST_APPLIED -> onInterestApplied(frame.getInterestApplied());
                 case GOSSIP -> onGossip(Bytes.wrap(frame.getGossip().toByteArray()));
+                case IDLE -> call.end(GrpcStatus.OK, "");
                 // Other frames are those of a later version, which must not break the link.
                 default -> {}
             }

@@ -121,6 +121,37 @@ class ChannelsTest {
     }
 
     @Test
+    void shouldShareOneBudgetAndLeaveRoomForAPeerThatReads(Vertx vertx, VertxTestContext context) {
+        vertx.runOnContext(v -> context.verify(() -> {
+            Run run = new Run(vertx, new Bus(vertx), new Random(1));
+            TestSettings settings = new TestSettings();
+            settings.outboundQueueBytes = 10_000;
+            settings.outboundTotalBytes = 50_000;
+            run.settings = settings.build();
+            run.channels.applyLimits();
+            List<NodeId> stalled =
+                    IntStream.range(0, 50).mapToObj(i -> new NodeId("s" + i)).toList();
+            stalled.forEach(run.channels::memberUp);
+            for (int i = 0; i < 600; i++) {
+                run.forward(stalled, Envelope.NEVER);
+            }
+            assertThat(run.channels.bytes()).isBetween(40_000L, 52_000L);
+
+            run.channels.memberUp(A);
+            FakeLink reading = run.linkUp(A);
+            for (int i = 1; i <= 100; i++) {
+                run.forward(List.of(A), Envelope.NEVER);
+                reading.acknowledge(i, 0);
+            }
+            assertThat(reading.lastSent).isEqualTo(100);
+            assertThat(run.unaccounted()).isZero();
+            stalled.forEach(id -> run.channels.memberDown(id, Optional.empty()));
+            assertThat(run.channels.bytes()).isZero();
+            context.completeNow();
+        }));
+    }
+
+    @Test
     void shouldLoseALinkThatBreaksWhileAllAreNotified(Vertx vertx, VertxTestContext context) {
         vertx.runOnContext(v -> context.verify(() -> {
             Run run = new Run(vertx, new Bus(vertx), new Random(1));

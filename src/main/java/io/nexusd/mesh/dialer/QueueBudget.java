@@ -1,0 +1,43 @@
+package io.nexusd.mesh.dialer;
+
+/**
+ * The bytes that the queues of all links share. A queue may hold a multiple of what is free, so that any number of stalled peers leave room
+ * for the others, and the largest queues are the first to be full. A message counts once for each queue. Not thread-safe.
+ */
+final class QueueBudget {
+    /** With n full queues, 1 / (1 + n * FACTOR) of the budget stays free. */
+    private static final int FACTOR = 4;
+    /** Even while the budget is overdrawn by one burst for many peers, a queue may have this part of it. */
+    private static final int SMALLEST_PART = 4096;
+
+    private static final int STEPS = 16;
+
+ private long queueBytes;
+    private long totalBytes;
+    private long usedBytes;
+
+    /** Sets the limits. The total is raised so that one queue alone can reach its own limit. */
+    void setLimits(long newQueueBytes, long newTotalBytes) {
+        queueBytes = newQueueBytes;
+        totalBytes = Math.max(newTotalBytes, newQueueBytes + newQueueBytes / 2);
+    }
+
+    /** A queue has grown, or shrunk for a negative number. */
+    void charge(long bytes) {
+        usedBytes += bytes;
+    }
+
+    long usedBytes() {
+        return usedBytes;
+    }
+
+    /** The next limit of a queue. It falls in steps, so that a short overdraft does not empty every queue. */
+    long nextLimitBytes(long limitBytes, long heldBytes) {
+        return Math.max(queueLimitBytes(), Math.min(limitBytes, heldBytes - heldBytes / STEPS));
+    }
+
+    /** The present limit of a new queue. */
+    long queueLimitBytes() {
+        return Math.min(queueBytes, Math.max(totalBytes / SMALLEST_PART, FACTOR * (totalBytes - usedBytes)));
+    }
+}
