@@ -84,12 +84,13 @@ groups:
           summary: "{{ $labels.instance }} has given up messages that no dead letter topic took"
           description: "The log names them (message given up, dead letter lost). Set a dead letter topic, and declare a group for it in jobs.groups."
       - alert: NexusdPeerLost
-        expr: increase(nexusd_mesh_peers_gone_total{reason="dead"}[5m]) > 0
+        # Every node counts the same loss, so there is one alert for the mesh.
+        expr: max by (job) (increase(nexusd_mesh_peers_gone_total{reason="dead"}[5m])) > 0
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has lost a peer"
-          description: "The peer crashed, hangs, or is disconnected. NexusdGaps fires if subscribers cannot recover what they have missed."
+          summary: "The mesh {{ $labels.job }} has lost a node"
+          description: "The logs of the other nodes name it. It crashed, hangs, or is disconnected. NexusdGaps fires if subscribers cannot recover what they have missed."
       - alert: NexusdMeshSplit
         expr: max by (job) (nexusd_mesh_peers{state="alive"}) - on (job) min by (job) (nexusd_mesh_peers{state="alive"}) > 0
         for: 2m
@@ -97,7 +98,7 @@ groups:
           severity: critical
         annotations:
           summary: "The nodes of {{ $labels.job }} have different numbers of peers"
-          description: "Compare /peerz of the nodes: connections may fail in one direction, or a name may not resolve."
+          description: "nexusd-cli MESH STATUS lists the differences: connections may fail in one direction, or a name may not resolve."
       - alert: NexusdLinksFlap
         expr: rate(nexusd_mesh_reconnects_total[10m]) * 60 > 1
         for: 10m

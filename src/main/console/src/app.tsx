@@ -10,19 +10,22 @@ import { Groups } from "./screens/groups";
 import { Ledger } from "./screens/ledger";
 import { Mesh } from "./screens/mesh";
 import { Messages } from "./screens/messages";
+import { Nodes } from "./screens/nodes";
 import { Overview } from "./screens/overview";
 import { Rates } from "./screens/rates";
 import { Send } from "./screens/send";
 import { Topics } from "./screens/topics";
 import { type Level, lossAnswer, meshAnswer, speedAnswer } from "./state/answers";
+import { healthAnswer } from "./state/health";
 import { connection, losses, node, pausedAtMs, sample, togglePause } from "./state/live";
-import { config, mesh } from "./state/resources";
+import { config, health, mesh } from "./state/resources";
 import { Mark } from "./ui/mark";
 import { Shortcuts, showShortcuts } from "./ui/shortcuts";
 import { type Theme, theme } from "./ui/theme";
 
 export const SCREENS = [
   { id: "", title: "Overview", key: "1", screen: Overview },
+  { id: "nodes", title: "Nodes", key: "n", screen: Nodes },
   { id: "mesh", title: "Mesh", key: "2", screen: Mesh },
   { id: "rates", title: "Rates", key: "3", screen: Rates },
   { id: "messages", title: "Messages", key: "4", screen: Messages },
@@ -63,6 +66,7 @@ export function App() {
 /** States that the navigation marks, so that a problem is seen on every screen. */
 function useLevels(): Record<string, Level> {
   return useComputed(() => ({
+    nodes: healthAnswer(health.value).level,
     mesh: meshAnswer(mesh.value.data).level,
     clients: speedAnswer(sample.value).level,
     ledger: lossAnswer(sample.value, losses.value).level,

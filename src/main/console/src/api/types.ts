@@ -40,6 +40,8 @@ export interface PeerView {
   id: string;
   state: "alive" | "suspected";
   linked: boolean;
+  /** It is no neighbour, so a missing link is no fault. */
+  on_demand?: boolean;
   tls?: boolean;
   round_trip_us?: number;
   clock_ahead_ms?: number;
@@ -47,7 +49,7 @@ export interface PeerView {
 }
 
 export interface MeshProblem {
-  kind: "no_response" | "unknown" | "suspected" | "no_link";
+  kind: "no_response" | "unknown" | "suspected" | "no_link" | "members_differ";
   from: string;
   to?: string;
   text: string;
@@ -57,10 +59,52 @@ export interface Mesh {
   at_ms: number;
   self: string;
   whole: boolean;
+  /** Nodes have lasting links to their neighbours only. */
+  sparse?: boolean;
   nodes: NodeInfo[];
   /** Undefined if the request left them out. */
-  views?: { id: string; peers: PeerView[] }[];
+  views?: { id: string; peers: PeerView[]; partial?: boolean; members?: number }[];
   problems: MeshProblem[];
+  problems_not_shown?: number;
+}
+
+export interface NodeFigures {
+  dropped: number;
+  gaps: number;
+  dropped_since_start: number;
+  backlog: number;
+  subscriptions: number;
+  slow_subscriptions: number;
+  cpu_percent: number;
+  heap_used_bytes: number;
+  heap_max_bytes: number;
+  resident_bytes: number;
+  app_connections: number;
+  mesh_connections: number;
+}
+
+export type HealthLevel = "bad" | "watch" | "unknown" | "good";
+
+export interface NodeHealth extends NodeInfo {
+  state: "answered" | "silent" | "older";
+  level: HealthLevel;
+  findings: string[];
+  inbound: number;
+  figures?: NodeFigures;
+}
+
+/** GET /health. */
+export interface Health {
+  at_ms: number;
+  self: string;
+  total_nodes: number;
+  levels: Record<HealthLevel, number>;
+  /** The number of nodes by version. */
+  versions: Record<string, number>;
+  totals: NodeFigures;
+  silent_nodes: string[];
+  /** The worst first. */
+  nodes: NodeHealth[];
 }
 
 export interface TopicTotals {
@@ -135,7 +179,7 @@ export interface Client {
 export interface Explanation {
   topic: string;
   subscriptions: { id: string; state: string; filters: string[] }[];
-  peers: { id: string; name: string; endpoint: string; linked: boolean; filters: string[] }[];
+  peers: { id: string; name: string; endpoint: string; linked: boolean; on_demand?: boolean; filters: string[] }[];
   groups: {
     group: string;
     filter: string;

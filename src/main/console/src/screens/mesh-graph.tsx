@@ -9,7 +9,7 @@ const MOST_LEVEL_LABELS = 14;
 /** Beyond this number, missing links between the parts of a split mesh would hide everything else; the gap shows them. */
 const MOST_BROKEN_BETWEEN_PARTS = 40;
 
-interface Place {
+export interface Place {
   x: number;
   y: number;
   angle: number;
@@ -88,7 +88,7 @@ export function Graph({ mesh, from, onSelect }: { mesh: Mesh; from: string; onSe
   );
 }
 
-function Label({ name, place, slanted }: { name: string; place: Place; slanted: boolean }) {
+export function Label({ name, place, slanted }: { name: string; place: Place; slanted: boolean }) {
   const right = Math.sin(place.angle) >= -0.001;
   if (slanted) {
     const degrees = (place.angle * 180) / Math.PI + (right ? -90 : 90);

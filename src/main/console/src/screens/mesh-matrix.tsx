@@ -1,12 +1,12 @@
 import { useState } from "preact/hooks";
-import type { Mesh, MeshProblem, NodeInfo } from "../api/types";
+import type { Mesh, NodeInfo } from "../api/types";
 import { milliseconds, signed } from "../format";
-import { groups, type Pair, Pairs } from "../state/mesh";
+import { groups, type Pair, type PairProblem, Pairs } from "../state/mesh";
 import { Plot } from "./mesh-plot";
 
 type Measure = "latency" | "clock" | "tls";
 
-const SIGNS: Record<MeshProblem["kind"], { sign: string; text: string }> = {
+const SIGNS: Record<PairProblem["kind"], { sign: string; text: string }> = {
   no_link: { sign: "×", text: "no link" },
   suspected: { sign: "!", text: "silent" },
   unknown: { sign: "?", text: "not known" },

@@ -1,7 +1,7 @@
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import type { Mesh, MeshProblem, NodeInfo } from "../api/types";
+import type { Mesh, NodeInfo } from "../api/types";
 import { plural } from "../format";
-import { groups, Pairs } from "../state/mesh";
+import { groups, type PairProblem, Pairs } from "../state/mesh";
 
 const LABELS = 78;
 const CELL = { least: 3, most: 16 };
@@ -9,13 +9,13 @@ const CELL = { least: 3, most: 16 };
 const LINE = 11;
 
 /** Marks as paths in a cell of the size 1. */
-const MARKS: Record<MeshProblem["kind"], { text: string; path: (x: number, y: number, size: number) => string }> = {
+const MARKS: Record<PairProblem["kind"], { text: string; path: (x: number, y: number, size: number) => string }> = {
   no_link: { text: "no link", path: (x, y, s) => `M${x + s * 0.25} ${y + s * 0.25}l${s / 2} ${s / 2}m0 ${-s / 2}l${-s / 2} ${s / 2}` },
   suspected: { text: "silent", path: (x, y, s) => `M${x + s / 2} ${y + s * 0.2}v${s * 0.6}` },
   unknown: { text: "not known", path: (x, y, s) => `M${x + s * 0.25} ${y + s * 0.25}h${s / 2}v${s / 2}h${-s / 2}z` },
   no_response: { text: "no answer from this node", path: (x, y, s) => `M${x + s * 0.25} ${y + s * 0.75}l${s / 2} ${-s / 2}` },
 };
-const KINDS = Object.keys(MARKS) as MeshProblem["kind"][];
+const KINDS = Object.keys(MARKS) as PairProblem["kind"][];
 
 /** The matrix of many nodes as a drawing, as a table would have thousands of cells. Marks the pairs with a problem. */
 export function Plot({ mesh, from }: { mesh: Mesh; from: string }) {

@@ -11,6 +11,7 @@ import { Empty, Loaded, Problems, Tabs } from "../ui/notes";
 import { type Column, Table } from "../ui/table";
 import { Graph } from "./mesh-graph";
 import { Matrix } from "./mesh-matrix";
+import { SparseGraph } from "./mesh-sparse";
 
 export function Mesh() {
   return (
@@ -27,22 +28,27 @@ function Whole({ mesh: data }: { mesh: MeshView }) {
   const from = data.nodes.find(({ id }) => id === parameters.get("from")) ?? data.nodes.find(({ id }) => id === data.self)!;
   const answer = meshAnswer(data);
   const open = (changed: Record<string, string>) => link("mesh", { ...Object.fromEntries(parameters), ...changed });
+  const select = (id: string) => (location.hash = open({ from: id }));
+  const isPartial = data.views?.find(({ id }) => id === from.id)?.partial === true;
+  const lines = summary(data);
   return (
     <>
       <p class="verdict">
         <Mark level={answer.level} />
         {answer.text}
       </p>
-      <Problems lines={summary(data)} most={8} more="more; the matrix shows all" />
+      <Problems lines={lines} most={8} more={data.sparse ? undefined : "more; the matrix shows all"} />
       <div class="bar-of-tools">
-        <Tabs
-          label="View of the mesh"
-          current={view}
-          options={[
-            { id: "graph", title: "Graph", href: open({ view: "graph" }) },
-            { id: "matrix", title: "Matrix", href: open({ view: "matrix" }) },
-          ]}
-        />
+        {!data.sparse && (
+          <Tabs
+            label="View of the mesh"
+            current={view}
+            options={[
+              { id: "graph", title: "Graph", href: open({ view: "graph" }) },
+              { id: "matrix", title: "Matrix", href: open({ view: "matrix" }) },
+            ]}
+          />
+        )}
         <label>
           As seen by{" "}
           <select value={from.id} onChange={(event) => (location.hash = open({ from: event.currentTarget.value }))}>
@@ -55,9 +61,17 @@ function Whole({ mesh: data }: { mesh: MeshView }) {
           </select>
         </label>
       </div>
-      {view === "graph" ? <Graph mesh={data} from={from.id} onSelect={(id) => (location.hash = open({ from: id }))} /> : <Matrix mesh={data} from={from.id} />}
-      <h2>Other nodes, as {from.name} sees them</h2>
-      <Peers mesh={data} from={from} />
+      {data.sparse ? (
+        <SparseGraph mesh={data} from={from.id} onSelect={select} />
+      ) : view === "graph" ? (
+        <Graph mesh={data} from={from.id} onSelect={select} />
+      ) : (
+        <Matrix mesh={data} from={from.id} />
+      )}
+      <h2>
+        {isPartial ? "Neighbours" : "Other nodes"}, as {from.name} sees them
+      </h2>
+      <Peers mesh={data} from={from} isPartial={isPartial} />
     </>
   );
 }
@@ -69,7 +83,7 @@ interface Row {
   queued?: number;
 }
 
-function Peers({ mesh: data, from }: { mesh: MeshView; from: NodeInfo }) {
+function Peers({ mesh: data, from, isPartial }: { mesh: MeshView; from: NodeInfo; isPartial: boolean }) {
   const pairs = useMemo(() => new Pairs(data), [data]);
   const queues = new Map(from.id === data.self ? sample.value?.peers.map((peer) => [peer.id, peer.queued]) : []);
   const rows = data.nodes
@@ -77,7 +91,8 @@ function Peers({ mesh: data, from }: { mesh: MeshView; from: NodeInfo }) {
     .map((node): Row => {
       const pair = pairs.get(from.id, node.id);
       return { node, view: pair.view, problem: pair.problem?.text, queued: queues.get(node.id) };
-    });
+    })
+    .filter((row) => !isPartial || row.view !== undefined);
   const columns: Column<Row>[] = [
     {
       id: "name",
@@ -116,7 +131,11 @@ function Peers({ mesh: data, from }: { mesh: MeshView; from: NodeInfo }) {
       keyOf={(row) => row.node.id}
       sortBy="name"
       textOf={(row) => `${row.node.name} ${row.node.endpoint} ${stateOf(row)}`}
-      empty="No other node is known. Nodes on one network find each other by multicast; elsewhere, set peers.static or peers.dns."
+      empty={
+        isPartial
+          ? "This node has not listed its neighbours. Nodes of release 0.1.0 do not."
+          : "No other node is known. Nodes on one network find each other by multicast; elsewhere, set peers.static or peers.dns."
+      }
     />
   );
 }
@@ -125,7 +144,7 @@ function stateOf({ view, node, problem }: Row): string {
   if (view === undefined) {
     return problem === undefined ? NONE : (node.problem ?? "not known");
   }
-  return view.linked ? view.state : `${view.state}, no link`;
+  return view.linked ? view.state : `${view.state}, ${view.on_demand ? "link on demand" : "no link"}`;
 }
 
 function tlsOf(view: PeerView | undefined): string {

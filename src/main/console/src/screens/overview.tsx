@@ -4,13 +4,15 @@ import { count, duration, milliseconds, moment } from "../format";
 import { link } from "../route";
 import { type Answer, changeAnswer, lossAnswer, meshAnswer, slowest, speedAnswer } from "../state/answers";
 import { allChanges } from "../state/changes";
+import { healthAnswer } from "../state/health";
 import { reasons } from "../state/ledger";
 import { changes, losses, sample } from "../state/live";
 import { summary } from "../state/mesh";
-import { config, mesh } from "../state/resources";
+import { config, health, mesh } from "../state/resources";
 import { Levels } from "../ui/levels";
 import { Mark } from "../ui/mark";
-import { Bar, Empty, Problems } from "../ui/notes";
+import { Bar, Empty, Loaded, Problems } from "../ui/notes";
+import { WorstNodes } from "./nodes";
 import { Recovery } from "./recovery";
 import { Totals } from "./totals";
 
@@ -25,16 +27,19 @@ export function Overview() {
   return (
     <>
       <h1 class="for-readers">Overview</h1>
+      <Question title="All nodes" screen="nodes" answer={healthAnswer(health.value)}>
+        <Loaded resource={health.value}>{(data) => <WorstNodes health={data} />}</Loaded>
+      </Question>
       <Question title="Mesh" screen="mesh" answer={meshAnswer(mesh.value.data)}>
         {mesh.value.data !== undefined && now !== undefined && <MeshEvidence mesh={mesh.value.data} sample={now} />}
       </Question>
-      <Question title="Lost messages" screen="ledger" answer={lossAnswer(now, losses.value)}>
+      <Question title="Lost messages on this node" screen="ledger" answer={lossAnswer(now, losses.value)}>
         {now !== undefined && <Dropped sample={now} />}
         <Totals height={130} />
         {now !== undefined && !now.dropped_topics?.length && <Reasons dropped={now.ledger.dropped} />}
         {now !== undefined && <Recovery delivery={now.delivery} />}
       </Question>
-      <Question title="Slow receivers" screen="clients" answer={speedAnswer(now)}>
+      <Question title="Slow receivers of this node" screen="clients" answer={speedAnswer(now)}>
         {now !== undefined && <Slowest sample={now} />}
       </Question>
       <Question title="Changes" screen="config" answer={changeAnswer(now, config.value.data, found, nowMs)}>
@@ -80,10 +85,11 @@ function MeshEvidence({ mesh: data, sample: { peers } }: { mesh: Mesh; sample: S
   if (peers.length === 0) {
     return <Empty>No other node is known. Nodes on one network find each other by multicast; elsewhere, set peers.static or peers.dns.</Empty>;
   }
-  const slowest = [...peers].sort((a, b) => (b.round_trip_us ?? 0) - (a.round_trip_us ?? 0));
+  const links = peers.filter((peer) => peer.linked || !peer.on_demand);
+  const slowest = [...links].sort((a, b) => (b.round_trip_us ?? 0) - (a.round_trip_us ?? 0));
   return (
     <table class="small">
-      <caption>{peers.length > ROWS ? `The ${ROWS} slowest of ${count(peers.length)} links` : "Links of this node"}</caption>
+      <caption>{links.length > ROWS ? `The ${ROWS} slowest of the ${count(links.length)} links of this node` : "Links of this node"}</caption>
       <thead>
         <tr>
           <th scope="col">Node</th>

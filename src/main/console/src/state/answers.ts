@@ -44,11 +44,11 @@ export function meshAnswer(mesh: Mesh | undefined): Answer {
   }
   if (mesh.problems.length > 0) {
     const parts = groups(mesh).length;
-    return { level: "bad", text: parts > 1 ? `Split into ${count(parts)} parts` : `Not whole: ${plural(mesh.problems.length, "problem")}` };
+    return { level: "bad", text: parts > 1 ? `Split into ${count(parts)} parts` : `Not whole: ${plural(mesh.problems.length + (mesh.problems_not_shown ?? 0), "problem")}` };
   }
   return mesh.nodes.length === 1
     ? { level: "watch", text: "This node is alone" }
-    : { level: "good", text: `Whole: all ${count(mesh.nodes.length)} nodes are linked` };
+    : { level: "good", text: `Whole: all ${count(mesh.nodes.length)} nodes ${mesh.sparse ? "are linked to their neighbours" : "are linked"}` };
 }
 
 export function lossAnswer(sample: Sample | undefined, losses: Losses): Answer {

@@ -48,7 +48,7 @@ function comparePeers(before: LivePeer, after: LivePeer, add: (level: Level, tex
     const silent = after.state === "suspected";
     add(silent ? "bad" : "good", silent ? `${after.name} does not respond` : `${after.name} responds again`, after.id);
   }
-  if (before.linked !== after.linked) {
+  if (before.linked !== after.linked && !before.on_demand && !after.on_demand) {
     add(after.linked ? "good" : "bad", after.linked ? `Link to ${after.name} restored` : `Link to ${after.name} broke`, after.id);
   }
 }

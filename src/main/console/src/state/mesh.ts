@@ -1,23 +1,28 @@
 import type { Mesh, MeshProblem, PeerView } from "../api/types";
 import { names } from "../format";
 
+export type PairProblem = MeshProblem & { kind: Exclude<MeshProblem["kind"], "members_differ"> };
+
 /** What one node reports about another. */
 export interface Pair {
   view?: PeerView;
-  problem?: MeshProblem;
+  problem?: PairProblem;
 }
 
 /** Looks up pairs of nodes by their ids. */
 export class Pairs {
   private readonly views = new Map<string, Map<string, PeerView>>();
-  private readonly problems = new Map<string, MeshProblem>();
+  private readonly problems = new Map<string, PairProblem>();
 
   constructor(mesh: Mesh) {
     for (const view of mesh.views ?? []) {
       this.views.set(view.id, new Map(view.peers.map((peer) => [peer.id, peer])));
     }
     for (const problem of mesh.problems) {
-      this.problems.set(`${problem.from} ${problem.to ?? ""}`, problem);
+      // Another number of members says nothing about a pair.
+      if (problem.kind !== "members_differ") {
+        this.problems.set(`${problem.from} ${problem.to ?? ""}`, { ...problem, kind: problem.kind });
+      }
     }
   }
 
@@ -31,10 +36,11 @@ export class Pairs {
 
 /**
  * Groups of nodes that reach each other, the largest first, each in the order of `mesh.nodes`. A whole mesh is one group. Two nodes are in one
- * group if there is a link between them in either direction, also across other nodes.
+ * group if there is a link between them in either direction, also across other nodes. In a sparse mesh the answers come over these
+ * links, so a part that is cut off is seen as nodes that do not answer.
  */
 export function groups(mesh: Mesh): string[][] {
-  if (mesh.whole) {
+  if (mesh.whole || mesh.sparse) {
     return [mesh.nodes.map(({ id }) => id)];
   }
   const neighbours = new Map<string, Set<string>>(mesh.nodes.map((node) => [node.id, new Set()]));
@@ -85,7 +91,8 @@ export function angles(all: string[][]): Map<string, number> {
   return result;
 }
 
-const VERBS = { no_link: "has no link to", unknown: "does not know", suspected: "does not hear", no_response: "" } as const;
+const MOST_SINGLE = 3;
+const VERBS = { no_link: "has no link to", unknown: "does not know", suspected: "does not hear", no_response: "", members_differ: "" } as const;
 
 /** The problems in few sentences: the parts of a split mesh first, then one sentence for each node and kind of problem. */
 export function summary(mesh: Mesh): string[] {
@@ -94,7 +101,16 @@ export function summary(mesh: Mesh): string[] {
   const lines = cutOff.map((group) => `${names(group.map((id) => nameOf.get(id)!), 6)} cannot reach the other nodes`);
   const cut = new Set(cutOff.flat());
   const merged = new Map<string, { problem: MeshProblem; to: string[] }>();
-  for (const problem of mesh.problems) {
+  // In a large mesh, one cause makes the same problem on hundreds of nodes.
+  const common = new Set<MeshProblem["kind"]>();
+  for (const [kind, text] of [["no_response", "did not respond"], ["members_differ", "know another number of nodes than this one"]] as const) {
+    const all = mesh.problems.filter((problem) => problem.kind === kind);
+    if (all.length > MOST_SINGLE) {
+      common.add(kind);
+      lines.push(`${names(all.map((problem) => nameOf.get(problem.from)!), 6)} ${text}`);
+    }
+  }
+  for (const problem of mesh.problems.filter(({ kind }) => !common.has(kind))) {
     const to = problem.to === undefined ? undefined : nameOf.get(problem.to);
     // Between the parts of a split mesh nothing else is to be expected.
     if (largest !== undefined && problem.to !== undefined && cut.has(problem.from) !== cut.has(problem.to)) {

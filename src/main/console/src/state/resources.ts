@@ -1,7 +1,7 @@
 import { computed, signal, type ReadonlySignal } from "@preact/signals";
 import { useEffect, useMemo } from "preact/hooks";
 import { ApiError, request } from "../api/client";
-import type { Caller, Config, Mesh } from "../api/types";
+import type { Caller, Config, Health, Mesh } from "../api/types";
 import { route } from "../route";
 import { caller, connection, pausedAtMs } from "./live";
 
@@ -50,16 +50,18 @@ export function useResource<T>(target: string | undefined, everyMs: number): Rea
 
 /** Shared by the navigation and several screens, so requested for as long as the page is open. */
 export const mesh = signal<Resource<Mesh>>({});
+/** The totals and the worst nodes. */
+export const health = signal<Resource<Health>>({});
 export const config = signal<Resource<Config>>({});
 
 /**
- * Requests the views of all nodes only where they are shown: on the screen of the mesh, and where it has problems. With 100 nodes they are a
+ * Requests the views of all nodes only where they are shown: on the screen of the mesh, and where a full mesh has problems. With 100 nodes they are a
  * megabyte, and the answer every few seconds would take the browser more memory than everything else.
  */
 async function askMesh(signal: AbortSignal): Promise<Mesh> {
   if (!showsMesh.peek()) {
     const answer = await request<Mesh>("mesh?views=false", { signal });
-    if (answer.whole) {
+    if (answer.whole || answer.sparse) {
       return answer;
     }
   }
@@ -85,6 +87,7 @@ export function startPolling(): void {
           stopMesh?.();
           stopMesh = undefined;
         },
+        poll(get<Health>("health?limit=5"), 5000, (result) => (health.value = result)),
         poll(get<Config>("config"), 5000, (result) => (config.value = result)),
         // The access rules may change.
         poll(get<Caller>("caller"), 10_000, ({ data }) => (caller.value = data ?? caller.peek())),

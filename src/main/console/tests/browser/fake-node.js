@@ -11,15 +11,17 @@ const MOST_MESSAGES = 125;
 
 /**
  * Serves the console in `files` with invented values. Options: nodes, topics, clients, broken (the mesh is split and messages are dropped),
- * refused (callers need a token). Resolves to { url, sent, silence, close }.
+ * sparse (a node has eight neighbours; if broken, the last two do not answer), neighbourLoses (only the second node drops messages), refused (callers need a token). Resolves to { url, sent, silence, close }.
  */
-export function startFakeNode(files, { nodes = 3, topics = 12, clients = 5, broken = false, refused = false } = {}, port = 0) {
+export function startFakeNode(files, { nodes = 3, topics = 12, clients = 5, broken = false, sparse = false, neighbourLoses = false, refused = false } = {}, port = 0) {
   const startedAtMs = Date.now();
   const seconds = () => (Date.now() - startedAtMs) / 1000 + 300;
   const names = Array.from({ length: nodes }, (_, i) => `node${String(i + 1).padStart(nodes > 9 ? String(nodes).length : 1, "0")}`);
   // A node has another id after each start.
   const ids = names.map((name) => `${name}-${startedAtMs}`);
-  const isCut = (a, b) => broken && a % 3 === 0 !== (b % 3 === 0);
+  const isCut = (a, b) => broken && !sparse && a % 3 === 0 !== (b % 3 === 0);
+  const isMute = (i) => broken && sparse && i >= nodes - 2;
+  const neighbours = (i) => [1, 37, 201, 413].flatMap((step) => [(i + step) % nodes, (i + nodes - (step % nodes)) % nodes]);
   const topicNames = Array.from({ length: topics }, (_, i) => `plant/line${i % 10}/sensor${Math.floor(i / 10)}/temperature`);
 
   const ledger = () => {
@@ -40,7 +42,8 @@ export function startFakeNode(files, { nodes = 3, topics = 12, clients = 5, brok
   const peer = (from, to) => ({
     id: ids[to],
     state: "alive",
-    linked: !isCut(from, to),
+    linked: sparse ? neighbours(from).includes(to) && !isMute(to) : !isCut(from, to),
+    on_demand: sparse && !neighbours(from).includes(to) ? true : undefined,
     tls: true,
     round_trip_us: 200 + ((from * 31 + to * 17) % 900),
     clock_ahead_ms: (from - to) % 5,
@@ -52,7 +55,20 @@ export function startFakeNode(files, { nodes = 3, topics = 12, clients = 5, brok
   const answers = {
     caller: (isKnown) => ({ proof: "none", inspect: isKnown, inspect_problem: isKnown ? undefined : "a token is required", credential_required: refused, rights: { publish: ["#"], retain: ["#"], subscribe: ["#"], watch: ["#"] } }),
     node: () => ({ ...node(0), at_ms: Date.now(), uptime_ms: seconds() * 1000, ready: true, reasons: [], pid: 1, java: "17", os: "Linux", members: nodes - 1, subscriptions: clients, filters: 1, memory: {} }),
+    health: (_, parameters) => {
+      const all = ids.map((_, i) => health(i)).sort((a, b) => a.level.localeCompare(b.level) || (b.figures?.dropped ?? 0) - (a.figures?.dropped ?? 0));
+      const sum = (name) => all.reduce((total, one) => total + (one.figures?.[name] ?? 0), 0);
+      const bad = all.filter(({ level }) => level === "bad").length;
+      return {
+        at_ms: Date.now(), self: ids[0], total_nodes: nodes, levels: { bad, watch: 0, unknown: 0, good: nodes - bad }, versions: { "0.1.0": nodes },
+        totals: Object.fromEntries(Object.keys(health(0).figures).map((name) => [name, sum(name)])),
+        silent_nodes: names.filter((_, i) => isMute(i)), nodes: all.slice(0, Number(parameters.get("limit") ?? nodes)),
+      };
+    },
     mesh: (_, parameters) => {
+      if (sparse) {
+        return sparseMesh(parameters.get("views") !== "false");
+      }
       const problems = ids.flatMap((from, i) => others(i).filter((j) => isCut(i, j)).map((j) => ({ kind: "no_link", from, to: ids[j], text: `${names[i]} has no link to ${names[j]}` })));
       return { at_ms: Date.now(), self: ids[0], whole: problems.length === 0, nodes: ids.map((_, i) => node(i)), views: parameters.get("views") === "false" ? undefined : ids.map((id, i) => ({ id, peers: others(i).map((j) => peer(i, j)) })), problems };
     },
@@ -65,6 +81,34 @@ export function startFakeNode(files, { nodes = 3, topics = 12, clients = 5, brok
     "config/differences": () => ({ nodes: names, uncompared: [], differences: [] }),
   };
   const node = (i) => ({ id: ids[i], name: names[i], cluster: "plant", version: "0.1.0", started_at_ms: startedAtMs - 300_000, endpoint: `10.0.0.${i + 1}:5671`, app_port: 5672, protocol: 2 });
+  const health = (i) => {
+    if (isMute(i)) {
+      return { ...node(i), state: "silent", level: "bad", findings: ["did not answer: it is suspected to have failed"], inbound: 0 };
+    }
+    const dropped = (neighbourLoses ? i === 1 : broken && i === 0) ? Math.floor(seconds() * 7) : 0;
+    return {
+      ...node(i), state: "answered", level: dropped > 0 ? "bad" : "good", inbound: 0,
+      findings: dropped > 0 ? [`${dropped} messages dropped, lately on ${topicNames[0]} (queue_full)`, "1 slow subscriber: app0 on plant/#, queue 100% full"] : [],
+      figures: {
+        dropped, gaps: 0, dropped_since_start: dropped, backlog: dropped > 0 ? 1000 : i % 7, subscriptions: 5, slow_subscriptions: Math.sign(dropped), cpu_percent: 1 + ((i * 7) % 23),
+        heap_used_bytes: 40e6, heap_max_bytes: 256e6, resident_bytes: 120e6 + i * 1e5, app_connections: 2, mesh_connections: 16,
+      },
+    };
+  };
+  const sparseMesh = (withViews) => {
+    const all = ids.map((_, i) => i);
+    const problems = all.flatMap((i) =>
+      isMute(i)
+        ? [{ kind: "no_response", from: ids[i], text: `${names[i]} did not respond: it is suspected to have failed` }]
+        : neighbours(i).filter(isMute).map((j) => ({ kind: "no_link", from: ids[i], to: ids[j], text: `${names[i]} has no link to ${names[j]}` })),
+    );
+    const view = (i) => (i === 0 ? { id: ids[0], peers: others(0).map((j) => peer(0, j)) } : { id: ids[i], partial: true, members: nodes - 1, peers: neighbours(i).map((j) => peer(i, j)) });
+    return {
+      at_ms: Date.now(), self: ids[0], whole: problems.length === 0, sparse, problems,
+      nodes: all.map((i) => ({ ...node(i), problem: isMute(i) ? "it is suspected to have failed" : undefined })),
+      views: withViews ? all.filter((i) => !isMute(i)).map(view) : undefined,
+    };
+  };
   const sample = () => ({
     at_ms: Date.now(), mono_ms: seconds() * 1000, missed: 0, ready: true, reasons: [], ledger: ledger(),
     delivery: { log_covered_ms: 60_000, recovered: 0, gaps: {}, job_copies: 2 },

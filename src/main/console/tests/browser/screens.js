@@ -1,6 +1,7 @@
 /** Every screen, with text that it has once it shows the values of a mesh with traffic on demo/#. */
 export const SCREENS = [
   { name: "overview", hash: "", text: /Whole: all 3 nodes are linked/ },
+  { name: "nodes", hash: "nodes", text: /^The worst come first/ },
   { name: "mesh", hash: "mesh", text: /Other nodes, as/ },
   { name: "matrix", hash: "mesh?view=matrix", text: "from ↓ to →" },
   { name: "rates", hash: "rates", text: /^demo\// },

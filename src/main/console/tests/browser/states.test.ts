@@ -40,6 +40,24 @@ test("a split mesh of 100 nodes, lost messages and a slow receiver are seen at o
   await page.close();
 });
 
+test("in a sparse mesh of 1,000 nodes, the first screen names a neighbour that loses messages and the nodes that do not answer", async () => {
+  const { page, faults } = await open({ nodes: 1000, sparse: true, broken: true, neighbourLoses: true });
+  await page.getByRole("heading", { name: "3 of 1,000 nodes have problems" }).waitFor();
+  expect(await page.locator("table.nodes tbody tr").first().innerText()).toMatch(/node0002[\s\S]*messages dropped/);
+  await page.getByText("No answer from node0999 and node1000.").waitFor();
+  await page.keyboard.press("n");
+  await page.getByPlaceholder("Search").fill("node0777");
+  await page.getByText("1 of 1,000", { exact: true }).waitFor();
+  await page.keyboard.press("2");
+  await page.getByText("alive, link on demand").first().waitFor();
+  await page.getByLabel("As seen by").selectOption({ label: "node0500" });
+  await page.getByRole("heading", { name: "Neighbours, as node0500 sees them" }).waitFor();
+  expect(await page.locator("main tbody tr").count()).toBe(8);
+  expect(await page.locator(".graph svg *").count()).toBeLessThan(100);
+  expect(faults).toEqual([]);
+  await page.close();
+});
+
 test("superseded messages are no loss", async () => {
   const { node, page } = await open({});
   await expect.poll(() => node.sent(), { timeout: 60_000 }).toBeGreaterThan(4);

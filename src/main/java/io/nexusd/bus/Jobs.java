@@ -29,6 +29,10 @@ public final class Jobs {
     @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
     public static final Query<CountGroups, GroupTotals> CENSUS = Query.patient("jobs.census");
 
+    /** Requests the figures of the groups on this node alone. */
+    @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
+    public static final Query<Void, GroupTotals> FIGURES = new Query<>("jobs.figures");
+
     private Jobs() {}
 
     /** Jobs in the order of their delivery. */

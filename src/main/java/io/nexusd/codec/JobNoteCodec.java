@@ -180,7 +180,7 @@ final class JobNoteCodec {
                 .build();
     }
 
-    private static Wire.Figures toWire(Figures of) {
+    static Wire.Figures toWire(Figures of) {
         return Wire.Figures.newBuilder()
                 .setGroup(of.group())
                 .setWaiting(of.waiting())
@@ -238,7 +238,7 @@ final class JobNoteCodec {
                 in.getIdleMs());
     }
 
-    private static Figures fromWire(Wire.Figures in) {
+    static Figures fromWire(Wire.Figures in) {
         return new Figures(
                 group(in.getGroup()),
                 in.getWaiting(),

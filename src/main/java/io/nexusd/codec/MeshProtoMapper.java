@@ -119,6 +119,7 @@ public final class MeshProtoMapper {
                         .setRpcPort(peer.mesh().port()))
                 .setSuspected(view.state() == State.SUSPECTED)
                 .setLinked(view.linked())
+                .setOnDemand(!view.neighbour())
                 .setVersion(peer.version())
                 .setProtocolVersion(peer.protocolVersion())
                 .setSilentMs(Math.max(0, nowMs - view.lastHeardMs()))
@@ -151,7 +152,8 @@ public final class MeshProtoMapper {
                 view.hasEncrypted() ? Optional.of(view.getEncrypted()) : Optional.empty(),
                 Optional.empty(),
                 view.hasRoundTripUs() ? OptionalLong.of(view.getRoundTripUs()) : OptionalLong.empty(),
-                view.hasClockAheadMs() ? OptionalLong.of(view.getClockAheadMs()) : OptionalLong.empty());
+                view.hasClockAheadMs() ? OptionalLong.of(view.getClockAheadMs()) : OptionalLong.empty(),
+                !view.getOnDemand());
     }
 
     public static Beacon toProto(Heartbeat heartbeat) {

@@ -8,11 +8,13 @@ public enum Capability {
     JOBS(2),
     /** The node keeps client ids unique in the mesh, and takes over the sessions of clients. */
     ROAMING(4),
+    /** The node answers surveys, and passes them on to its neighbours. */
+    SURVEY(64),
     /** The node relays membership and interest, and needs lasting links to its neighbours only. */
     GOSSIP(8);
 
     /** The capabilities of this software. */
-    public static final long ALL = REPLAY.flag | JOBS.flag | ROAMING.flag;
+    public static final long ALL = SURVEY.flag | REPLAY.flag | JOBS.flag | ROAMING.flag;
 
     private final long flag;
 

@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.nexusd.model.Loss;
+import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.RemovalReason;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -142,6 +143,8 @@ public final class Meters {
     private final SubscriberGauges subscribers;
     private final SecurityMeters security;
     private final DroppedTopics droppedTopics = new DroppedTopics();
+    private final RecentCount recentDrops = new RecentCount(MonotonicClock.nowMs());
+    private final RecentCount recentGaps = new RecentCount(MonotonicClock.nowMs());
     /** By name of the peer; entries are never removed. */
     private final Map<String, Counter> forwarded = new ConcurrentHashMap<>();
 
@@ -266,7 +269,20 @@ public final class Meters {
     public void dropped(Dropped reason, long messages) {
         if (messages > 0) {
             dropped.get(reason).increment(messages);
+            if (reason != Dropped.SUPERSEDED) {
+                recentDrops.add(messages, MonotonicClock.nowMs());
+            }
         }
+    }
+
+    /** The dropped messages of the last minutes, without the superseded ones. */
+    public RecentCount recentDrops() {
+        return recentDrops;
+    }
+
+    /** The gaps of the last minutes. */
+    public RecentCount recentGaps() {
+        return recentGaps;
     }
 
     /** Counts messages from origin logs, each of which is a new target. */
@@ -278,6 +294,7 @@ public final class Meters {
     /** Counts a gap that is reported to a subscriber. */
     public void gap(Loss reason) {
         gaps.get(reason).increment();
+        recentGaps.add(1, MonotonicClock.nowMs());
     }
 
     /** Counts one message that is delivered again. */

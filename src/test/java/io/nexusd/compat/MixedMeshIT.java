@@ -12,6 +12,7 @@ import io.nexusd.testkit.Program;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TcpProxy;
 import io.nexusd.testkit.TestDaemon;
+import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -63,6 +64,18 @@ class MixedMeshIT {
             atCurrent.assertNews("local");
             atReleased.assertNews("down");
         }
+    }
+
+    @Test
+    void shouldShowAReleasedNodeInTheHealthOfTheMeshWithoutCallingItSilent() {
+        await().atMost(MixedMesh.LIMIT).untilAsserted(() -> {
+            JsonObject health = new JsonObject(mesh.node(CURRENT).body("/api/v1/health"));
+            assertThat(health.getJsonArray("silent_nodes")).isEmpty();
+            assertThat(health.getJsonArray("nodes").stream().map(JsonObject.class::cast))
+                    .filteredOn(node -> node.getString("state").equals("older"))
+                    .extracting(node -> node.getString("name") + " " + node.getString("version"))
+                    .containsExactly("node-0 0.1.0");
+        });
     }
 
     private static void assertDelivery(ReleasedApplication from, ReleasedApplication to, String series) {

@@ -42,7 +42,9 @@ final class Explain extends Subcommand {
                 .forEach(one -> table.row(
                         "peer",
                         one.getName().isEmpty() ? one.getEndpoint() : one.getName(),
-                        one.getLinked() ? "subscribed there" : "subscribed there, no link: queued until there is one",
+                        one.getLinked() || one.getOnDemand()
+                                ? "subscribed there"
+                                : "subscribed there, no link: queued until there is one",
                         List.copyOf(one.getFiltersList())));
         response.getGroupsList().stream()
                 .sorted(Comparator.comparing(ExplainedGroup::getGroup).thenComparing(ExplainedGroup::getFilter))

@@ -27,7 +27,7 @@ final class Groups implements CommandGroup {
     }
 
     private static String noAnswer(List<String> nodes) {
-        return "no answer from " + Text.safe(String.join(", ", nodes));
+        return "no answer from " + Text.safe(Text.names(nodes));
     }
 
     /** Lists the groups. */

@@ -15,6 +15,7 @@ import io.nexusd.proto.admin.GetPeersRequest;
 import io.nexusd.proto.admin.GetPeersResponse;
 import io.nexusd.proto.admin.Peer;
 import io.nexusd.proto.sidecar.PeerInfo;
+import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -23,7 +24,13 @@ import picocli.CommandLine.Command;
 @Command(
         name = "MESH",
         description = "The mesh. Default: STATUS.",
-        subcommands = {Mesh.Peers.class, Mesh.Status.class, Mesh.TopologyCommand.class, MeshConfig.class})
+        subcommands = {
+            Mesh.Peers.class,
+            Mesh.Status.class,
+            Mesh.TopologyCommand.class,
+            MeshConfig.class,
+            MeshHealth.class
+        })
 final class Mesh implements CommandGroup {
     @Override
     public String defaultCommand() {
@@ -52,12 +59,13 @@ final class Mesh implements CommandGroup {
                     "version",
                     "id~");
             long nowMs = System.currentTimeMillis();
-            for (Peer peer : fetch().stream().sorted(BY_NAME).toList()) {
+            List<Peer> peers = fetch().stream().sorted(BY_NAME).toList();
+            for (Peer peer : peers) {
                 table.row(
                         peer.getName(),
                         peer.getEndpoint(),
                         Cell.state(peer.getState()),
-                        peer.getProtocolVersion() == 0 ? null : linked(peer.getLinked()),
+                        peer.getProtocolVersion() == 0 ? null : linked(peer),
                         latency(peer),
                         clock(peer),
                         ago(nowMs - peer.getLastSeenMs()),
@@ -66,7 +74,17 @@ final class Mesh implements CommandGroup {
                         peer.getVersion(),
                         peer.getInstanceUuid());
             }
-            output().table(table);
+            if (output().isJson()) {
+                List<JsonObject> objects = table.objects();
+                for (int i = 0; i < peers.size(); i++) {
+                    output().object(
+                                    peers.get(i).getOnDemand()
+                                            ? objects.get(i).put("on_demand", true)
+                                            : objects.get(i));
+                }
+            } else {
+                output().table(table);
+            }
         }
 
         /** Returns the peers from the AdminService, or if that is refused, the subset of data that every application may read. */
@@ -99,7 +117,11 @@ final class Mesh implements CommandGroup {
                     .build();
         }
 
-        private static Cell linked(boolean linked) {
+        private static Cell linked(Peer peer) {
+            boolean linked = peer.getLinked();
+            if (!linked && peer.getOnDemand()) {
+                return Cell.of(false, "on demand");
+            }
             return new Cell(linked, linked ? "yes" : "no", linked ? AnsiStyle.PLAIN : AnsiStyle.WARNING);
         }
 
@@ -122,7 +144,7 @@ final class Mesh implements CommandGroup {
     /** Checks that the mesh is complete. */
     @Command(
             name = "STATUS",
-            description = "Checks that every node knows every other and has a link to it, and lists the problems.")
+            description = "Checks that every node knows every other and has its links, and lists the problems.")
     static final class Status extends Subcommand {
         @Override
         void run() {
@@ -136,7 +158,7 @@ final class Mesh implements CommandGroup {
                     .add("cluster", info.getClusterId())
                     .add("members", topology.size())
                     .add("links", topology.links())
-                    .add("links_of_a_whole_mesh", topology.size() * (topology.size() - 1))
+                    .add("links_of_a_whole_mesh", topology.linksOfAWholeMesh())
                     .add(
                             "whole",
                             new Cell(
@@ -147,7 +169,8 @@ final class Mesh implements CommandGroup {
                             "amiss",
                             new Cell(problems, problems.isEmpty() ? "-" : problems.size() + ":", AnsiStyle.PLAIN)));
             if (!output().isJson()) {
-                problems.forEach(one -> output().line("  " + output().styled(AnsiStyle.WARNING, Text.safe(one))));
+                Topology.first(problems)
+                        .forEach(one -> output().line("  " + output().styled(AnsiStyle.WARNING, Text.safe(one))));
             }
         }
     }

@@ -21,7 +21,7 @@ final class MeshConfig extends Subcommand {
         for (ConfigDifference difference : response.getDifferencesList()) {
             for (ConfigVariant variant : difference.getVariantsList()) {
                 List<String> nodes = variant.getNodesList();
-                table.row(difference.getKey(), value(variant), Cell.of(nodes, String.join(", ", nodes)));
+                table.row(difference.getKey(), value(variant), Cell.of(nodes, Text.names(nodes)));
             }
         }
         if (!table.isEmpty() || output().isJson()) {

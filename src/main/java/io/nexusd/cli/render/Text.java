@@ -13,6 +13,7 @@ public final class Text {
     private static final long MINUTE_MS = 60 * SECOND_MS;
     private static final long HOUR_MS = 60 * MINUTE_MS;
     private static final long DAY_MS = 24 * HOUR_MS;
+    private static final int MAX_NAMES = 32;
 
     private Text() {}
 
@@ -118,6 +119,12 @@ public final class Text {
     /** Formats a rate with about three digits. */
     public static String rate(double perSecond) {
         return String.format(Locale.ROOT, perSecond < 10 ? "%.1f" : "%,.0f", perSecond);
+    }
+
+    /** Joins names with commas. A large mesh has too many for a line, so the rest is counted. */
+    public static String names(List<String> names) {
+        return names.stream().limit(MAX_NAMES).collect(Collectors.joining(", "))
+                + (names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "");
     }
 
     /** Formats a count with its noun, in the plural unless the count is 1. */

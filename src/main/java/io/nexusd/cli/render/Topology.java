@@ -9,20 +9,26 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
 
 /**
  * The mesh from the point of view of each node: the members it knows and the links it has. A node that did not respond is shown as
- * the others see it.
+ * the others see it. In a sparse mesh, other nodes report their neighbours only, and a missing link to any other member is no fault.
  */
 public final class Topology {
     /** Larger meshes are drawn as a matrix without trees. */
     private static final int MAX_TREES = 8;
+
+    private static final int MAX_PRINTED_PROBLEMS = 100;
 
     /** The status of one node in the view of another. */
     private enum Status {
         SELF("·", AnsiStyle.FAINT),
         LINKED("●", AnsiStyle.GOOD),
         KNOWN("○", AnsiStyle.WARNING),
+        /** No link, and none is expected. */
+        ON_DEMAND("-", AnsiStyle.FAINT),
         SUSPECTED("?", AnsiStyle.WARNING),
         UNKNOWN("✗", AnsiStyle.BAD),
         NO_RESPONSE(" ", AnsiStyle.PLAIN);
@@ -41,17 +47,32 @@ public final class Topology {
      *
      * @param problem why there is no response from it, empty if there is one
      * @param peers its peers by instance id
+     * @param isPartial whether {@code peers} has only its neighbours
+     * @param known the number of all its peers, if it has stated it
      */
-    private record Member(String id, String name, String endpoint, String problem, Map<String, Peer> peers) {
+    private record Member(
+            String id,
+            String name,
+            String endpoint,
+            String problem,
+            Map<String, Peer> peers,
+            boolean isPartial,
+            OptionalInt known) {
         boolean hasResponded() {
             return problem.isEmpty();
         }
     }
 
+    private static final Comparator<Member> BY_NAME =
+            Comparator.comparing(Member::name).thenComparing(Member::endpoint).thenComparing(Member::id);
+
+    private final Map<String, Member> byId;
     private final List<Member> members;
 
-    private Topology(List<Member> members) {
-        this.members = members;
+    /** The first entry is the queried node. */
+    private Topology(Map<String, Member> byId) {
+        this.byId = byId;
+        this.members = byId.values().stream().sorted(BY_NAME).toList();
     }
 
     public static Topology of(GetMeshResponse mesh) {
@@ -61,7 +82,14 @@ public final class Topology {
             view.getPeersList().forEach(peer -> peers.put(peer.getInstanceUuid(), peer));
             members.put(
                     view.getInstanceUuid(),
-                    new Member(view.getInstanceUuid(), view.getName(), view.getEndpoint(), view.getProblem(), peers));
+                    new Member(
+                            view.getInstanceUuid(),
+                            view.getName(),
+                            view.getEndpoint(),
+                            view.getProblem(),
+                            peers,
+                            view.getPartial(),
+                            view.hasMembers() ? OptionalInt.of(view.getMembers()) : OptionalInt.empty()));
         }
         for (View view : mesh.getViewsList()) {
             for (Peer peer : view.getPeersList()) {
@@ -72,26 +100,55 @@ public final class Topology {
                                 peer.getName(),
                                 peer.getEndpoint(),
                                 "the queried node does not know it",
-                                Map.of()));
+                                Map.of(),
+                                false,
+                                OptionalInt.empty()));
             }
         }
-        List<Member> sorted = new ArrayList<>(members.values());
-        sorted.sort(Comparator.comparing(Member::name)
-                .thenComparing(Member::endpoint)
-                .thenComparing(Member::id));
-        return new Topology(sorted);
+        return new Topology(members);
+    }
+
+    /** Returns as many problems as are printed, and the number of the others. */
+    public static List<String> first(List<String> problems) {
+        if (problems.size() <= MAX_PRINTED_PROBLEMS) {
+            return problems;
+        }
+        List<String> first = new ArrayList<>(problems.subList(0, MAX_PRINTED_PROBLEMS));
+        first.add((problems.size() - MAX_PRINTED_PROBLEMS) + " more; MESH STATUS --json lists all");
+        return first;
+    }
+
+    private boolean isSparse() {
+        return members.stream()
+                .anyMatch(member ->
+                        member.isPartial || member.peers.values().stream().anyMatch(Peer::getOnDemand));
+    }
+
+    /** The nodes about which a node has said something, by name. A whole table says that it does not know the missing ones. */
+    private List<Member> judgedBy(Member from) {
+        return from.isPartial
+                ? from.peers.keySet().stream().map(byId::get).sorted(BY_NAME).toList()
+                : members;
     }
 
     public int size() {
         return members.size();
     }
 
-    /** Returns the number of links. Two nodes have one in each direction. */
+    /** Returns the number of links between neighbours. Two nodes have one in each direction. */
     public long links() {
+        return neighbours().filter(Peer::getLinked).count();
+    }
+
+    /** Returns the number of links that there should be. */
+    public long linksOfAWholeMesh() {
+        return isSparse() ? neighbours().count() : (long) size() * (size() - 1);
+    }
+
+    private Stream<Peer> neighbours() {
         return members.stream()
                 .flatMap(member -> member.peers.values().stream())
-                .filter(Peer::getLinked)
-                .count();
+                .filter(peer -> !peer.getOnDemand());
     }
 
     /** Returns a sentence for each missing response, member or link. */
@@ -102,7 +159,13 @@ public final class Topology {
                 problems.add(label(from) + " did not respond: " + from.problem);
                 continue;
             }
-            for (Member to : members) {
+            Member queried = byId.values().iterator().next();
+            int known = from.known.orElse(queried.peers.size());
+            if (from.isPartial && known != queried.peers.size()) {
+                problems.add(label(from) + " knows " + known + " other nodes, " + label(queried) + " knows "
+                        + queried.peers.size());
+            }
+            for (Member to : judgedBy(from)) {
                 switch (status(from, to)) {
                     case KNOWN -> problems.add(label(from) + " has no link to " + label(to));
                     case SUSPECTED -> problems.add(label(from) + " has not heard " + label(to) + " for a while");
@@ -116,7 +179,7 @@ public final class Topology {
         return problems;
     }
 
-    /** Returns a JSON object for each ordered pair of nodes, and one for each node that did not respond. */
+    /** Returns a JSON object for each ordered pair of nodes that the views cover, and one for each node that did not respond. */
     public List<JsonObject> objects() {
         List<JsonObject> objects = new ArrayList<>();
         for (Member from : members) {
@@ -127,7 +190,7 @@ public final class Topology {
                         .put("problem", from.problem));
                 continue;
             }
-            for (Member to : members) {
+            for (Member to : judgedBy(from)) {
                 if (!from.id.equals(to.id)) {
                     objects.add(pair(from, to));
                 }
@@ -146,6 +209,9 @@ public final class Topology {
                 .put("known", peer != null);
         if (peer != null) {
             pair.put("state", peer.getState()).put("linked", peer.getLinked());
+            if (peer.getOnDemand()) {
+                pair.put("on_demand", true);
+            }
             if (peer.hasRoundTripUs()) {
                 pair.put("latency_us", peer.getRoundTripUs());
             }
@@ -157,27 +223,54 @@ public final class Topology {
     }
 
     /**
-     * Draws a tree for each node of a small mesh, and a matrix of all nodes.
+     * Draws a tree for each node of a small mesh, and a matrix of all nodes. A sparse mesh gets a line for each node.
      *
      * @param columns width of the terminal, 0 for no limit
      */
     public List<String> drawing(int columns, boolean colour) {
         List<String> lines = new ArrayList<>();
-        if (members.size() <= MAX_TREES) {
-            members.forEach(member -> tree(member, lines, colour));
-            lines.add("");
+        if (isSparse()) {
+            neighbourLines(lines, colour);
+        } else {
+            if (members.size() <= MAX_TREES) {
+                members.forEach(member -> tree(member, lines, colour));
+                lines.add("");
+            }
+            matrix(lines, colour);
         }
-        matrix(lines, colour);
         lines.add("● linked  ○ known, no link  ? not heard for a while  ✗ not known");
         lines.add("");
         List<String> problems = problems();
         if (problems.isEmpty()) {
             lines.add("The mesh is complete: " + Text.count(size(), "node") + ", " + Text.count(links(), "link") + ".");
         }
-        problems.forEach(problem -> lines.add("! " + Text.safe(problem)));
+        first(problems).forEach(problem -> lines.add("! " + Text.safe(problem)));
         return columns == 0 || colour
                 ? lines
                 : lines.stream().map(line -> Text.cut(line, columns)).toList();
+    }
+
+    private void neighbourLines(List<String> lines, boolean colour) {
+        int width = members.stream().mapToInt(m -> Text.width(label(m))).max().orElse(0);
+        for (Member from : members) {
+            StringBuilder line = new StringBuilder(label(from)).append(" ".repeat(width - Text.width(label(from))));
+            if (!from.hasResponded() || (from.isPartial && from.known.isEmpty())) {
+                lines.add(line
+                        + (from.hasResponded() ? "  (an older node, the neighbour of all)" : "  (did not respond)"));
+                continue;
+            }
+            for (Member to : judgedBy(from)) {
+                Peer peer = from.peers.get(to.id);
+                if (peer != null && !peer.getOnDemand()) {
+                    Status status = status(from, to);
+                    line.append("  ")
+                            .append(colour ? status.style.on(status.symbol) : status.symbol)
+                            .append(' ')
+                            .append(label(to));
+                }
+            }
+            lines.add(line.toString());
+        }
     }
 
     private void tree(Member from, List<String> lines, boolean colour) {
@@ -259,7 +352,10 @@ public final class Topology {
         if (!peer.getState().equals("alive")) {
             return Status.SUSPECTED;
         }
-        return peer.getLinked() ? Status.LINKED : Status.KNOWN;
+        if (peer.getLinked()) {
+            return Status.LINKED;
+        }
+        return peer.getOnDemand() ? Status.ON_DEMAND : Status.KNOWN;
     }
 
     private static String label(Member member) {

@@ -89,6 +89,9 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
         bus.answer(
                 Jobs.CENSUS,
                 asked -> notes.ask(reply -> node.census().take(asked.name(), asked.filter(), asked.action(), reply)));
+        bus.answer(
+                Jobs.FIGURES,
+                () -> Future.succeededFuture(new Jobs.GroupTotals(node.census().here(), List.of())));
         bus.on(Jobs.REPORTED, reported -> {
             node.onReported(reported);
             notes.wake();

@@ -14,6 +14,7 @@ import io.nexusd.proto.admin.GetGroupsRequest;
 import io.nexusd.proto.admin.GetInfoRequest;
 import io.nexusd.proto.admin.GetMemoryRequest;
 import io.nexusd.proto.admin.GetMeshConfigRequest;
+import io.nexusd.proto.admin.GetMeshHealthRequest;
 import io.nexusd.proto.admin.GetMeshRequest;
 import io.nexusd.proto.admin.GetObjectRequest;
 import io.nexusd.proto.admin.GetPeersRequest;
@@ -86,6 +87,7 @@ public final class AdminCalls {
                 admin.unary("Sleep", ADMINISTER, SleepRequest.parser(), queries::sleep),
                 admin.unary("GetPeers", INSPECT, GetPeersRequest.parser(), queries::getPeers),
                 admin.unary("GetMesh", INSPECT, GetMeshRequest.parser(), queries::getMesh),
+                admin.unary("GetMeshHealth", INSPECT, GetMeshHealthRequest.parser(), queries::getMeshHealth),
                 admin.unary("GetMeshConfig", INSPECT, GetMeshConfigRequest.parser(), queries::getMeshConfig),
                 admin.unary("GetClients", INSPECT, GetClientsRequest.parser(), queries::getClients),
                 admin.unary("GetTopics", INSPECT, GetTopicsRequest.parser(), queries::getTopics),

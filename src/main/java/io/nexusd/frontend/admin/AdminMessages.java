@@ -151,7 +151,9 @@ final class AdminMessages {
                     .setInstanceUuid(view.node().id().value())
                     .setName(view.node().name())
                     .setEndpoint(view.node().mesh().toString())
-                    .setProblem(view.problem());
+                    .setProblem(view.problem())
+                    .setPartial(view.isPartial());
+            view.members().ifPresent(rendered::setMembers);
             view.peers().forEach(member -> rendered.addPeers(peer(member)));
         }
         return response.build();
@@ -191,6 +193,7 @@ final class AdminMessages {
                 .setClusterId(identity.clusterId())
                 .setState(StateNames.of(member.state()))
                 .setLinked(member.linked())
+                .setOnDemand(!member.neighbour())
                 .setVersion(identity.version())
                 .setProtocolVersion(identity.protocolVersion())
                 .setLastSeenMs(member.lastHeardMs())
@@ -279,7 +282,8 @@ final class AdminMessages {
             one.member()
                     .ifPresent(member -> peer.setName(member.peer().name())
                             .setEndpoint(member.peer().mesh().toString())
-                            .setLinked(member.linked()));
+                            .setLinked(member.linked())
+                            .setOnDemand(!member.neighbour()));
         }
         receivers
                 .groups()

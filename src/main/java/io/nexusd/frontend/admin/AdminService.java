@@ -23,6 +23,8 @@ import io.nexusd.proto.admin.GetMemoryRequest;
 import io.nexusd.proto.admin.GetMemoryResponse;
 import io.nexusd.proto.admin.GetMeshConfigRequest;
 import io.nexusd.proto.admin.GetMeshConfigResponse;
+import io.nexusd.proto.admin.GetMeshHealthRequest;
+import io.nexusd.proto.admin.GetMeshHealthResponse;
 import io.nexusd.proto.admin.GetMeshRequest;
 import io.nexusd.proto.admin.GetMeshResponse;
 import io.nexusd.proto.admin.GetObjectRequest;
@@ -101,6 +103,10 @@ final class AdminService {
 
     Future<GetMeshResponse> getMesh(Caller caller, GetMeshRequest request) {
         return seenBy(caller).mesh().map(AdminMessages::mesh);
+    }
+
+    Future<GetMeshHealthResponse> getMeshHealth(Caller caller, GetMeshHealthRequest request) {
+        return seenBy(caller).health().map(HealthMessages::of);
     }
 
     Future<GetMeshConfigResponse> getMeshConfig(Caller caller, GetMeshConfigRequest request) {

@@ -7,6 +7,8 @@ import io.nexusd.bus.Lifecycle.ListenerRole;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
 import io.nexusd.frontend.admin.console.ConsoleFrontend;
 import io.nexusd.frontend.admin.inspect.Inspector;
+import io.nexusd.frontend.admin.inspect.OwnSummary;
+import io.nexusd.frontend.admin.survey.SurveyService;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.TlsMode;
 import io.nexusd.security.Audit;
@@ -54,6 +56,7 @@ public final class AdminVerticle extends VerticleBase {
 
     private RebindableListener listener;
     private HttpViews views;
+    private OwnSummary summary;
     private ConsoleFrontend console;
     private List<String> loggedStuck = List.of();
     private boolean publishedReady;
@@ -105,6 +108,8 @@ public final class AdminVerticle extends VerticleBase {
                 new Inspector(vertx, bus, meters, () -> new ReadinessChanged(readiness.isReady(), readiness.reasons()));
         views = new HttpViews(vertx, inspector, registry, watchdog, readiness, () -> security.access(), audit);
         console = new ConsoleFrontend(vertx, bus, inspector, () -> settings, () -> security, audit);
+        summary = new OwnSummary(vertx, bus, meters, readiness::isReady);
+        new SurveyService(vertx, bus, summary).listen();
         callTheRoll();
         listener = new RebindableListener(vertx, bus, ListenerRole.ADMIN, this::onRequest);
         bus.on(Lifecycle.CONFIG_CHANGED, changed -> {
@@ -138,6 +143,7 @@ public final class AdminVerticle extends VerticleBase {
             watchdog.called();
             onStuck(watchdog.stuck());
             bus.publish(Lifecycle.PING);
+            summary.tick();
             callTheRoll();
         });
     }

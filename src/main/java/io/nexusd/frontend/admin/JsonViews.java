@@ -78,10 +78,10 @@ final class JsonViews {
     private JsonObject peer(PeerView member) {
         JsonObject json = identity(member.peer())
                 .put("state", StateNames.of(member.state()))
-                .put("linked", member.linked())
                 .put("protocol", member.peer().protocolVersion())
                 .put("last_heard_ms", member.lastHeardMs())
                 .put("silent_ms", Math.max(0, nowMs - member.lastHeardMs()));
+        JsonRenderer.putLinked(json, member);
         renderer.putFilters(json, "topics", member.filters());
         member.reachedAt().ifPresent(endpoint -> json.put("reached_at", endpoint.toString()));
         member.roundTripUs().ifPresent(us -> json.put("round_trip_us", us));
@@ -98,6 +98,7 @@ final class JsonViews {
             if (!view.problem().isEmpty()) {
                 json.put("problem", view.problem());
             }
+            JsonRenderer.putExtent(json, view);
             return renderer.putList(json, "peers", view.peers(), this::peer);
         });
     }

@@ -15,6 +15,7 @@ import io.nexusd.bus.Membership.PeerDown;
 import io.nexusd.bus.Notes;
 import io.nexusd.bus.Retention;
 import io.nexusd.bus.Routing;
+import io.nexusd.bus.Surveys;
 import io.nexusd.core.flow.DrainWait;
 import io.nexusd.mesh.dialer.Candidate.Source;
 import io.nexusd.model.Endpoint;
@@ -167,6 +168,7 @@ public final class DialerVerticle extends VerticleBase {
         bus.answer(Retention.FETCH_MESSAGES, fetch -> overLink(fetch.id(), link -> link.fetchRetained(fetch.topics())));
         bus.answer(Inspection.FETCH_VIEW, fetch -> overLink(fetch.id(), Link::fetchView));
         bus.answer(Inspection.FETCH_CONFIG, fetch -> overLink(fetch.id(), Link::fetchConfig));
+        bus.answer(Surveys.ASK, ask -> SurveyCall.over(channels.link(ask.neighbour()), ask.question()));
         bus.answer(Inspection.QUEUES, () -> Future.succeededFuture(new Inspection.Queues(channels.queues())));
         bus.answer(
                 Lifecycle.FLUSH_LINKS,

@@ -17,6 +17,7 @@ import io.nexusd.proto.mesh.NodeStateRequest;
 import io.nexusd.proto.mesh.RetainedDigestRequest;
 import io.nexusd.proto.mesh.RetainedMessagesRequest;
 import io.nexusd.proto.mesh.SharedConfigRequest;
+import io.nexusd.proto.survey.SurveyWire;
 import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
 import io.nexusd.security.Caller;
@@ -190,6 +191,7 @@ public final class MeshApiVerticle extends VerticleBase {
                 queries.unary("GetNodeState", PEER, NodeStateRequest.parser(), v1Calls::getNodeState),
                 queries.unary("RetainedDigest", PEER, RetainedDigestRequest.parser(), queryCalls::digest),
                 queries.unary("RetainedMessages", PEER, RetainedMessagesRequest.parser(), queryCalls::messages),
+                queries.unary("Survey", PEER, SurveyWire.Question.parser(), queryCalls::survey),
                 queries.unary("MeshView", PEER, MeshViewRequest.parser(), queryCalls::meshView),
                 queries.unary("SharedConfig", PEER, SharedConfigRequest.parser(), queryCalls::sharedConfig));
     }

@@ -4,8 +4,10 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Configuration;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Retention;
+import io.nexusd.bus.Surveys;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MeshProtoMapper;
+import io.nexusd.codec.SurveyCodec;
 import io.nexusd.proto.mesh.MeshViewRequest;
 import io.nexusd.proto.mesh.MeshViewResponse;
 import io.nexusd.proto.mesh.RetainedDigestRequest;
@@ -14,6 +16,7 @@ import io.nexusd.proto.mesh.RetainedMessagesRequest;
 import io.nexusd.proto.mesh.RetainedMessagesResponse;
 import io.nexusd.proto.mesh.SharedConfigRequest;
 import io.nexusd.proto.mesh.SharedConfigResponse;
+import io.nexusd.proto.survey.SurveyWire;
 import io.nexusd.security.Caller;
 import io.vertx.core.Future;
 import io.vertx.grpc.common.GrpcStatus;
@@ -79,6 +82,17 @@ final class MeshQueryCalls {
             peers.peers().forEach(peer -> response.addMembers(MeshProtoMapper.toProto(peer, nowMs)));
             return response.build();
         });
+    }
+
+    /** Returns the answers of this node and of those to which it passes the question. */
+    Future<SurveyWire.Answer> survey(Caller caller, SurveyWire.Question request) {
+        Surveys.Question question;
+        try {
+            question = SurveyCodec.fromWire(request);
+        } catch (IllegalArgumentException e) {
+            throw new GrpcStatusException(GrpcStatus.INVALID_ARGUMENT, e.getMessage());
+        }
+        return bus.request(Surveys.ASKED, question).map(SurveyCodec::toWire);
     }
 
     /** Returns the configuration of this node, where it should be the same on all nodes. */

@@ -84,6 +84,28 @@ class TopologyTest {
     }
 
     @Test
+    void shouldExpectLinksOnlyBetweenTheNeighboursOfASparseMesh() {
+        Topology topology = topology(
+                view(1).addPeers(peer(2))
+                        .addPeers(peer(3).setLinked(false).setOnDemand(true))
+                        .addPeers(peer(4)),
+                view(2).setPartial(true).setMembers(3).addPeers(peer(1)).addPeers(peer(3).setLinked(false)),
+                view(3).setPartial(true).setMembers(2).addPeers(peer(2)),
+                view(4).setPartial(true));
+        assertThat(topology.problems())
+                .containsExactly("node-2 has no link to node-3", "node-3 knows 2 other nodes, node-1 knows 3");
+        assertThat(topology.links()).isEqualTo(4);
+        assertThat(topology.linksOfAWholeMesh()).isEqualTo(5);
+        assertThat(topology.drawing(0, false))
+                .startsWith(
+                        "node-1  ● node-2  ● node-4",
+                        "node-2  ● node-1  ○ node-3",
+                        "node-3  ● node-2",
+                        "node-4  (an older node, the neighbour of all)");
+        assertThat(topology.objects()).hasSize(6);
+    }
+
+    @Test
     void shouldDrawLargeMeshesAsAMatrixThatFits() {
         View.Builder[] views = new View.Builder[30];
         for (int i = 0; i < views.length; i++) {

@@ -87,6 +87,7 @@ public final class ConsoleFrontend {
                         .answer("GET", "/caller", NONE, CallerQuery::answer)
                         .answer("GET", "/node", INSPECT, node::node)
                         .answer("GET", "/mesh", INSPECT, mesh::mesh)
+                        .answer("GET", "/health", INSPECT, mesh::health)
                         .answer("GET", "/topics", INSPECT, node::topics)
                         .answer("GET", "/retained", INSPECT, node::retained)
                         .answer("DELETE", "/retained", INSPECT, publisher::clearRetained)

@@ -59,7 +59,7 @@ record LiveSample(
                                 .put("reconnects", membership.reconnects()))
                 .put("config_differs", membership.configDiffers());
         if (parts.contains(Part.PEERS)) {
-            Shapes.putList(json, "peers", peers.table().peers(), this::peer);
+            Shapes.putNodes(json, "peers", peers.table().peers(), Shapes.MAX_NODES, this::peer);
         }
         if (parts.contains(Part.TOPICS)) {
             Traffic shown = visible.of(traffic);

@@ -1,6 +1,7 @@
 package io.nexusd.frontend.admin.console;
 
 import static io.nexusd.frontend.admin.console.Shapes.putList;
+import static io.nexusd.frontend.admin.console.Shapes.putNodes;
 
 import io.nexusd.bus.Jobs.GroupTotals;
 import io.nexusd.frontend.admin.inspect.ConfigDifference;
@@ -8,6 +9,7 @@ import io.nexusd.frontend.admin.inspect.Inspector;
 import io.nexusd.frontend.admin.inspect.MemberConfig;
 import io.nexusd.frontend.admin.inspect.MeshReport;
 import io.nexusd.frontend.admin.inspect.MeshView;
+import io.nexusd.frontend.admin.json.JsonRenderer;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.note.JobNote.Figures;
@@ -28,7 +30,10 @@ final class MeshQueries {
     private final CachedAnswer<JsonObject> differences;
     private final CachedAnswer<GroupTotals> groups;
 
+    private final Inspector inspector;
+
     MeshQueries(Inspector inspector) {
+        this.inspector = inspector;
         groups = new CachedAnswer<>(inspector::groups);
         mesh = new CachedAnswer<>(
                 () -> inspector.mesh().map(views -> new Mesh(MeshReport.of(views), System.currentTimeMillis())));
@@ -39,6 +44,11 @@ final class MeshQueries {
     Future<JsonObject> mesh(ApiRequest request) {
         boolean withViews = request.flag("views", true);
         return mesh.get().map(found -> mesh(found.report(), found.atMs(), withViews));
+    }
+
+    Future<JsonObject> health(ApiRequest request) {
+        int limit = request.number("limit", 0, Shapes.MAX_NODES, Shapes.MAX_NODES);
+        return inspector.seenBy(request.visible()).health().map(health -> HealthShape.of(health, limit));
     }
 
     Future<JsonObject> differences(ApiRequest request) {
@@ -80,8 +90,9 @@ final class MeshQueries {
         JsonObject json = new JsonObject()
                 .put("at_ms", atMs)
                 .put("self", report.views().get(0).node().id().value())
-                .put("whole", report.problems().isEmpty());
-        putList(json, "nodes", report.nodes(), node -> {
+                .put("whole", report.problems().isEmpty())
+                .put("sparse", report.isSparse());
+        putNodes(json, "nodes", report.nodes(), Shapes.MAX_NODES, node -> {
             String failure = failures.getOrDefault(node.id(), "");
             return Shapes.putText(Shapes.identity(node), "problem", failure);
         });
@@ -89,14 +100,15 @@ final class MeshQueries {
             List<MeshView> answered = report.views().stream()
                     .filter(view -> view.problem().isEmpty())
                     .toList();
-            putList(json, "views", answered, view -> view(view, atMs));
+            putNodes(json, "views", answered, Shapes.MAX_NODES, view -> view(view, atMs));
         }
         return putList(json, "problems", report.problems(), MeshQueries::problem);
     }
 
     private static JsonObject view(MeshView view, long atMs) {
         JsonObject json = new JsonObject().put("id", view.node().id().value());
-        return putList(json, "peers", view.peers(), peer -> Shapes.link(peer, atMs));
+        JsonRenderer.putExtent(json, view);
+        return putNodes(json, "peers", view.peers(), Shapes.MAX_NODES, peer -> Shapes.link(peer, atMs));
     }
 
     private static JsonObject problem(MeshReport.Problem problem) {
@@ -109,10 +121,11 @@ final class MeshQueries {
 
     static JsonObject differences(List<MemberConfig> members, long nowMs) {
         JsonObject json = new JsonObject().put("at_ms", nowMs);
-        putList(
+        putNodes(
                 json,
                 "nodes",
                 members.stream().filter(one -> one.problem().isEmpty()).toList(),
+                Shapes.MAX_NODES,
                 MemberConfig::node);
         putList(
                 json,

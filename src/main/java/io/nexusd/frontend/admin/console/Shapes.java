@@ -25,7 +25,16 @@ final class Shapes {
             .reversed()
             .thenComparing(SubscriptionStatus::id);
 
+    /** The limit of a list that has an entry for each node. */
+    static final int MAX_NODES = 10_000;
+
     private Shapes() {}
+
+    /** Adds a list that has an entry for each node, and the number of entries beyond the limit. */
+    static <T> JsonObject putNodes(
+            JsonObject json, String name, Collection<T> entries, int limit, Function<T, Object> renderer) {
+        return new JsonRenderer(JsonRenderer.UNLIMITED).putList(json, name, entries, limit, renderer);
+    }
 
     /** Adds a list, and the number of entries beyond the limit. */
     static <T> JsonObject putList(JsonObject json, String name, Collection<T> entries, Function<T, Object> renderer) {
@@ -49,8 +58,8 @@ final class Shapes {
         JsonObject json = new JsonObject()
                 .put("id", member.peer().id().value())
                 .put("state", StateNames.of(member.state()))
-                .put("linked", member.linked())
                 .put("silent_ms", Math.max(0, nowMs - member.lastHeardMs()));
+        JsonRenderer.putLinked(json, member);
         member.encrypted().ifPresent(encrypted -> json.put("tls", encrypted));
         member.roundTripUs().ifPresent(us -> json.put("round_trip_us", us));
         member.clockAheadMs().ifPresent(ms -> json.put("clock_ahead_ms", ms));

@@ -18,6 +18,8 @@ import io.nexusd.bus.Lifecycle.ReadinessChanged;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Membership.PeerView;
 import io.nexusd.bus.Membership.Peers;
+import io.nexusd.bus.Surveys;
+import io.nexusd.bus.Surveys.Subject;
 import io.nexusd.frontend.admin.inspect.InspectionException.Reason;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Topic;
@@ -28,6 +30,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -39,8 +42,8 @@ import java.util.stream.Stream;
  * not reply, as during start and stop. Usable on any event loop.
  */
 public final class Inspector {
-    /** The members whose membership tables are fetched for a view of the mesh. */
-    private static final int MAX_FETCHED_VIEWS = 256;
+    /** The most members that are asked one by one. */
+    private static final int MAX_ASKED = 256;
 
     private static final int DEFAULT_RETAINED = 1000;
     private static final int MAX_RETAINED = 100_000;
@@ -108,8 +111,21 @@ public final class Inspector {
 
     /** The acknowledged groups, each summed over the mesh. */
     public Future<GroupTotals> groups() {
-        return bus.request(Jobs.CENSUS, new Jobs.CountGroups("", "", Action.NONE))
+        return bus.request(Membership.PEERS)
+                .compose(own -> needsSurvey(own)
+                        ? bus.request(Surveys.TAKE, Subject.GROUPS).map(SurveyResults::groups)
+                        : bus.request(Jobs.CENSUS, new Jobs.CountGroups("", "", Action.NONE)))
                 .map(visible::ofGroups);
+    }
+
+    /** Whether to ask each member would open links, or take too much. */
+    private static boolean needsSurvey(Peers own) {
+        return own.peers().size() > MAX_ASKED || !own.peers().stream().allMatch(PeerView::neighbour);
+    }
+
+    /** The verdicts on all nodes. */
+    public Future<MeshHealth> health() {
+        return bus.request(Surveys.TAKE, Subject.SUMMARY).map(survey -> MeshHealth.of(survey, visible));
     }
 
     public ReadinessChanged readiness() {
@@ -149,13 +165,14 @@ public final class Inspector {
                 .map(all -> new PeerTable(peers.result(), queues.result().messagesByMember()));
     }
 
-    /** The membership tables of this node, which is the first, and of the other members, which are fetched over the links. */
+    /** The membership tables of this node, which is the first, and of the other members. In a sparse mesh these are partial. */
     public Future<List<MeshView>> mesh() {
         return members().compose(own -> {
-            List<Future<MeshView>> others = own.peers().stream()
-                    .limit(MAX_FETCHED_VIEWS)
-                    .map(this::fetchView)
-                    .toList();
+            if (needsSurvey(own)) {
+                return bus.request(Surveys.TAKE, Subject.SUMMARY).map(survey -> SurveyResults.views(survey, visible));
+            }
+            List<Future<MeshView>> others =
+                    own.peers().stream().map(this::fetchView).toList();
             return Future.all(others)
                     .map(all -> Stream.concat(
                                     Stream.of(MeshView.of(own)), others.stream().map(Future::result))
@@ -175,19 +192,30 @@ public final class Inspector {
 
     /** The configurations of this node, which is the first, and of the other members, which are fetched over the links. */
     public Future<List<MemberConfig>> configurations() {
-        Future<Peers> peers = members();
-        Future<Configuration.Shared> own = bus.request(Configuration.SHARED);
-        return Future.all(peers, own).compose(all -> {
-            List<Future<MemberConfig>> configs = new ArrayList<>();
-            configs.add(Future.succeededFuture(new MemberConfig(
-                    peers.result().self().name(), "", own.result().values())));
-            peers.result().peers().stream()
-                    .limit(MAX_FETCHED_VIEWS)
-                    .map(this::fetchConfiguration)
-                    .forEach(configs::add);
-            return Future.all(configs)
-                    .map(fetched -> configs.stream().map(Future::result).toList());
-        });
+        return bus.request(Membership.PEERS)
+                .compose(own -> needsSurvey(own)
+                        ? bus.request(Surveys.TAKE, Subject.CONFIG)
+                                .compose(survey ->
+                                        configurations(survey.members(), SurveyResults.configurations(survey)))
+                        : configurations(own, Map.of()));
+    }
+
+    /** Asks the members whose configuration is not known yet. After a survey these are older nodes, to which there are links. */
+    private Future<List<MemberConfig>> configurations(Peers peers, Map<NodeId, MemberConfig> known) {
+        List<Future<MemberConfig>> configs = new ArrayList<>();
+        configs.add(bus.request(Configuration.SHARED)
+                .map(own -> new MemberConfig(peers.self().name(), "", own.values())));
+        int asked = 0;
+        for (PeerView member : peers.peers()) {
+            MemberConfig config = known.get(member.peer().id());
+            if (config == null && ++asked > MAX_ASKED) {
+                config = new MemberConfig(
+                        member.peer().name(), "only " + MAX_ASKED + " older nodes are asked", List.of());
+            }
+            configs.add(config == null ? fetchConfiguration(member) : Future.succeededFuture(config));
+        }
+        return Future.all(configs)
+                .map(fetched -> configs.stream().map(Future::result).toList());
     }
 
     private Future<MemberConfig> fetchConfiguration(PeerView member) {

@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The membership tables of all nodes, and where they differ from a whole mesh, in which every node knows every other and has a link to it.
+ * The membership tables of all nodes, and where they differ from a whole mesh, in which every node knows every other and has a link to
+ * each of its neighbours.
  *
  * @param nodes every node that any node knows, by name
  * @param views the tables, that of the reporting node first
@@ -28,7 +29,9 @@ public record MeshReport(List<NodeIdentity> nodes, List<MeshView> views, List<Pr
         NO_RESPONSE("did not respond: "),
         UNKNOWN("does not know "),
         SUSPECTED("no longer hears "),
-        NO_LINK("has no link to ");
+        NO_LINK("has no link to "),
+        /** A partial table has another number of members than that of the reporting node. */
+        MEMBERS_DIFFER("knows ");
 
         private final String text;
 
@@ -40,7 +43,7 @@ public record MeshReport(List<NodeIdentity> nodes, List<MeshView> views, List<Pr
     /**
      * A difference from a whole mesh.
      *
-     * @param to the node that {@code from} sees so; empty for {@link Kind#NO_RESPONSE}
+     * @param to the node that {@code from} sees so; empty for {@link Kind#NO_RESPONSE} and {@link Kind#MEMBERS_DIFFER}
      * @param text a sentence for operators
      */
     public record Problem(Kind kind, NodeId from, Optional<NodeId> to, String text) {}
@@ -49,6 +52,12 @@ public record MeshReport(List<NodeIdentity> nodes, List<MeshView> views, List<Pr
         nodes = List.copyOf(nodes);
         views = List.copyOf(views);
         problems = List.copyOf(problems);
+    }
+
+    /** Whether the reporting node has lasting links to some members only, or the other tables are partial. */
+    public boolean isSparse() {
+        return views.stream().anyMatch(MeshView::isPartial)
+                || !views.get(0).peers().stream().allMatch(PeerView::neighbour);
     }
 
     /** Compares tables, of which the first is that of the reporting node. */
@@ -69,11 +78,11 @@ public record MeshReport(List<NodeIdentity> nodes, List<MeshView> views, List<Pr
                         .thenComparing(node -> node.id().value()))
                 .toList();
         List<Problem> problems = new ArrayList<>();
-        views.forEach(view -> addProblems(view, nodes, problems));
+        views.forEach(view -> addProblems(view, tables.get(0), nodes, problems));
         return new MeshReport(nodes, views, problems);
     }
 
-    private static void addProblems(MeshView view, List<NodeIdentity> nodes, List<Problem> problems) {
+    private static void addProblems(MeshView view, MeshView own, List<NodeIdentity> nodes, List<Problem> problems) {
         NodeId from = view.node().id();
         String name = label(view.node());
         if (!view.problem().isEmpty()) {
@@ -83,7 +92,15 @@ public record MeshReport(List<NodeIdentity> nodes, List<MeshView> views, List<Pr
         }
         Map<NodeId, PeerView> peers = new HashMap<>();
         view.peers().forEach(peer -> peers.put(peer.peer().id(), peer));
-        for (NodeIdentity node : nodes) {
+        int members = view.members().orElse(own.peers().size());
+        if (view.isPartial() && members != own.peers().size()) {
+            String text = name + " " + Kind.MEMBERS_DIFFER.text + members + " other nodes, " + label(own.node())
+                    + " knows " + own.peers().size();
+            problems.add(new Problem(Kind.MEMBERS_DIFFER, from, Optional.empty(), text));
+        }
+        List<NodeIdentity> judged =
+                view.isPartial() ? view.peers().stream().map(PeerView::peer).toList() : nodes;
+        for (NodeIdentity node : judged) {
             if (!node.id().equals(from)) {
                 problem(peers.get(node.id()))
                         .ifPresent(kind -> problems.add(
@@ -99,7 +116,7 @@ public record MeshReport(List<NodeIdentity> nodes, List<MeshView> views, List<Pr
         if (peer.state() == State.SUSPECTED) {
             return Optional.of(Kind.SUSPECTED);
         }
-        return peer.linked() ? Optional.empty() : Optional.of(Kind.NO_LINK);
+        return peer.linked() || !peer.neighbour() ? Optional.empty() : Optional.of(Kind.NO_LINK);
     }
 
     private static String label(NodeIdentity node) {

@@ -58,6 +58,7 @@ public record ObjectDetails(String kind, Map<String, String> fields) {
                 .add("cluster", member.peer().clusterId())
                 .add("state", StateNames.of(member.state()))
                 .add("linked", member.linked())
+                .add("neighbour", member.neighbour())
                 .add("version", member.peer().version())
                 .add("protocol", member.peer().protocolVersion())
                 .add("started_ms", member.peer().startedAtMs())

@@ -5,6 +5,7 @@ import io.nexusd.bus.Inspection.Subscriptions;
 import io.nexusd.bus.Inspection.Traffic;
 import io.nexusd.bus.Jobs.GroupTotals;
 import io.nexusd.bus.Membership.PeerView;
+import io.nexusd.model.NodeSummary.SlowSubscriber;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.security.Access;
 import io.nexusd.security.Caller;
@@ -53,6 +54,15 @@ public final class VisibleTopics {
                         .map(one -> one.withFilters(of(one.filters())))
                         .filter(one -> !one.filters().isEmpty())
                         .toList());
+    }
+
+    /** The slow subscribers that have visible filters. */
+    List<SlowSubscriber> ofSlow(List<SlowSubscriber> all) {
+        return all.stream()
+                .map(one -> new SlowSubscriber(
+                        one.application(), of(one.filters()), one.queueDepth(), one.queueLimit(), one.dropped()))
+                .filter(one -> !one.filters().isEmpty())
+                .toList();
     }
 
     public Traffic of(Traffic all) {

@@ -2,8 +2,10 @@ package io.nexusd.frontend.admin.json;
 
 import io.nexusd.bus.Configuration.Effective;
 import io.nexusd.bus.Inspection.TopicTraffic;
+import io.nexusd.bus.Membership.PeerView;
 import io.nexusd.frontend.admin.inspect.DeliveryStatus;
 import io.nexusd.frontend.admin.inspect.Ledger;
+import io.nexusd.frontend.admin.inspect.MeshView;
 import io.nexusd.frontend.admin.inspect.StateNames;
 import io.nexusd.frontend.admin.inspect.TopicReceivers;
 import io.vertx.core.json.JsonArray;
@@ -41,7 +43,13 @@ public final class JsonRenderer {
     /** Adds a list. */
     public <T> JsonObject putList(
             JsonObject json, String name, Collection<T> entries, Function<? super T, Object> renderer) {
-        List<T> shown = take(entries, MAX_ENTRIES);
+        return putList(json, name, entries, MAX_ENTRIES, renderer);
+    }
+
+    /** Adds a list that has a limit of its own. */
+    public <T> JsonObject putList(
+            JsonObject json, String name, Collection<T> entries, int limit, Function<? super T, Object> renderer) {
+        List<T> shown = take(entries, limit);
         JsonArray list = new JsonArray();
         shown.forEach(entry -> list.add(renderer.apply(entry)));
         json.put(name, list);
@@ -85,9 +93,10 @@ public final class JsonRenderer {
         putList(json, "peers", receivers.peers(), one -> {
             JsonObject peer = new JsonObject().put("id", one.id().value());
             one.member()
-                    .ifPresent(member -> peer.put("name", member.peer().name())
-                            .put("endpoint", member.peer().mesh().toString())
-                            .put("linked", member.linked()));
+                    .ifPresent(member -> putLinked(
+                            peer.put("name", member.peer().name())
+                                    .put("endpoint", member.peer().mesh().toString()),
+                            member));
             return putFilters(peer, "filters", one.filters());
         });
         putList(json, "groups", receivers.groups(), one -> {
@@ -101,6 +110,20 @@ public final class JsonRenderer {
                     .put("next_is_local", one.isNextLocal());
         });
         return json.put("peers_if_retained", receivers.members());
+    }
+
+    /** Adds whether there is a link to a member, and whether one is open only while it is needed. */
+    public static JsonObject putLinked(JsonObject json, PeerView member) {
+        json.put("linked", member.linked());
+        return member.neighbour() ? json : json.put("on_demand", true);
+    }
+
+    /** Marks a table that has only the neighbours of its node, and adds the number of all its members. */
+    public static void putExtent(JsonObject json, MeshView view) {
+        if (view.isPartial()) {
+            json.put("partial", true);
+            view.members().ifPresent(members -> json.put("members", members));
+        }
     }
 
     /** Renders how well a node protects messages. */

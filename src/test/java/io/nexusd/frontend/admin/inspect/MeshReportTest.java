@@ -11,6 +11,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +22,31 @@ class MeshReportTest {
                 List.of(view(2, linked(1), linked(3)), view(1, linked(2), linked(3)), view(3, linked(1), linked(2))));
         assertThat(report.problems()).isEmpty();
         assertThat(report.nodes()).extracting(NodeIdentity::name).containsExactly("node1", "node2", "node3");
+    }
+
+    @Test
+    void shouldExpectLinksOnlyBetweenTheNeighboursOfASparseMesh() {
+        PeerView onDemand = new PeerView(
+                identity(3),
+                State.ALIVE,
+                0,
+                0,
+                List.of(),
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                OptionalLong.empty(),
+                OptionalLong.empty(),
+                false);
+        MeshReport report = MeshReport.of(List.of(
+                view(1, linked(2), onDemand, linked(4)),
+                MeshView.partial(identity(2), List.of(linked(1), member(3, State.ALIVE, false)), OptionalInt.of(3)),
+                MeshView.partial(identity(3), List.of(linked(2)), OptionalInt.of(2)),
+                MeshView.partial(identity(4), List.of(), OptionalInt.empty())));
+        assertThat(report.isSparse()).isTrue();
+        assertThat(report.problems())
+                .extracting(MeshReport.Problem::text)
+                .containsExactly("node2 has no link to node3", "node3 knows 2 other nodes, node1 knows 3");
     }
 
     @Test
