@@ -20,7 +20,19 @@ function figure(id: string, title: string, of: (figures: NodeFigures) => number,
   };
 }
 
-function columns({ self }: Health): Column<NodeHealth>[] {
+function Findings({ of }: { of: NodeHealth }) {
+  return (
+    <>
+      {of.findings.map((finding) => (
+        <span key={finding} class="below finding">
+          {finding}
+        </span>
+      ))}
+    </>
+  );
+}
+
+function columns({ self }: Health, withFindings: boolean): Column<NodeHealth>[] {
   return [
     {
       id: "name",
@@ -33,11 +45,7 @@ function columns({ self }: Health): Column<NodeHealth>[] {
             {row.name || row.endpoint}
           </span>{" "}
           {row.id === self && <span class="kind">this node</span>}
-          {row.findings.map((finding) => (
-            <span key={finding} class="below finding">
-              {finding}
-            </span>
-          ))}
+          {withFindings && <Findings of={row} />}
         </>
       ),
     },
@@ -77,7 +85,7 @@ function Sums({ health }: { health: Health }) {
 
 /** The evidence of the first screen. */
 export function WorstNodes({ health }: { health: Health }) {
-  const shown = columns(health);
+  const shown = columns(health, false);
   const classes = (column: Column<NodeHealth>) => `${column.number ? "number" : ""} ${column.minor ? "minor" : ""}`;
   return (
     <>
@@ -93,17 +101,24 @@ export function WorstNodes({ health }: { health: Health }) {
             ))}
           </tr>
         </thead>
-        <tbody>
-          {health.nodes.map((row) => (
-            <tr key={row.id}>
+        {health.nodes.map((row) => (
+          <tbody key={row.id}>
+            <tr>
               {shown.map((column) => (
                 <td key={column.id} class={classes(column)}>
                   {column.cell(row)}
                 </td>
               ))}
             </tr>
-          ))}
-        </tbody>
+            {row.findings.length > 0 && (
+              <tr>
+                <td colSpan={shown.length}>
+                  <Findings of={row} />
+                </td>
+              </tr>
+            )}
+          </tbody>
+        ))}
       </table>
       {health.total_nodes > health.nodes.length && (
         <p class="hint">
@@ -133,17 +148,19 @@ export function Nodes() {
               The worst come first. Lost: dropped messages and gaps of the last 5 minutes. Backlog: messages and jobs that wait on the node. Slow:
               subscribers whose queue is half full or long. CPU: of one processor.
             </p>
-            <Table
-              caption="Nodes"
-              columns={[
-                ...columns(health),
-                { id: "up", title: "Up", number: true, minor: true, value: (row) => -row.started_at_ms, cell: (row) => (row.started_at_ms > 0 ? duration(health.at_ms - row.started_at_ms) : NONE) },
-              ]}
-              rows={health.nodes}
-              keyOf={(row) => row.id}
-              textOf={(row) => `${row.name} ${row.endpoint} ${row.version} ${row.findings.join(" ")}`}
-              empty="No node is known."
-            />
+            <div class="all-nodes">
+              <Table
+                caption="Nodes"
+                columns={[
+                  ...columns(health, true),
+                  { id: "up", title: "Up", number: true, minor: true, value: (row) => -row.started_at_ms, cell: (row) => (row.started_at_ms > 0 ? duration(health.at_ms - row.started_at_ms) : NONE) },
+                ]}
+                rows={health.nodes}
+                keyOf={(row) => row.id}
+                textOf={(row) => `${row.name} ${row.endpoint} ${row.version} ${row.findings.join(" ")}`}
+                empty="No node is known."
+              />
+            </div>
           </>
         )}
       </Loaded>

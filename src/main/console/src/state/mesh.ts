@@ -110,7 +110,9 @@ export function summary(mesh: Mesh): string[] {
       lines.push(`${names(all.map((problem) => nameOf.get(problem.from)!), 6)} ${text}`);
     }
   }
-  for (const problem of mesh.problems.filter(({ kind }) => !common.has(kind))) {
+  // That its neighbours miss a silent node of a sparse mesh is the same problem.
+  const silent = new Set(mesh.sparse ? mesh.problems.filter(({ kind }) => kind === "no_response").map(({ from }) => from) : []);
+  for (const problem of mesh.problems.filter(({ kind, to }) => !common.has(kind) && !silent.has(to ?? ""))) {
     const to = problem.to === undefined ? undefined : nameOf.get(problem.to);
     // Between the parts of a split mesh nothing else is to be expected.
     if (largest !== undefined && problem.to !== undefined && cut.has(problem.from) !== cut.has(problem.to)) {

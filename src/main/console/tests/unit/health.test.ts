@@ -37,7 +37,8 @@ test("a link that opens and closes on demand is no change", () => {
 test("many silent nodes of a sparse mesh are one sentence, and no split without the views", () => {
   const silent = [..."bcdefghi"];
   const problems: Mesh["problems"] = silent.map((from) => ({ kind: "no_response", from, text: `${from} did not respond` }));
+  problems.push({ kind: "no_link", from: "a", to: "b", text: "a has no link to b" });
   const mesh: Mesh = { ...meshOf(["a", ...silent]), whole: false, sparse: true, views: undefined, problems };
   expect(summary(mesh)).toEqual(["b, c, d, e, f and 3 more did not respond"]);
-  expect(meshAnswer(mesh).text).toBe("Not whole: 8 problems");
+  expect(meshAnswer(mesh).text).toBe("Not whole: 9 problems");
 });

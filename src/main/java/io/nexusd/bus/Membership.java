@@ -20,7 +20,7 @@ public final class Membership {
     /** A node has become a member: it has proven its identity over a link. In order with PEER_DOWN and PEER_INTEREST. */
     @Flow(
             from = MESH_GOSSIP,
-            to = {CORE_ROUTING, MESH_DIALER})
+            to = {CORE_ROUTING, FRONTEND_ADMIN, MESH_DIALER})
     public static final Address<PeerUp> PEER_UP = new Address<>("membership.peer-up");
 
     /**
@@ -29,7 +29,7 @@ public final class Membership {
      */
     @Flow(
             from = MESH_GOSSIP,
-            to = {CORE_ROUTING, MESH_DIALER, MESH_LINK})
+            to = {CORE_ROUTING, FRONTEND_ADMIN, MESH_DIALER, MESH_LINK})
     public static final Address<PeerDown> PEER_DOWN = new Address<>("membership.peer-down");
 
     /**

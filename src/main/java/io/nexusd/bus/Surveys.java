@@ -6,6 +6,7 @@ import static io.nexusd.bus.Component.MESH_LINK;
 
 import io.nexusd.bus.Membership.Peers;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.NodeSummary;
 import io.nexusd.model.note.JobNote.Figures;
 import java.util.List;
@@ -82,5 +83,12 @@ public final class Surveys {
      * @param members the membership table of this node at its start
      * @param answer its failures are the members without a report, except older ones that are alive
      */
-    public record Result(long atMs, Peers members, Answer answer) {}
+    public record Result(long atMs, Peers members, Answer answer, List<Lost> lost) {
+        public Result {
+            lost = List.copyOf(lost);
+        }
+    }
+
+    /** A former member that was removed as dead in the last minutes. */
+    public record Lost(NodeIdentity node, long agoMs) {}
 }

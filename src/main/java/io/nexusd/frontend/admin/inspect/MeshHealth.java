@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * The verdicts on all nodes, the worst first.
@@ -20,27 +21,28 @@ public record MeshHealth(long atMs, NodeId self, List<NodeHealth> nodes) {
         nodes = List.copyOf(nodes);
     }
 
-    /** Judges the members, and the nodes that have answered although this one does not know them yet. */
+    /** Judges the members, those that have failed lately, and the nodes that have answered although this one does not know them yet. */
     public static MeshHealth of(Result survey, VisibleTopics visible) {
         Map<NodeId, NodeSummary> summaries = SurveyResults.summaries(survey);
         Map<NodeId, Long> inbound = new HashMap<>();
         summaries.values().stream()
                 .flatMap(summary -> summary.contacts().stream())
                 .forEach(contact -> inbound.merge(contact.node(), (long) contact.queued(), Long::sum));
-        List<NodeHealth> nodes = SurveyResults.identities(survey).values().stream()
-                .map(node -> {
-                    NodeSummary summary = summaries.get(node.id());
-                    String failure = survey.answer().failures().get(node.id());
-                    long waiting = inbound.getOrDefault(node.id(), 0L);
-                    if (summary != null) {
-                        return NodeHealth.answered(summary, waiting, visible);
-                    }
-                    return failure == null
-                            ? NodeHealth.older(node, waiting)
-                            : NodeHealth.silent(node, failure, waiting);
-                })
-                .sorted(NodeHealth.WORST_FIRST)
-                .toList();
+        Map<NodeId, NodeIdentity> known = SurveyResults.identities(survey);
+        Stream<NodeHealth> lost = survey.lost().stream()
+                .filter(one -> !known.containsKey(one.node().id()))
+                .map(one -> NodeHealth.lost(one.node(), one.agoMs()));
+        Stream<NodeHealth> present = known.values().stream().map(node -> {
+            NodeSummary summary = summaries.get(node.id());
+            String failure = survey.answer().failures().get(node.id());
+            long waiting = inbound.getOrDefault(node.id(), 0L);
+            if (summary != null) {
+                return NodeHealth.answered(summary, waiting, visible);
+            }
+            return failure == null ? NodeHealth.older(node, waiting) : NodeHealth.silent(node, failure, waiting);
+        });
+        List<NodeHealth> nodes =
+                Stream.concat(present, lost).sorted(NodeHealth.WORST_FIRST).toList();
         return new MeshHealth(survey.atMs(), survey.members().self().id(), nodes);
     }
 

@@ -30,6 +30,7 @@ public record NodeHealth(
     /** After this time without a further one, losses are no longer an acute problem. */
     private static final long ACUTE_MS = 10_000;
 
+    private static final long REPLACED_MS = 60_000;
     private static final double FULL_QUEUE = 0.95;
     private static final int HIGH_PERCENT = 90;
 
@@ -78,6 +79,14 @@ public record NodeHealth(
                 Optional.empty(),
                 inbound,
                 List.of(new Finding(Level.BAD, "did not answer: " + reason)));
+    }
+
+    /** A node that has failed stays a problem for a minute, which is the usual time until another one does its work. */
+    static NodeHealth lost(NodeIdentity node, long agoMs) {
+        Finding finding = new Finding(
+                agoMs < REPLACED_MS ? Level.BAD : Level.WATCH,
+                "did not answer: it was removed as dead " + agoMs / 1000 + " s ago");
+        return of(node, State.SILENT, Optional.empty(), 0, List.of(finding));
     }
 
     static NodeHealth older(NodeIdentity node, long inbound) {

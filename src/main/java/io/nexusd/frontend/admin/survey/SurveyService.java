@@ -12,6 +12,7 @@ import io.nexusd.bus.Surveys.Report;
 import io.nexusd.bus.Surveys.Result;
 import io.nexusd.bus.Surveys.Subject;
 import io.nexusd.frontend.admin.inspect.OwnSummary;
+import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.note.JobNote.Figures;
 import io.vertx.core.Future;
@@ -30,6 +31,7 @@ public final class SurveyService {
     private final Vertx vertx;
     private final Bus bus;
     private final OwnSummary summary;
+    private final LostMembers lost = new LostMembers();
     private final Surveyor surveyor = new Surveyor(new OverTheBus());
     private final Map<Subject, Future<Result>> shared = new EnumMap<>(Subject.class);
 
@@ -41,6 +43,8 @@ public final class SurveyService {
 
     /** Answers the queries on the calling event loop. */
     public void listen() {
+        bus.on(Membership.PEER_UP, up -> lost.onUp(up.peer()));
+        bus.on(Membership.PEER_DOWN, down -> lost.onDown(down, MonotonicClock.nowMs()));
         bus.answer(Surveys.TAKE, this::take);
         bus.answer(Surveys.ASKED, surveyor::onAsked);
     }
@@ -65,6 +69,11 @@ public final class SurveyService {
         @Override
         public Future<Peers> members() {
             return bus.request(Membership.PEERS);
+        }
+
+        @Override
+        public List<Surveys.Lost> lost() {
+            return lost.recent(MonotonicClock.nowMs());
         }
 
         @Override

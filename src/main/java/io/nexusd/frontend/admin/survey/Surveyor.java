@@ -4,6 +4,7 @@ import io.nexusd.bus.Membership.PeerView;
 import io.nexusd.bus.Membership.Peers;
 import io.nexusd.bus.Membership.State;
 import io.nexusd.bus.Surveys.Answer;
+import io.nexusd.bus.Surveys.Lost;
 import io.nexusd.bus.Surveys.Question;
 import io.nexusd.bus.Surveys.Report;
 import io.nexusd.bus.Surveys.Result;
@@ -45,6 +46,8 @@ final class Surveyor {
     interface Node {
         Future<Peers> members();
 
+        List<Lost> lost();
+
         /** The answer of this node alone. */
         Future<Answer> own(Subject subject, Peers members);
 
@@ -65,7 +68,8 @@ final class Surveyor {
         return node.members()
                 .compose(members -> attempt(subject, FIRST_ATTEMPT_MS, Set.of(), members)
                         .compose(first -> repeatIfCut(subject, first, members))
-                        .map(answer -> new Result(System.currentTimeMillis(), members, explained(answer, members))));
+                        .map(answer -> new Result(
+                                System.currentTimeMillis(), members, explained(answer, members), node.lost())));
     }
 
     private Future<Answer> attempt(Subject subject, int withinMs, Set<NodeId> excluded, Peers members) {

@@ -6,6 +6,7 @@ import io.nexusd.bus.Membership.PeerView;
 import io.nexusd.bus.Membership.Peers;
 import io.nexusd.bus.Membership.State;
 import io.nexusd.bus.Surveys.Answer;
+import io.nexusd.bus.Surveys.Lost;
 import io.nexusd.bus.Surveys.Question;
 import io.nexusd.bus.Surveys.Report;
 import io.nexusd.bus.Surveys.Result;
@@ -119,6 +120,11 @@ final class SurveyedMesh {
                     : neighbours.get(index).stream().mapToInt(Integer::intValue);
             return Future.succeededFuture(
                     new Peers(nodes.get(index), known.mapToObj(this::view).toList()));
+        }
+
+        @Override
+        public List<Lost> lost() {
+            return List.of();
         }
 
         private PeerView view(int other) {

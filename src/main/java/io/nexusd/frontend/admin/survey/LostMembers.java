@@ -1,0 +1,54 @@
+package io.nexusd.frontend.admin.survey;
+
+import io.nexusd.bus.Membership.PeerDown;
+import io.nexusd.bus.Surveys.Lost;
+import io.nexusd.model.BoundedMap;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.RemovalReason;
+import io.nexusd.telemetry.RecentCount;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The members that were removed as dead in the last minutes and have not returned. The membership forgets a failed node within seconds,
+ * after which the mesh would look well. Times are monotonic milliseconds. Not thread-safe.
+ */
+final class LostMembers {
+    private static final int MAX_LOST = 4096;
+
+    private record Removal(NodeIdentity node, long atMs) {}
+
+    private final Map<NodeId, NodeIdentity> members = new HashMap<>();
+    private final Map<NodeId, Removal> lost = new BoundedMap<>(MAX_LOST);
+
+    /** A restarted node has another id and the same name. */
+    void onUp(NodeIdentity member) {
+        members.put(member.id(), member);
+        lost.values()
+                .removeIf(one -> one.node().id().equals(member.id())
+                        || (!member.name().isEmpty() && one.node().name().equals(member.name())));
+    }
+
+    void onDown(PeerDown down, long nowMs) {
+        NodeIdentity member = members.remove(down.id());
+        if (member != null
+                && down.reason() == RemovalReason.DEAD
+                && down.successor().isEmpty()) {
+            forgetOld(nowMs);
+            lost.put(down.id(), new Removal(member, nowMs));
+        }
+    }
+
+    List<Lost> recent(long nowMs) {
+        forgetOld(nowMs);
+        return lost.values().stream()
+                .map(one -> new Lost(one.node(), nowMs - one.atMs()))
+                .toList();
+    }
+
+    private void forgetOld(long nowMs) {
+        lost.values().removeIf(one -> nowMs - one.atMs() >= RecentCount.WINDOW_MS);
+    }
+}

@@ -1,0 +1,59 @@
+package io.nexusd.frontend.admin.survey;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.bus.Membership.PeerDown;
+import io.nexusd.bus.Membership.Peers;
+import io.nexusd.bus.Surveys.Answer;
+import io.nexusd.bus.Surveys.Result;
+import io.nexusd.frontend.admin.inspect.MeshHealth;
+import io.nexusd.frontend.admin.inspect.NodeHealth;
+import io.nexusd.frontend.admin.inspect.VisibleTopics;
+import io.nexusd.model.Endpoint;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.RemovalReason;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class LostMembersTest {
+    private final LostMembers lost = new LostMembers();
+
+    @Test
+    void shouldNameADeadMemberForFiveMinutesAndNoneThatHasLeft() {
+        remove(node("1", "crashed"), RemovalReason.DEAD);
+        remove(node("2", "stopped"), RemovalReason.LEFT);
+
+        assertThat(verdicts(40_000)).containsExactly("crashed BAD [did not answer: it was removed as dead 40 s ago]");
+        assertThat(verdicts(90_000)).containsExactly("crashed WATCH [did not answer: it was removed as dead 90 s ago]");
+        assertThat(verdicts(300_000)).isEmpty();
+    }
+
+    @Test
+    void shouldForgetAMemberThatReturnsOrIsRestarted() {
+        remove(node("1", "paused"), RemovalReason.DEAD);
+        remove(node("2", "restarted"), RemovalReason.DEAD);
+        lost.onUp(node("1", "paused"));
+        lost.onUp(node("3", "restarted"));
+
+        assertThat(verdicts(1000)).isEmpty();
+    }
+
+    private void remove(NodeIdentity node, RemovalReason reason) {
+        lost.onUp(node);
+        lost.onDown(new PeerDown(node.id(), reason, Optional.empty()), 0);
+    }
+
+    private List<String> verdicts(long nowMs) {
+        Result result = new Result(0, new Peers(node("0", "self"), List.of()), Answer.EMPTY, lost.recent(nowMs));
+        return MeshHealth.of(result, VisibleTopics.ALL).nodes().stream()
+                .filter(one -> one.state() == NodeHealth.State.SILENT)
+                .map(one -> one.node().name() + " " + one.level() + " " + one.findings())
+                .toList();
+    }
+
+    private static NodeIdentity node(String id, String name) {
+        return new NodeIdentity(new NodeId(id), "default", name, new Endpoint("10.0.0.1", 5671), 5672, 2, "1", 0);
+    }
+}
