@@ -88,7 +88,9 @@ final class LocalSubscriptions {
 
     private Future<Subscribed> onRefilter(Interests.Refilter change) {
         List<String> before = routes.removeSubscription(change.handle());
-        routes.addSubscription(change.handle(), change.filters());
+        if (!change.filters().isEmpty()) {
+            routes.addSubscription(change.handle(), change.filters());
+        }
         changeInterest(change.filters(), before);
         return Future.succeededFuture(new Subscribed(retained.matching(change.retainedOf()), start.get()));
     }

@@ -55,10 +55,9 @@ public final class HeldSubscription {
      */
     public Future<Long> setFilters(List<String> filters, List<String> retainedOf, int maxRetained) {
         session.setFilters(filters);
-        return bus.request(
-                        Interests.REFILTER,
-                        new Interests.Refilter(
-                                session.handle(), session.options().filters(), retainedOf))
+        // After a revocation or the start of a drain, nothing would remove a new route.
+        List<String> routed = registry.isRouted(session) ? session.options().filters() : List.of();
+        return bus.request(Interests.REFILTER, new Interests.Refilter(session.handle(), routed, retainedOf))
                 .map(changed -> {
                     if (registry.has(session)) {
                         changed.retained().forEach(message -> addRetained(message, maxRetained));

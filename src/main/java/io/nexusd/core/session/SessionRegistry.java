@@ -137,6 +137,10 @@ final class SessionRegistry {
         return Math.max(MIN_RUNS, Math.min(MAX_RUNS, RUNS_OF_ALL / Math.max(1, byId.size())));
     }
 
+    boolean isRouted(Session session) {
+        return byHandle.containsKey(session.handle());
+    }
+
     /** Removes a session from routing; it is still known by its id. */
     void unroute(Session session) {
         if (byHandle.remove(session.handle()) != null) {

@@ -24,6 +24,8 @@ final class MemoryFrontendVerticle extends VerticleBase {
     private final Settings settings;
     private final Meters meters;
     private Sessions sessions;
+    /** To be changed within {@link #call}. */
+    Access access = Access.OPEN;
 
     MemoryFrontendVerticle(Bus bus, Settings settings, Meters meters) {
         this.bus = bus;
@@ -33,7 +35,7 @@ final class MemoryFrontendVerticle extends VerticleBase {
 
     @Override
     public Future<?> start() {
-        Sessions.Rules rules = new Sessions.Rules(() -> settings, () -> Access.OPEN, new Audit(meters.security()));
+        Sessions.Rules rules = new Sessions.Rules(() -> settings, () -> access, new Audit(meters.security()));
         sessions =
                 new Sessions(vertx, bus, OWNER, new NodeId("n"), meters, rules, new SecureRandom(), FlushListener.NONE);
         sessions.start();

@@ -1,0 +1,89 @@
+package io.nexusd.frontend.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Interests;
+import io.nexusd.core.routing.RouterVerticle;
+import io.nexusd.core.session.EndReason;
+import io.nexusd.core.session.HeldSubscription;
+import io.nexusd.core.session.MemorySink;
+import io.nexusd.core.session.SubscribeOptions;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.Settings;
+import io.nexusd.security.Access;
+import io.nexusd.security.AccessRules;
+import io.nexusd.security.Caller;
+import io.nexusd.telemetry.Meters;
+import io.nexusd.testkit.TestSettings;
+import io.vertx.core.Vertx;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Filters that a client adds, as by an MQTT SUBSCRIBE, before its frontend has learned that the subscription is no longer routed. */
+class HeldSubscriptionTest {
+    private final Vertx vertx = Vertx.vertx();
+    private final Bus bus = new Bus(vertx);
+    private final Meters meters = new Meters(new SimpleMeterRegistry());
+    private final Settings settings = new TestSettings().build();
+    private final MemoryFrontendVerticle frontend = new MemoryFrontendVerticle(bus, settings, meters);
+    private final MemorySink sink = new MemorySink();
+
+    private HeldSubscription held;
+
+    @BeforeEach
+    void subscribe() throws Exception {
+        MemoryRun.await(vertx.deployVerticle(new RouterVerticle(bus, settings, new NodeId("self"), 0, meters)));
+        MemoryRun.await(vertx.deployVerticle(frontend));
+        SubscribeOptions options = new SubscribeOptions(
+                "client", List.of("secret/#"), "", 0, false, true, Optional.empty(), Optional.empty(), 0);
+        held = MemoryRun.await(frontend.call(
+                sessions -> sessions.hold(Caller.anonymous("", true), options, sink, HeldSubscription.Remainder.NONE)));
+        assertThat(routedFilters()).containsExactly("secret/#");
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        MemoryRun.await(vertx.close());
+    }
+
+    @Test
+    void shouldLeaveNoRouteInTheTurnOfARevocation() throws Exception {
+        MemoryRun.await(MemoryRun.await(frontend.call(sessions -> {
+            frontend.access = Access.of(
+                    new Access.Credentials(
+                            false, Optional.empty(), Optional.empty(), Settings.TokensInClear.LOOPBACK, Set.of()),
+                    AccessRules.parse(
+                                    "rules: [{who: [anonymous], allow: [subscribe], topics: ['public/#']}]", "acl.yaml")
+                            .rules(),
+                    Settings.AdminAuth.VIEWS,
+                    false);
+            sessions.applyAccess();
+            return held.setFilters(List.of("public/#", "secret/#"), List.of(), 0);
+        })));
+
+        assertThat(sink.ended).contains(EndReason.ACCESS_DENIED);
+        assertThat(routedFilters()).isEmpty();
+    }
+
+    @Test
+    void shouldLeaveNoRouteOnADrainingNode() throws Exception {
+        MemoryRun.await(MemoryRun.await(frontend.call(sessions -> {
+            sessions.beginDrain();
+            return held.setFilters(List.of("public/#", "secret/#"), List.of(), 0);
+        })));
+
+        assertThat(routedFilters()).isEmpty();
+    }
+
+    private Set<String> routedFilters() throws Exception {
+        return MemoryRun.await(bus.request(Interests.TOPICS))
+                .subscriptionsByFilter()
+                .keySet();
+    }
+}
