@@ -106,6 +106,11 @@ public record Endpoint(String host, int port) {
         return host.indexOf(':') >= 0 ? "[" + host + "]" : host;
     }
 
+    /** The host as in the authority of a request, which cannot have the zone of an address (RFC 3986). */
+    public String authorityHost() {
+        return (host.indexOf('%') < 0 ? this : advertised(host, port)).bracketedHost();
+    }
+
     @Override
     public String toString() {
         return bracketedHost() + ":" + port;

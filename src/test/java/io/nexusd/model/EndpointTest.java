@@ -28,6 +28,13 @@ class EndpointTest {
     }
 
     @Test
+    void shouldNameTheHostOfAnAuthorityInBracketsAndWithoutItsZone() {
+        assertThat(new Endpoint("fe80::1%ens3", 5671).authorityHost()).isEqualTo("[fe80::1]");
+        assertThat(new Endpoint("::1", 5671).authorityHost()).isEqualTo("[::1]");
+        assertThat(new Endpoint("node-1", 5671).authorityHost()).isEqualTo("node-1");
+    }
+
+    @Test
     void shouldRemoveTheZoneOfAnAdvertisedAddress() {
         assertThat(Endpoint.advertised("fe80::1%ens3", 5671)).isEqualTo(new Endpoint("fe80::1", 5671));
         assertThat(Endpoint.advertised("fd78::11%ens3", 5671)).hasToString("[fd78::11]:5671");

@@ -153,10 +153,9 @@ public final class Connector {
         SocketAddress server = ip == null
                 ? SocketAddress.inetSocketAddress(address.port(), address.host())
                 : SocketAddress.inetSocketAddress(new InetSocketAddress(ip.forSocket(), address.port()));
-        Endpoint authority = Endpoint.advertised(named.host(), named.port());
         return new HttpConnectOptions()
                 .setServer(server)
-                .setHost(options.serverName().orElse(authority.bracketedHost()))
+                .setHost(options.serverName().orElse(named.authorityHost()))
                 .setPort(named.port());
     }
 }

@@ -65,9 +65,7 @@ public final class ClientCall {
     /** Creates the HTTP request of a call, with the credential of its connection. */
     static Future<HttpClientRequest> request(
             HttpClientConnection connection, Endpoint authority, RequestOptions options) {
-        // An authority cannot have the zone of an address.
-        String host = Endpoint.advertised(authority.host(), authority.port()).bracketedHost();
-        options.setMethod(HttpMethod.POST).setHost(host).setPort(authority.port());
+        options.setMethod(HttpMethod.POST).setHost(authority.authorityHost()).setPort(authority.port());
         return connection.request(options).map(request -> {
             Connector.authorization(connection)
                     .ifPresent(credential -> request.putHeader(HttpHeaders.AUTHORIZATION, credential));
