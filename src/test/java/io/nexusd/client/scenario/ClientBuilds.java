@@ -24,6 +24,8 @@ import java.util.stream.Stream;
 final class ClientBuilds {
     static final Path PYTHON = Path.of("clients", "python").toAbsolutePath();
     static final Path GO = Path.of("clients", "go").toAbsolutePath();
+    /** Makes the packages of a release. */
+    static final String PACKAGE = "scripts/nexusd-package-clients";
 
     private static final Path NODE = Path.of("clients", "js");
     private static final Map<String, Path> BUILT = new ConcurrentHashMap<>();
@@ -55,7 +57,15 @@ final class ClientBuilds {
             if (!Files.exists(Path.of(python))) {
                 run("python3", "-m", "venv", directory.resolve("venv").toString());
             }
-            run(python, "-m", "pip", "wheel", "--no-deps", "--wheel-dir", wheels.toString(), PYTHON.toString());
+            // With the pip of the environment, the script needs none of its own.
+            String path = "PATH=" + directory.resolve("venv/bin") + ":" + System.getenv("PATH");
+            run(
+                    "env",
+                    path,
+                    "SOURCE_DATE_EPOCH=1700000000",
+                    PACKAGE,
+                    "python",
+                    Files.createDirectories(wheels).toString());
             run(python, "-m", "pip", "uninstall", "--yes", "nexusd");
             run(python, "-m", "pip", "install", wheelIn(directory).toString());
         });
