@@ -140,16 +140,11 @@ class AsyncSubscription:
         consumer.check_readable()
         with contextlib.suppress(ClosedError):
             while message := inbox.poll() or await run_async(inbox.take()):
-                if not consumer.is_acknowledged:
+                if consumer.is_acknowledged:
+                    with consumer.step(message):
+                        yield message
+                else:
                     yield message
-                    continue
-                is_done = False
-                consumer.hold(message)
-                try:
-                    yield message
-                    is_done = True
-                finally:
-                    consumer.finish(message, is_done)
 
     async def receive(self, timeout: float | None = None) -> Message:
         """Returns the next message, or raises TimeoutError. A delivery needs `ack` or `reject`."""

@@ -136,16 +136,11 @@ class Subscription:
         consumer = self._consumer
         consumer.check_readable()
         for message in _messages(consumer):
-            if not consumer.is_acknowledged:
+            if consumer.is_acknowledged:
+                with consumer.step(message):
+                    yield message
+            else:
                 yield message
-                continue
-            is_done = False
-            consumer.hold(message)
-            try:
-                yield message
-                is_done = True
-            finally:
-                consumer.finish(message, is_done)
 
     def receive(self, timeout: float | None = None) -> Message:
         """Returns the next message, or raises TimeoutError. A delivery needs `ack` or `reject`."""

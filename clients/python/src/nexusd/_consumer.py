@@ -1,7 +1,8 @@
 """The life of a subscription in the application: its start, its handlers and its end."""
 
 import logging
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from contextvars import ContextVar
 from time import monotonic
 
@@ -101,6 +102,17 @@ class Consumer:
     def finish(self, message: Message, is_done: bool) -> None:
         if self._deliveries is not None:
             self._deliveries.finish(message, is_done)
+
+    @contextmanager
+    def step(self, message: Message) -> Iterator[None]:
+        """One step of a loop over deliveries. Its normal end acknowledges the message, and any other end rejects it."""
+        is_done = False
+        self.hold(message)
+        try:
+            yield
+            is_done = True
+        finally:
+            self.finish(message, is_done)
 
     def log_failure(self, message: Message) -> None:
         log.exception("the handler of %r has failed for message %s", message.topic, message.id)

@@ -66,11 +66,7 @@ class ClientCertificatesIT {
                 .set("mesh.tls.peers", "spiffe://nexusd.local/default/node/*")
                 .set("auth.required", true)
                 .write();
-        daemon = TestDaemon.builder("client-certificates")
-                .reachedAt("127.0.0.1", port, admin)
-                .arguments("--config", config.path().toString())
-                .start()
-                .awaitReady();
+        daemon = config.startDaemon("client-certificates");
     }
 
     @AfterAll

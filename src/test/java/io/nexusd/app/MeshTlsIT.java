@@ -85,17 +85,7 @@ class MeshTlsIT {
 
     @Test
     void shouldRefuseDeniedAndForeignCertificates() {
-        TestCertificates certificates = new TestCertificates(dir).node("n0").node("n1");
-        startMesh(2);
-        for (int i = 0; i < 2; i++) {
-            files.get(i)
-                    .set("tls.cert", certificates.certificate("n" + i))
-                    .set("tls.key", certificates.key("n" + i))
-                    .set("tls.ca", certificates.authorities())
-                    .set("mesh.tls.mode", "required")
-                    .write();
-        }
-        awaitLinks(1, 0);
+        TestCertificates certificates = startPairWithTls();
         String fingerprint = fingerprint(certificates.certificate("n1"));
         files.get(0)
                 .set("tls.denied", certificates.write("denied", fingerprint))
@@ -117,17 +107,7 @@ class MeshTlsIT {
 
     @Test
     void shouldNarrowTheNamesOfNodesAlthoughTheReloadIsRejected() {
-        TestCertificates certificates = new TestCertificates(dir).node("n0").node("n1");
-        startMesh(2);
-        for (int i = 0; i < 2; i++) {
-            files.get(i)
-                    .set("tls.cert", certificates.certificate("n" + i))
-                    .set("tls.key", certificates.key("n" + i))
-                    .set("tls.ca", certificates.authorities())
-                    .set("mesh.tls.mode", "required")
-                    .write();
-        }
-        awaitLinks(1, 0);
+        TestCertificates certificates = startPairWithTls();
 
         files.get(0)
                 .set("acl.file", certificates.write("acl", "rules: ["))
@@ -139,6 +119,21 @@ class MeshTlsIT {
 
         files.get(0).unset("acl.file").unset("mesh.tls.peers").write();
         awaitLinks(1, 0);
+    }
+
+    private TestCertificates startPairWithTls() {
+        TestCertificates certificates = new TestCertificates(dir).node("n0").node("n1");
+        startMesh(2);
+        for (int i = 0; i < 2; i++) {
+            files.get(i)
+                    .set("tls.cert", certificates.certificate("n" + i))
+                    .set("tls.key", certificates.key("n" + i))
+                    .set("tls.ca", certificates.authorities())
+                    .set("mesh.tls.mode", "required")
+                    .write();
+        }
+        awaitLinks(1, 0);
+        return certificates;
     }
 
     private void setModes(String mode) {

@@ -39,6 +39,15 @@ public final class LiveFile {
                 .set("discovery.multicast.enabled", false);
     }
 
+    /** Starts the daemon of a file that {@link #alone} has made, and waits until it is ready. */
+    public TestDaemon startDaemon(String name) {
+        return TestDaemon.builder(name)
+                .reachedAt("127.0.0.1", Integer.parseInt(get("app.port")), Integer.parseInt(get("admin.port")))
+                .arguments("--config", path().toString())
+                .start()
+                .awaitReady();
+    }
+
     public LiveFile set(String key, Object value) {
         values.put(key, String.valueOf(value));
         return this;

@@ -61,11 +61,7 @@ class MqttSecurityIT {
                 .set("auth.tokens", writeTokens(PRINCIPALS))
                 .set("acl.file", files.write("acl.yaml", RULES))
                 .write();
-        daemon = TestDaemon.builder("mqtt-security")
-                .reachedAt("127.0.0.1", app, admin)
-                .arguments("--config", config.path().toString())
-                .start()
-                .awaitReady();
+        daemon = config.startDaemon("mqtt-security");
     }
 
     @AfterAll
