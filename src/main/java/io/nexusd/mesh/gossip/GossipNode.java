@@ -13,6 +13,7 @@ import io.nexusd.mesh.gossip.MembershipEvent.InterestChanged;
 import io.nexusd.mesh.gossip.MembershipEvent.Joined;
 import io.nexusd.mesh.gossip.MembershipEvent.Learned;
 import io.nexusd.mesh.gossip.MembershipEvent.Removed;
+import io.nexusd.mesh.gossip.MembershipEvent.Send;
 import io.nexusd.model.Capability;
 import io.nexusd.model.Heartbeat;
 import io.nexusd.model.NodeId;
@@ -25,7 +26,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * The membership of one node as a state machine without I/O. Each method is one step: it takes the monotonic and, where it is stored, the
- * wall clock in milliseconds, and returns what has changed and what is to be sent. A mesh in which all are neighbours sends no rumours,
+ * wall clock in milliseconds, and returns what has changed and what is to be sent. A mesh in which all are neighbours relays no rumours,
  * because every node hears every other. Not thread-safe.
  */
 final class GossipNode {
@@ -113,11 +114,20 @@ final class GossipNode {
 
     /** The interest of this node has changed. */
     List<MembershipEvent> onLocalInterest(NodeInterest changed, long nowMonoMs) {
+        List<MembershipEvent> events = new ArrayList<>();
         if (takesPart) {
             queue.spread(InterestSpread.difference(own.interest(), changed));
+        } else if (own.interest().filters().size() >= MemberInterest.LARGE_FILTERS) {
+            List<NodeId> linked = members.all().stream()
+                    .filter(member -> member.gossips() && member.isLinked())
+                    .map(RemoteMember::id)
+                    .toList();
+            if (!linked.isEmpty()) {
+                events.add(new Send(linked, List.of(InterestSpread.difference(own.interest(), changed))));
+            }
         }
         own.setInterest(changed);
-        return finish(new ArrayList<>(), nowMonoMs);
+        return finish(events, nowMonoMs);
     }
 
     /** Subscriptions of this node wait for a revision of its interest that no question has named since they began. */
@@ -224,7 +234,8 @@ final class GossipNode {
 
     /** A frame was received. Only members are believed, so every rumour has come through nodes that were admitted by their hello. */
     List<MembershipEvent> onRumours(NodeId from, List<Rumour> rumours, long nowMonoMs, long nowWallMs) {
-        if (members.gossiper(from) == null) {
+        RemoteMember sender = members.gossiper(from);
+        if (sender == null) {
             return List.of();
         }
         rumouredWallMs = nowWallMs;
@@ -234,7 +245,11 @@ final class GossipNode {
             if (rumour instanceof Rumour.OfMember about) {
                 memberRumours.on(from, about, nowMonoMs, nowWallMs, events);
             } else if (rumour instanceof Rumour.OfInterest about) {
-                interestSpread.on(from, about, events);
+                if (takesPart || members.isSparse() || !members.contains(from)) {
+                    interestSpread.on(from, about, events);
+                } else {
+                    interestSpread.onDirect(sender, about, events);
+                }
             } else if (rumour instanceof Rumour.OfRepair step) {
                 takePart(step instanceof Rumour.Digest);
                 repair.on(from, step);
@@ -258,6 +273,7 @@ final class GossipNode {
         int intervalMs = table.beaconIntervalMs();
         members.former().tick(nowMonoMs);
         detector.tick(tickMs, nowMonoMs, events);
+        table.fetchOverdue(nowMonoMs, events);
         pulls.tick(intervalMs);
         pulls.request();
         confirmations.tick(intervalMs, events);

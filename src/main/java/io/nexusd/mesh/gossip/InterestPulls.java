@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * Complete interests, which a node requests in pages from a neighbour that has offered them, and serves to others. The requests in flight
- * bound what waits for a link. A pull that stalls is given up; the next repair offers the interest again. Not thread-safe.
+ * bound what waits for a link. A pull that keeps stalling is given up; the next repair offers the interest again. Not thread-safe.
  */
 final class InterestPulls {
     private static final int PAGE_BYTES = 8 * 1024;
@@ -25,7 +25,8 @@ final class InterestPulls {
     /** About as many as a fetch over a link can carry. */
     private static final int MAX_FILTERS = 2_000_000;
 
-    private static final long STALLED_INTERVALS = 3;
+    private static final long STALLED_INTERVALS = 2;
+    private static final int MAX_ATTEMPTS = 3;
 
     /** A complete interest, and the changes that arrived before it. */
     record Pulled(NodeInterest interest, List<Rumour.InterestChange> changes) {}
@@ -42,6 +43,7 @@ final class InterestPulls {
 
         long pageRevision;
         int next;
+        int attempts;
         long requestedAtMs;
     }
 
@@ -172,12 +174,12 @@ final class InterestPulls {
                         interest.id(), interest.revision(), interest.topicHash(), start, isLast ? 0 : end, page));
     }
 
-    /** Ends the pulls that have stalled. One that another node has offered since starts again there. */
+    /** Starts the pulls that have stalled again, at the node that made the last offer. */
     void tick(int intervalMs) {
         running.entrySet().removeIf(entry -> {
             Pull pull = entry.getValue();
             boolean isStalled = lag.awakeMs() - pull.requestedAtMs >= STALLED_INTERVALS * intervalMs;
-            if (isStalled && !pull.offeredBy.equals(pull.source)) {
+            if (isStalled && ++pull.attempts < MAX_ATTEMPTS) {
                 waiting.put(entry.getKey(), pull);
             }
             return isStalled;

@@ -1,6 +1,7 @@
 package io.nexusd.mesh.gossip;
 
 import io.nexusd.bus.Links.NodeInterest;
+import io.nexusd.mesh.gossip.MembershipEvent.InterestAwaited;
 import io.nexusd.mesh.gossip.MembershipEvent.InterestChanged;
 import io.nexusd.model.Crc64;
 import io.nexusd.model.NodeId;
@@ -55,6 +56,23 @@ final class InterestSpread {
             onRequest(from, request);
         } else if (rumour instanceof Rumour.InterestPage page) {
             pulls.onPage(from, page).ifPresent(pulled -> onPulled(pulled, events));
+        }
+    }
+
+    /** Applies what a member sends about itself where all are neighbours. What cannot be applied is fetched at its next heartbeat. */
+    void onDirect(RemoteMember from, Rumour.OfInterest rumour, List<MembershipEvent> events) {
+        if (rumour instanceof Rumour.InterestChange change && change.id().equals(from.id())) {
+            if (from.interestRevision() < change.revision() && !apply(from, change, events)) {
+                from.interest().missDifference();
+            } else if (from.interest().isAwaited()) {
+                events.add(new InterestAwaited(from.id(), from.interestRevision()));
+            }
+        } else if (rumour instanceof Rumour.InterestOffer offer && offer.id().equals(from.id())) {
+            if (from.interestRevision() < offer.revision()) {
+                from.interest().missDifference();
+            }
+        } else {
+            on(from.id(), rumour, events);
         }
     }
 

@@ -7,6 +7,9 @@ import java.util.List;
  * fetched; there is one fetch at a time. Not thread-safe.
  */
 final class MemberInterest {
+    /** From this size on, a difference is sent also where all are neighbours. A smaller interest costs little more to fetch as a whole. */
+    static final int LARGE_FILTERS = 256;
+
     private List<String> filters = List.of();
     private long hash;
     /** Of the stored interest; it only grows. 0 where the member does not state it. */
@@ -19,6 +22,10 @@ final class MemberInterest {
 
     private boolean fetching;
     private boolean advertisedSinceFetch;
+    /** Whether a difference was due at the last tick, and none has come since. */
+    private boolean differenceLate;
+
+    private boolean differenceMissed;
 
     /**
      * The member advertised the hash of its current interest.
@@ -54,6 +61,23 @@ final class MemberInterest {
         return !fetching && !isCurrent();
     }
 
+    /** Whether a difference is likely to follow a heartbeat with another hash, which may have come over the other link. */
+    boolean expectsDifference() {
+        return filters.size() >= LARGE_FILTERS && !differenceMissed;
+    }
+
+    /** A difference could not be applied, or was too large to be sent. */
+    void missDifference() {
+        differenceMissed = true;
+    }
+
+    /** To be called at each tick. Returns whether an expected difference has failed to come since the last one. */
+    boolean isDifferenceOverdue() {
+        boolean wasLate = differenceLate;
+        differenceLate = expectsDifference() && isStale();
+        return wasLate && differenceLate;
+    }
+
     void fetchStarted() {
         fetching = true;
         advertisedSinceFetch = false;
@@ -80,6 +104,8 @@ final class MemberInterest {
         hash = newHash;
         revision = newRevision;
         known = true;
+        differenceLate = false;
+        differenceMissed = false;
         updateRevision();
         return changed;
     }

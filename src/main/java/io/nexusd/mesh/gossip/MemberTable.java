@@ -352,7 +352,23 @@ final class MemberTable {
         members.changed(member);
         if (member.interest().isCurrent()) {
             confirm(member, events);
-        } else if (member.isLinked()
+        } else if (!member.gossips() || !member.interest().expectsDifference()) {
+            fetchIfStale(member, nowMonoMs, events);
+        }
+    }
+
+    /** Fetches the interests whose differences have not come. To be called at each tick. */
+    void fetchOverdue(long nowMonoMs, List<MembershipEvent> events) {
+        for (RemoteMember member : members.unrumoured()) {
+            if (member.gossips() && member.interest().isDifferenceOverdue()) {
+                member.interest().missDifference();
+                fetchIfStale(member, nowMonoMs, events);
+            }
+        }
+    }
+
+    private static void fetchIfStale(RemoteMember member, long nowMonoMs, List<MembershipEvent> events) {
+        if (member.isLinked()
                 && member.interest().isStale()
                 && member.interestFetches().mayBegin(nowMonoMs)) {
             fetchInterest(member, Sync.HASH_CHANGED, events);

@@ -158,7 +158,7 @@ final class Members {
 
     /** A copy of the members that do not gossip. */
     List<RemoteMember> others() {
-        return List.copyOf(others.values());
+        return others.isEmpty() ? List.of() : List.copyOf(others.values());
     }
 
     /** A copy of the members that are not {@link #isRumoured rumoured}. */

@@ -26,6 +26,7 @@ final class Neighbourhood {
 
     private long[] distances = new long[0];
     private List<RemoteMember> neighbours = List.of();
+    private List<NodeId> ids = List.of();
     private boolean needsSearch;
     private boolean isChanged;
 
@@ -40,7 +41,7 @@ final class Neighbourhood {
     }
 
     List<NodeId> ids() {
-        return neighbours.stream().map(RemoteMember::id).toList();
+        return ids;
     }
 
     /** The number of nodes that watch each member. */
@@ -95,6 +96,7 @@ final class Neighbourhood {
         Arrays.stream(nearest).filter(member -> member != null).distinct().forEach(found::add);
         boolean isSame = found.size() == neighbours.size() && found.containsAll(neighbours);
         neighbours = List.copyOf(found);
+        ids = found.stream().map(RemoteMember::id).toList();
         return !isSame;
     }
 }

@@ -84,6 +84,9 @@ final class SimulatedLinks {
 
     private void dialNeighbours() {
         if (neighbours.sparse()) {
+            if (outbound.keySet().containsAll(neighbours.ids())) {
+                return;
+            }
             neighbours.ids().stream()
                     .filter(id -> !outbound.containsKey(id))
                     .sorted()

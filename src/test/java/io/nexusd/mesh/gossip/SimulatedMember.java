@@ -38,6 +38,10 @@ final class SimulatedMember implements Confirmations.Waits {
     final SimulatedLinks links;
     /** Members reach each other while they are on the same side. */
     int side;
+    /** The fetches of a complete interest, and the frames, that this node has sent. */
+    int interestFetches;
+
+    int frames;
 
     private final SimulatedNetwork network;
     private final BiConsumer<NodeId, RemovalReason> onRemoved;
@@ -239,6 +243,7 @@ final class SimulatedMember implements Confirmations.Waits {
         } else if (event instanceof MembershipEvent.LinkSilent silent) {
             later(() -> links.close(silent.id(), false));
         } else if (event instanceof MembershipEvent.InterestFetchDue due) {
+            interestFetches++;
             links.call(due.id(), peer -> {
                 NodeInterest state = peer.interest;
                 return () -> apply(node.onInterestFetched(state, nowMs(), nowMs()));
@@ -275,7 +280,8 @@ final class SimulatedMember implements Confirmations.Waits {
 
     /** One frame in a hundred is lost for good, as it is when a link breaks. */
     private void send(NodeId to, List<Rumour> rumours) {
-        if (!network.isLost()) {
+        frames++;
+        if (!network.losesFrames || !network.isLost()) {
             links.send(to, peer -> peer.apply(peer.node.onRumours(id(), rumours, nowMs(), nowMs())));
         }
     }

@@ -62,19 +62,28 @@ final class SimulatedMembership {
     }
 
     SimulatedMember create(List<String> filters) {
-        int number = created++;
-        return create(
-                "pod-" + number,
-                new Endpoint("10.0." + number / 250 + "." + (1 + number % 250), 5671),
-                Capability.ALL | 8,
-                filters);
+        return create("pod-" + created, nextEndpoint(), filters);
     }
 
-    SimulatedMember create(String name, Endpoint mesh, long capabilities, List<String> filters) {
+    /** A node without the capability, which therefore never counts a mesh as sparse. */
+    SimulatedMember createOlder() {
+        return create("older", nextEndpoint(), 0, Integer.MAX_VALUE, filtersOf(created));
+    }
+
+    private Endpoint nextEndpoint() {
+        int number = created++;
+        return new Endpoint("10.0." + number / 250 + "." + (1 + number % 250), 5671);
+    }
+
+    SimulatedMember create(String name, Endpoint mesh, List<String> filters) {
+        return create(name, mesh, Capability.ALL | 8, fullMeshLimit, filters);
+    }
+
+    private SimulatedMember create(String name, Endpoint mesh, long capabilities, int limit, List<String> filters) {
         NodeId id = new NodeId(new UUID(network.random.nextLong(), network.random.nextLong()).toString());
         NodeIdentity identity =
                 new NodeIdentity(id, "default", name, mesh, 5672, 2, "0.2.0", clock.nowMs(), capabilities);
-        SimulatedMember member = new SimulatedMember(identity, fullMeshLimit, network, (removed, reason) -> {
+        SimulatedMember member = new SimulatedMember(identity, limit, network, (removed, reason) -> {
             if (reason == RemovalReason.DEAD) {
                 declaredDead.add(removed);
             }
@@ -139,10 +148,14 @@ final class SimulatedMembership {
 
     /** Adds a filter, and returns the time until all members route by it. */
     long subscribe(SimulatedMember subscriber, String filter) {
+        return subscribe(subscriber, filter, members);
+    }
+
+    long subscribe(SimulatedMember subscriber, String filter, List<SimulatedMember> side) {
         List<String> filters = new ArrayList<>(subscriber.interest().filters());
         filters.add(filter);
         subscriber.setInterest(filters);
-        List<SimulatedMember> missing = new ArrayList<>(members);
+        List<SimulatedMember> missing = new ArrayList<>(side);
         missing.remove(subscriber);
         return clock.runUntil("the spread of " + filter, PATIENCE_MS, () -> {
             missing.removeIf(member -> member.routesTo(subscriber).contains(filter));

@@ -4,7 +4,9 @@ import io.nexusd.model.Endpoint;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
@@ -21,6 +23,10 @@ final class SimulatedNetwork {
     final Map<Endpoint, SimulatedMember> listeners = new HashMap<>();
     /** Whether frames are encoded and decoded, which counts their bytes but makes a large mesh slow. */
     boolean encodes;
+
+    boolean losesFrames = true;
+    /** Pairs of nodes between which nothing passes, although they are on the same side. */
+    final Set<Set<SimulatedMember>> brokenPaths = new HashSet<>();
 
     long sentBytes;
 
@@ -54,11 +60,15 @@ final class SimulatedNetwork {
         }
 
         void write(Runnable onArrival) {
-            if (from.side == to.side && held.isEmpty()) {
+            if (isPassable() && held.isEmpty()) {
                 transmit(onArrival);
             } else if (held.add(onArrival) && held.size() == 1) {
                 retransmitLater();
             }
+        }
+
+        private boolean isPassable() {
+            return from.side == to.side && (brokenPaths.isEmpty() || !brokenPaths.contains(Set.of(from, to)));
         }
 
         private void transmit(Runnable onArrival) {
@@ -68,7 +78,7 @@ final class SimulatedNetwork {
 
         private void retransmitLater() {
             clock.after(5 * RETRANSMISSION_MS, () -> {
-                if (from.side == to.side) {
+                if (isPassable()) {
                     held.forEach(this::transmit);
                     held.clear();
                 } else if (!isClosed) {

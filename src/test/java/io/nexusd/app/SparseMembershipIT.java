@@ -1,0 +1,128 @@
+package io.nexusd.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.nexusd.client.ForeignSubscription;
+import io.nexusd.proto.sidecar.SubscribeRequest;
+import io.nexusd.testkit.Baseline;
+import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.MeshState;
+import io.nexusd.testkit.Program;
+import io.nexusd.testkit.ShowLogs;
+import io.nexusd.testkit.TestDaemon;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Membership and interest of five daemons on one ring, so that each has two neighbours. The tests share them, and the last removes two. */
+@ExtendWith(ShowLogs.class)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@LongRun
+class SparseMembershipIT {
+    private static final Duration LIMIT = Duration.ofSeconds(180);
+    private static final int NODES = 5;
+    private static final List<TestDaemon> DAEMONS = new ArrayList<>();
+    private static int seedPort;
+
+    @BeforeAll
+    static void start() {
+        seedPort = FreePort.tcp();
+        DAEMONS.add(daemon("ring-0").environment("NEXUSD_MESH_FULL_MESH_LIMIT", "2").environment("NEXUSD_MESH_PORT", String.valueOf(seedPort)).start().awaitReady());
+        for (int i = 1; i < NODES; i++) {
+            DAEMONS.add(daemon("ring-" + i).environment("NEXUSD_MESH_FULL_MESH_LIMIT", "2").start());
+        }
+        DAEMONS.forEach(TestDaemon::awaitReady);
+        MeshState.awaitFull(LIMIT, DAEMONS);
+    }
+
+    private static TestDaemon.Builder daemon(String name) {
+        return TestDaemon.onLoopback(name)
+                .environment("NEXUSD_CLUSTER_ID", "sparse-membership")
+                .environment("NEXUSD_PEERS_STATIC", "127.0.0.1:" + seedPort);
+    }
+
+    @AfterAll
+    static void stop() {
+        DAEMONS.forEach(TestDaemon::close);
+    }
+
+    /** Subscribes on one node, and publishes on all others as soon as they have confirmed. */
+    private static void exchange(TestDaemon subscriber, List<TestDaemon> all, String topic) {
+        try (ForeignSubscription subscription = subscriber.client()
+                .subscribe(SubscribeRequest.newBuilder().addTopics(topic).setAwaitInterestMs(60_000).build())) {
+            assertThat(subscription.info().getMembersTotal()).isEqualTo(all.size() - 1);
+            assertThat(subscription.info().getMembersInformed()).isEqualTo(all.size() - 1);
+            for (TestDaemon publisher : all) {
+                assertThat(publisher.client().publish(topic, "at once").getSubscriberCount()).isEqualTo(1);
+            }
+            subscription.awaitMessages(all.size(), LIMIT);
+        }
+    }
+
+    @Test
+    @Order(1)
+    void shouldKnowAllMembersAndTheirInterestWithLinksToTwo() {
+        for (TestDaemon daemon : DAEMONS) {
+            await().atMost(LIMIT).until(() -> daemon.metric("nexusd_mesh_links", "tls=\"false\""), links -> links == 2);
+        }
+        MeshState.awaitFull(LIMIT, DAEMONS);
+        try (ForeignSubscription subscription = DAEMONS.get(0).client().subscribe("known/everywhere")) {
+            assertThat(subscription.id()).isNotEmpty();
+            DAEMONS.subList(1, NODES).forEach(daemon -> MeshState.awaitInterest(daemon, "known/everywhere", 1, LIMIT));
+        }
+        DAEMONS.forEach(daemon -> MeshState.awaitInterest(daemon, "known/everywhere", 0, LIMIT));
+    }
+
+    @Test
+    @Order(2)
+    void shouldReceiveWhatAnyNodePublishesAfterAwaitInterest() {
+        for (int round = 0; round < 2 * NODES; round++) {
+            exchange(DAEMONS.get(round % NODES), DAEMONS, "awaited/" + round);
+        }
+    }
+
+    @Test
+    @Order(3)
+    void shouldTakeInANodeOfTheFirstRelease() {
+        List<String> command = Program.java("-jar", Baseline.file("nexusd.jar").toString());
+        try (TestDaemon released = daemon("released").command(command).start().awaitReady()) {
+            List<TestDaemon> all = new ArrayList<>(DAEMONS);
+            all.add(released);
+            MeshState.awaitFull(LIMIT, all);
+            exchange(released, all, "awaited/by/the/released");
+            exchange(DAEMONS.get(1), all, "awaited/of/the/released");
+            released.terminate();
+            MeshState.awaitFull(LIMIT, DAEMONS);
+        }
+    }
+
+    @Test
+    @Order(4)
+    void shouldRemoveEverywhereANodeThatLeavesAndOneThatIsKilled() {
+        MeshState.awaitFull(LIMIT, DAEMONS);
+        List<Double> leftBefore = DAEMONS.stream().map(SparseMembershipIT::left).toList();
+        DAEMONS.get(NODES - 1).terminate();
+        for (int i = 0; i < NODES - 1; i++) {
+            TestDaemon daemon = DAEMONS.get(i);
+            double expected = leftBefore.get(i) + 1;
+            await().atMost(LIMIT).until(() -> left(daemon), left -> left == expected);
+        }
+        DAEMONS.get(0).kill();
+        List<TestDaemon> rest = DAEMONS.subList(1, NODES - 1);
+        rest.forEach(daemon -> await().atMost(LIMIT).until(() -> MeshState.uuids(daemon).size() == rest.size() - 1));
+        MeshState.assertMessagesCross(rest);
+    }
+
+    private static double left(TestDaemon daemon) {
+        return daemon.metric("nexusd_mesh_peers_gone_total", "reason=\"left\"");
+    }
+}
