@@ -8,6 +8,7 @@ import io.vertx.core.Future;
 import io.vertx.core.transport.Transport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -36,7 +37,7 @@ final class FakeFleet implements AutoCloseable {
     static FakeFleet start(int daemons, int beaconIntervalMs) {
         FakeFleet fleet = new FakeFleet();
         for (int i = 0; i < daemons; i++) {
-            fleet.startNext(beaconIntervalMs);
+            fleet.startNext(Fleet.limited(beaconIntervalMs, Fleet.NO_LIMIT));
             if (i < daemons - 1) {
                 Waiting.until("the links of another daemon", fleet::isLinked);
             }
@@ -44,7 +45,16 @@ final class FakeFleet implements AutoCloseable {
         return fleet;
     }
 
-    private void startNext(int beaconIntervalMs) {
+    /** Starts daemons of which only neighbours keep links, one after the other and without waiting for their links. */
+    static FakeFleet startSparse(int daemons, int fullMeshLimit, int beaconIntervalMs) {
+        FakeFleet fleet = new FakeFleet();
+        for (int i = 0; i < daemons; i++) {
+            fleet.startNext(Fleet.limited(beaconIntervalMs, fullMeshLimit));
+        }
+        return fleet;
+    }
+
+    private void startNext(Map<String, String> settings) {
         int number = hosts.size();
         String ip = "10.0." + number / HOSTS_PER_NETWORK + "." + (1 + number % HOSTS_PER_NETWORK);
         FakeHost host = network.addHost(ip);
@@ -66,7 +76,7 @@ final class FakeFleet implements AutoCloseable {
         }
         Set<Thread> others = number == 0 ? Thread.getAllStackTraces().keySet() : Set.of();
         hosts.add(host);
-        nodes.add(InProcess.start(flags, beaconIntervalMs, host.transport()));
+        nodes.add(InProcess.start(flags, settings, host.transport()));
         if (number == 0) {
             firstThreads = Thread.getAllStackTraces().keySet();
             firstThreads.removeAll(others);

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,9 @@ import java.util.stream.Stream;
 
 /** Daemons that form a mesh over the loopback interface, several in a process or each in its own. */
 final class Fleet implements AutoCloseable {
+    /** The value of mesh.full-mesh-limit with which all daemons link to each other. */
+    static final int NO_LIMIT = 4096;
+
     private static final String ESTABLISHED = "01";
 
     private final List<TestDaemon> processes = new ArrayList<>();
@@ -63,8 +67,13 @@ final class Fleet implements AutoCloseable {
         return fleet;
     }
 
-    /** Starts a process for each daemon, all at once, and waits until all accept applications. */
+    /** Starts a process for each daemon of a full mesh. */
     static Fleet ofProcesses(int daemons, int beaconIntervalMs) {
+        return ofProcesses(daemons, limited(beaconIntervalMs, NO_LIMIT));
+    }
+
+    /** Starts a process for each daemon, all at once, and waits until all accept applications. */
+    static Fleet ofProcesses(int daemons, Map<String, String> environment) {
         Fleet fleet = new Fleet();
         for (int i = 0; i < daemons; i++) {
             int app = Ports.next();
@@ -79,7 +88,7 @@ final class Fleet implements AutoCloseable {
                     .environment("NEXUSD_NODE_NAME", "process-" + i)
                     .environment("NEXUSD_NODE_ADVERTISE", "127.0.0.1")
                     .environment("NEXUSD_DISCOVERY_MULTICAST_ENABLED", "false")
-                    .environment(beacons(beaconIntervalMs));
+                    .environment(environment);
             if (i > 0) {
                 builder.environment("NEXUSD_PEERS", "127.0.0.1:" + fleet.seedPort);
             }
@@ -98,6 +107,13 @@ final class Fleet implements AutoCloseable {
                 String.valueOf(intervalMs),
                 "NEXUSD_DISCOVERY_PEER_TIMEOUT_MS",
                 String.valueOf(5 * intervalMs));
+    }
+
+    /** Returns these and the size up to which all daemons link to each other. */
+    static Map<String, String> limited(int intervalMs, int fullMeshLimit) {
+        Map<String, String> environment = new HashMap<>(beacons(intervalMs));
+        environment.put("NEXUSD_MESH_FULL_MESH_LIMIT", String.valueOf(fullMeshLimit));
+        return environment;
     }
 
     /** Returns the mesh port of the first daemon. */

@@ -40,7 +40,7 @@ public final class FleetHost {
             if (i > 0 || !args[3].equals(args[4])) {
                 flags.addAll(List.of("--peers", "127.0.0.1:" + args[4]));
             }
-            Node node = InProcess.start(flags, Integer.parseInt(args[5]), Transport.NIO);
+            Node node = InProcess.start(flags, Fleet.limited(Integer.parseInt(args[5]), Fleet.NO_LIMIT), Transport.NIO);
             System.out.println(
                     LISTENING + node.listeners().get(ListenerRole.APP).port() + " mesh "
                             + node.listeners().get(ListenerRole.MESH).port());

@@ -14,17 +14,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Starts daemons in this process, configured by flags only. */
+/** Starts daemons in this process, without a configuration file. */
 final class InProcess {
     private static final Path NOTHING = emptyFile();
 
     private InProcess() {}
 
     /** Starts a daemon without multicast and waits until it accepts applications. */
-    static Node start(List<String> flags, int beaconIntervalMs, Transport transport) {
+    static Node start(List<String> flags, Map<String, String> settings, Transport transport) {
         List<String> all = new ArrayList<>(List.of("--config", NOTHING.toString(), "--multicast", "false"));
         all.addAll(flags);
-        Map<String, String> environment = new HashMap<>(Fleet.beacons(beaconIntervalMs));
+        Map<String, String> environment = new HashMap<>(settings);
         environment.put("NEXUSD_ADMIN_REMOTE", "true");
         LoadResult result = ConfigLoader.parse(all.toArray(String[]::new), environment, Path.of(""));
         if (!(result instanceof LoadResult.Loaded loaded)) {

@@ -19,11 +19,12 @@ public final class Scale implements Runnable {
 
     private static final int DESCRIPTORS_PER_PROCESS = 200;
     private static final int CONSOLE_ROUNDS = 3;
+    private static final int DEFAULT_FULL_MESH_LIMIT = 32;
 
     @Option(
             names = "--only",
             split = ",",
-            defaultValue = "filters,subscribers,connections,membership,simulation,mesh,processes,console",
+            defaultValue = "filters,subscribers,connections,membership,heap,sparse,sparse-processes,simulation,mesh,processes,console",
             description = "What to measure; ${DEFAULT-VALUE}.")
     private List<String> only;
 
@@ -56,7 +57,7 @@ public final class Scale implements Runnable {
             names = "--membership",
             split = ",",
             defaultValue = "100,1000",
-            description = "State machines of the membership, on a simulated clock and network; ${DEFAULT-VALUE}.")
+            description = "Nodes on a simulated clock and network, and for the heap of one daemon; ${DEFAULT-VALUE}.")
     private List<Integer> membership;
 
     @Option(names = "--seed", defaultValue = "1", description = "Of the simulated network; ${DEFAULT-VALUE}.")
@@ -64,6 +65,20 @@ public final class Scale implements Runnable {
 
     @Option(names = "--starved-minutes", defaultValue = "60", description = "By the simulated clock; ${DEFAULT-VALUE}.")
     private int starvedMinutes;
+
+    @Option(
+            names = "--sparse",
+            split = ",",
+            defaultValue = "300",
+            description = "Daemons of a sparse mesh in this process, over a network in memory; ${DEFAULT-VALUE}.")
+    private List<Integer> sparse;
+
+    @Option(
+            names = "--sparse-processes",
+            split = ",",
+            defaultValue = "48",
+            description = "Daemons of a sparse mesh with a process each; ${DEFAULT-VALUE}.")
+    private List<Integer> sparseProcesses;
 
     @Option(
             names = "--simulation",
@@ -125,6 +140,21 @@ public final class Scale implements Runnable {
             MembershipScale scale = new MembershipScale(seed, starvedMinutes);
             membership.forEach(scale::measure);
             scale.table().print();
+        }
+        if (only.contains("heap")) {
+            HeapOfMembers heap = new HeapOfMembers();
+            membership.forEach(heap::measure);
+            heap.table().print();
+        }
+        if (only.contains("sparse")) {
+            SparseScale scale = new SparseScale(beaconIntervalMs, idleSeconds);
+            sparse.forEach(count -> scale.measureInMemory(count, DEFAULT_FULL_MESH_LIMIT));
+            scale.inMemory().print();
+        }
+        if (only.contains("sparse-processes")) {
+            SparseScale scale = new SparseScale(beaconIntervalMs, idleSeconds);
+            sparseProcesses.forEach(scale::measureProcesses);
+            scale.processes().print();
         }
         if (only.contains("simulation")) {
             SimulationScale scale = new SimulationScale(beaconIntervalMs, idleSeconds);

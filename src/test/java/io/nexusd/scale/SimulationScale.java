@@ -122,7 +122,7 @@ final class SimulationScale {
     }
 
     /** Collects garbage until the heap no longer shrinks, since objects released by one collection may be freed by the next. */
-    private static long heapAfterCollection() {
+    static long heapAfterCollection() {
         MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
         long before;
         long after = Long.MAX_VALUE;
