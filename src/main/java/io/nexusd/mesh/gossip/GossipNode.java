@@ -44,13 +44,14 @@ final class GossipNode {
     private final Probes probes;
     private final FailureDetector detector;
     private final SilentLinks silentLinks;
-    private final LinkPlan plan;
+    private final NeighbourPlan plan;
     private final MemberRumours memberRumours;
     private final Confirmations confirmations;
     private final InterestPulls pulls;
     private final InterestSpread interestSpread;
     private final Repair repair;
     private long takePartUntilMs;
+    private long tookPartAtMs;
     private boolean takesPart;
     private long intervalBeganMs;
     private int repairs;
@@ -67,7 +68,7 @@ final class GossipNode {
         probes = new Probes(members, neighbourhood, queue, lag, random);
         detector = new FailureDetector(own, members, table, neighbourhood, probes, queue, lag);
         silentLinks = new SilentLinks(members, table);
-        plan = new LinkPlan(members, table, neighbourhood, detector);
+        plan = new NeighbourPlan(members, table, neighbourhood, detector);
         memberRumours = new MemberRumours(own, members, table, detector, queue);
         confirmations = new Confirmations(self.id(), members, queue, lag);
         pulls = new InterestPulls(members, queue, lag);
@@ -132,10 +133,15 @@ final class GossipNode {
 
     /** Subscriptions of this node wait for a revision of its interest that no question has named since they began. */
     List<MembershipEvent> onAwaited(long revision, long nowMonoMs) {
-        if (takesPart) {
+        if (mayAsk()) {
             confirmations.ask(revision);
         }
         return finish(new ArrayList<>(), nowMonoMs);
+    }
+
+    /** A new node first gets the members from its seed, whose confirmation alone would otherwise look complete. */
+    private boolean mayAsk() {
+        return members.isSparse() || (takesPart && lag.awakeMs() - tookPartAtMs > 2L * table.beaconIntervalMs());
     }
 
     /** The router has applied a revision of the interest of a member. */
@@ -277,7 +283,7 @@ final class GossipNode {
         pulls.tick(intervalMs);
         pulls.request();
         confirmations.tick(intervalMs, events);
-        if (takesPart) {
+        if (mayAsk()) {
             confirmations.askAgain(waits, intervalMs);
         }
         if (lag.awakeMs() - intervalBeganMs + tickMs / 2 >= intervalMs && !own.isLeaving()) {
@@ -309,6 +315,7 @@ final class GossipNode {
         boolean tookPart = takesPart;
         takesPart = lag.awakeMs() < takePartUntilMs;
         if (takesPart && !tookPart) {
+            tookPartAtMs = lag.awakeMs();
             own.introduction().forEach(queue::spread);
         }
     }

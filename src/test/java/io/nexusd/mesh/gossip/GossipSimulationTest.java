@@ -202,6 +202,18 @@ class GossipSimulationTest {
     }
 
     @Test
+    void shouldNotTakeTheConfirmationOfItsSeedForThatOfTheMesh() {
+        SimulatedMembership mesh = meshOf(SPARSE, LIMIT);
+        for (int i = 0; i < 5; i++) {
+            SimulatedMember joining = mesh.join();
+            joining.awaitInterest();
+            mesh.clock.runUntil("the confirmations", 10_000, () -> joining.informed().total() > 0 && joining.informed().informed() == joining.informed().total());
+            assertThat(joining.informed().total()).isEqualTo(SPARSE + i);
+            mesh.untilWhole();
+        }
+    }
+
+    @Test
     void shouldMakeANodeThatDoesNotGossipEverybodysNeighbour() {
         SimulatedMembership mesh = meshOf(12, 4);
         SimulatedMember older = mesh.start(mesh.createOlder());

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Turns the neighbourhood into the lasting links that the dialer keeps, and starts and ends the watch of each member. Not thread-safe. */
-final class LinkPlan {
+final class NeighbourPlan {
     private final Members members;
     private final MemberTable table;
     private final Neighbourhood neighbourhood;
@@ -17,7 +17,7 @@ final class LinkPlan {
     private Neighbours plan = Neighbours.ALL;
     private boolean hasOthersChanged;
 
-    LinkPlan(Members members, MemberTable table, Neighbourhood neighbourhood, FailureDetector detector) {
+    NeighbourPlan(Members members, MemberTable table, Neighbourhood neighbourhood, FailureDetector detector) {
         this.members = members;
         this.table = table;
         this.neighbourhood = neighbourhood;
