@@ -36,9 +36,15 @@ class SparseMembershipIT {
     @BeforeAll
     static void start() {
         seedPort = FreePort.tcp();
-        DAEMONS.add(daemon("ring-0").environment("NEXUSD_MESH_FULL_MESH_LIMIT", "2").environment("NEXUSD_MESH_PORT", String.valueOf(seedPort)).start().awaitReady());
+        DAEMONS.add(daemon("ring-0")
+                .environment("NEXUSD_MESH_FULL_MESH_LIMIT", "2")
+                .environment("NEXUSD_MESH_PORT", String.valueOf(seedPort))
+                .start()
+                .awaitReady());
         for (int i = 1; i < NODES; i++) {
-            DAEMONS.add(daemon("ring-" + i).environment("NEXUSD_MESH_FULL_MESH_LIMIT", "2").start());
+            DAEMONS.add(daemon("ring-" + i)
+                    .environment("NEXUSD_MESH_FULL_MESH_LIMIT", "2")
+                    .start());
         }
         DAEMONS.forEach(TestDaemon::awaitReady);
         MeshState.awaitFull(LIMIT, DAEMONS);
@@ -57,12 +63,17 @@ class SparseMembershipIT {
 
     /** Subscribes on one node, and publishes on all others as soon as they have confirmed. */
     private static void exchange(TestDaemon subscriber, List<TestDaemon> all, String topic) {
-        try (ForeignSubscription subscription = subscriber.client()
-                .subscribe(SubscribeRequest.newBuilder().addTopics(topic).setAwaitInterestMs(60_000).build())) {
+        try (ForeignSubscription subscription = subscriber
+                .client()
+                .subscribe(SubscribeRequest.newBuilder()
+                        .addTopics(topic)
+                        .setAwaitInterestMs(60_000)
+                        .build())) {
             assertThat(subscription.info().getMembersTotal()).isEqualTo(all.size() - 1);
             assertThat(subscription.info().getMembersInformed()).isEqualTo(all.size() - 1);
             for (TestDaemon publisher : all) {
-                assertThat(publisher.client().publish(topic, "at once").getSubscriberCount()).isEqualTo(1);
+                assertThat(publisher.client().publish(topic, "at once").getSubscriberCount())
+                        .isEqualTo(1);
             }
             subscription.awaitMessages(all.size(), LIMIT);
         }
@@ -118,7 +129,8 @@ class SparseMembershipIT {
         }
         DAEMONS.get(0).kill();
         List<TestDaemon> rest = DAEMONS.subList(1, NODES - 1);
-        rest.forEach(daemon -> await().atMost(LIMIT).until(() -> MeshState.uuids(daemon).size() == rest.size() - 1));
+        rest.forEach(daemon ->
+                await().atMost(LIMIT).until(() -> MeshState.uuids(daemon).size() == rest.size() - 1));
         MeshState.assertMessagesCross(rest);
     }
 

@@ -40,7 +40,9 @@ class RumourCodecTest {
             new Rumour.Fingerprints(63, List.of(1L, -2L), true));
 
     private static List<Rumour> roundTrip(List<Rumour> rumours) {
-        return RumourCodec.encode(rumours).stream().flatMap(frame -> RumourCodec.decode(frame).stream()).toList();
+        return RumourCodec.encode(rumours).stream()
+                .flatMap(frame -> RumourCodec.decode(frame).stream())
+                .toList();
     }
 
     @Test
@@ -50,15 +52,20 @@ class RumourCodecTest {
 
     @Test
     void shouldSplitRumoursIntoFramesWithinTheLimit() {
-        List<Rumour> many = IntStream.range(0, 20_000).<Rumour>mapToObj(i -> new Rumour.Dead(A, i)).toList();
-        assertThat(RumourCodec.encode(many)).hasSizeBetween(3, 5).allMatch(frame -> frame.size() <= Gossip.MAX_FRAME_BYTES);
+        List<Rumour> many = IntStream.range(0, 20_000)
+                .<Rumour>mapToObj(i -> new Rumour.Dead(A, i))
+                .toList();
+        assertThat(RumourCodec.encode(many))
+                .hasSizeBetween(3, 5)
+                .allMatch(frame -> frame.size() <= Gossip.MAX_FRAME_BYTES);
         assertThat(roundTrip(many)).isEqualTo(many);
     }
 
     @Test
     void shouldSkipRumoursOfALaterVersionAndInvalidFilters() {
         // One rumour with the unknown field 100.
-        assertThat(RumourCodec.decode(Bytes.wrap(new byte[] {0x0A, 3, (byte) 0xA0, 6, 1}))).isEmpty();
+        assertThat(RumourCodec.decode(Bytes.wrap(new byte[] {0x0A, 3, (byte) 0xA0, 6, 1})))
+                .isEmpty();
         assertThat(roundTrip(List.of(new Rumour.InterestPage(A, 1, 0, 0, 0, List.of("#/a", "b")))))
                 .containsExactly(new Rumour.InterestPage(A, 1, 0, 0, 0, List.of("b")));
     }
@@ -72,7 +79,8 @@ class RumourCodecTest {
                 new Rumour.InterestPage(A, 1, 0, 0, 0, List.of("b", "a")),
                 new Rumour.Buckets(List.of(1L)),
                 new Rumour.Fingerprints(Rumour.Buckets.COUNT, List.of(), false))) {
-            assertThatThrownBy(() -> roundTrip(List.of(invalid)), "%s", invalid).isInstanceOf(IllegalArgumentException.class);
+            assertThatThrownBy(() -> roundTrip(List.of(invalid)), "%s", invalid)
+                    .isInstanceOf(IllegalArgumentException.class);
         }
     }
 

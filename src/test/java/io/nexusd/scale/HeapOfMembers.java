@@ -29,7 +29,9 @@ final class HeapOfMembers {
     private static final String HOST = "10.9.0.1";
 
     private final FigureTable table = new FigureTable(
-            "One daemon that knows members with " + FILTERS + " filters each", "nodes", "heap, MB for members and interest");
+            "One daemon that knows members with " + FILTERS + " filters each",
+            "nodes",
+            "heap, MB for members and interest");
 
     FigureTable table() {
         return table;
@@ -38,8 +40,10 @@ final class HeapOfMembers {
     void measure(int nodes) {
         FakeNetwork network = new FakeNetwork();
         List<String> flags = List.of("--bind", HOST, "--advertise", HOST, "--app-port", "5672");
-        Node node = InProcess.start(flags, Fleet.beacons(BEACON_INTERVAL_MS), network.addHost(HOST).transport());
-        try (Applications applications = new Applications(network.addHost("10.9.0.2").transport())) {
+        Node node = InProcess.start(
+                flags, Fleet.beacons(BEACON_INTERVAL_MS), network.addHost(HOST).transport());
+        try (Applications applications =
+                new Applications(network.addHost("10.9.0.2").transport())) {
             Applications.Connection connection =
                     Applications.await("connecting", applications.connect(new Endpoint(HOST, 5672)));
             Applications.await("publishing", applications.publish(connection, "warm-up"));
@@ -48,7 +52,8 @@ final class HeapOfMembers {
             for (int i = 0; i < nodes - 1; i += Math.max(1, nodes / 20)) {
                 Applications.await("a route", applications.untilWanted(connection, topic(nodes - 2 - i, 0)));
             }
-            Waiting.until("all members", () -> Applications.await("asking", applications.seesAlive(connection, nodes - 1)));
+            Waiting.until(
+                    "all members", () -> Applications.await("asking", applications.seesAlive(connection, nodes - 1)));
             table.row(nodes, (SimulationScale.heapAfterCollection() - before) / 1e6);
         } finally {
             Applications.await("the stop of the daemon", node.stop());
@@ -66,7 +71,9 @@ final class HeapOfMembers {
             }
             receive(bus, first.id(), pages);
         });
-        bus.publish(Links.PEER_CONNECTED, new Links.PeerConnected(first, first.mesh().host(), 0));
+        bus.publish(
+                Links.PEER_CONNECTED,
+                new Links.PeerConnected(first, first.mesh().host(), 0));
         List<Rumour> rumours = new ArrayList<>();
         for (int i = 0; i < members; i++) {
             rumours.add(new Rumour.Alive(member(i), 1, 0, List.of()));
@@ -84,12 +91,16 @@ final class HeapOfMembers {
     private static NodeIdentity member(int number) {
         NodeId id = new NodeId(String.format("00000000-0000-4000-8000-%012d", number));
         Endpoint mesh = new Endpoint("10.0." + number / 250 + "." + (1 + number % 250), 5671);
-        return new NodeIdentity(id, "default", "service-7d9c8b6f5-" + number, mesh, 5672, 2, "0.2.0", 1, Capability.ALL);
+        return new NodeIdentity(
+                id, "default", "service-7d9c8b6f5-" + number, mesh, 5672, 2, "0.2.0", 1, Capability.ALL);
     }
 
     private static Rumour page(NodeId id) {
         int number = Integer.parseInt(id.value().substring(id.value().lastIndexOf('-') + 1));
-        List<String> filters = IntStream.range(0, FILTERS).mapToObj(i -> topic(number, i) + "/#").sorted().toList();
+        List<String> filters = IntStream.range(0, FILTERS)
+                .mapToObj(i -> topic(number, i) + "/#")
+                .sorted()
+                .toList();
         return new Rumour.InterestPage(id, 1, Crc64.ofLines(filters), 0, 0, filters);
     }
 

@@ -24,7 +24,8 @@ public final class Scale implements Runnable {
     @Option(
             names = "--only",
             split = ",",
-            defaultValue = "filters,subscribers,connections,membership,heap,sparse,sparse-processes,simulation,mesh,processes,console",
+            defaultValue =
+                    "filters,subscribers,connections,membership,heap,sparse,sparse-processes,simulation,mesh,processes,console",
             description = "What to measure; ${DEFAULT-VALUE}.")
     private List<String> only;
 

@@ -23,7 +23,8 @@ final class SparseScale {
         this.beaconIntervalMs = beaconIntervalMs;
         this.idleSeconds = idleSeconds;
         inMemory = new FigureTable(
-                "A sparse mesh of daemons in one process over a network in memory, a heartbeat every " + beaconIntervalMs + " ms",
+                "A sparse mesh of daemons in one process over a network in memory, a heartbeat every "
+                        + beaconIntervalMs + " ms",
                 "daemons",
                 "s to start them",
                 "s from the last to one mesh",
@@ -92,9 +93,14 @@ final class SparseScale {
         long sinceNs = System.nanoTime();
         ProcessUse before = ProcessUse.of(List.of(ProcessHandle.current().pid()));
         Pause.seconds(idleSeconds);
-        double cpuS = ProcessUse.of(List.of(ProcessHandle.current().pid())).since(before).cpuSeconds();
+        double cpuS = ProcessUse.of(List.of(ProcessHandle.current().pid()))
+                .since(before)
+                .cpuSeconds();
         double idleS = progress("idle", sinceNs);
-        return List.of(2.0 * fleet.links() / count, (fleet.sentBytes() - bytesBefore) / 1000.0 / idleS / count, 100 * cpuS / idleS);
+        return List.of(
+                2.0 * fleet.links() / count,
+                (fleet.sentBytes() - bytesBefore) / 1000.0 / idleS / count,
+                100 * cpuS / idleS);
     }
 
     void measureProcesses(int count) {
@@ -103,7 +109,9 @@ final class SparseScale {
                 Applications applications = new Applications()) {
             double startS = progress("started", startedNs);
             startedNs = System.nanoTime();
-            List<Endpoint> daemons = fleet.appPorts().stream().map(port -> new Endpoint("127.0.0.1", port)).toList();
+            List<Endpoint> daemons = fleet.appPorts().stream()
+                    .map(port -> new Endpoint("127.0.0.1", port))
+                    .toList();
             MeshProbe.connect(applications, daemons).awaitAllAlive();
             double wholeS = progress("one mesh", startedNs);
             Pause.seconds(Math.max(0, IDLE_AFTER_S - (int) Math.ceil(wholeS)));
@@ -137,9 +145,15 @@ final class SparseScale {
             int count = daemons.size();
             received = daemons.stream().map(daemon -> new Received()).toList();
             connections = Applications.await(
-                    "connecting", applications.forEach(count, CONNECTING_AT_A_TIME, i -> applications.connect(daemons.get(i))));
-            Applications.await("subscribing", applications.forEach(count, CONNECTING_AT_A_TIME,
-                    i -> applications.subscribe(connections.get(i), List.of("pair/" + i), false, received.get(i)::take)));
+                    "connecting",
+                    applications.forEach(count, CONNECTING_AT_A_TIME, i -> applications.connect(daemons.get(i))));
+            Applications.await(
+                    "subscribing",
+                    applications.forEach(
+                            count,
+                            CONNECTING_AT_A_TIME,
+                            i -> applications.subscribe(
+                                    connections.get(i), List.of("pair/" + i), false, received.get(i)::take)));
         }
 
         private Applications.Connection opposite(int i) {
@@ -147,18 +161,29 @@ final class SparseScale {
         }
 
         void awaitRoutes() {
-            Applications.await("the spread of the filters", applications.forEach(connections.size(), CONNECTING_AT_A_TIME,
-                    i -> applications.untilWanted(opposite(i), "pair/" + i)));
+            Applications.await(
+                    "the spread of the filters",
+                    applications.forEach(
+                            connections.size(),
+                            CONNECTING_AT_A_TIME,
+                            i -> applications.untilWanted(opposite(i), "pair/" + i)));
         }
 
         void publish() {
-            PublishRequest.Builder request = PublishRequest.newBuilder().setPayload(Received.payload(published++, Integer.BYTES));
-            Applications.await("publishing", applications.forEach(connections.size(), CONNECTING_AT_A_TIME,
-                    i -> applications.publish(opposite(i), request.setTopic("pair/" + i).build())));
+            PublishRequest.Builder request =
+                    PublishRequest.newBuilder().setPayload(Received.payload(published++, Integer.BYTES));
+            Applications.await(
+                    "publishing",
+                    applications.forEach(
+                            connections.size(),
+                            CONNECTING_AT_A_TIME,
+                            i -> applications.publish(
+                                    opposite(i), request.setTopic("pair/" + i).build())));
         }
 
         void awaitAll() {
-            Applications.await("delivery", applications.until(() -> received.stream().allMatch(one -> one.count() == published)));
+            Applications.await(
+                    "delivery", applications.until(() -> received.stream().allMatch(one -> one.count() == published)));
         }
     }
 }

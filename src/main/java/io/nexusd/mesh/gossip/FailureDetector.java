@@ -89,7 +89,8 @@ final class FailureDetector {
         } else if (!isSilent(member, nowMonoMs)) {
             probes.cancel(member.id());
             if (known != null && known.isOwn()) {
-                // Only the member can clear its name elsewhere, and what kept it silent may have kept the accusation from it.
+                // Only the member can clear its name elsewhere, and what kept it silent may have kept the accusation
+                // from it.
                 queue.tell(member.id(), new Rumour.Suspect(member.id(), known.incarnation(), own.id()));
                 known.withdraw();
                 neighbourhood.setPassedOver(member, false);

@@ -31,7 +31,10 @@ class GossipSimulationTest {
     }
 
     private static SimulatedMember neighbourOf(SimulatedMembership mesh, SimulatedMember member) {
-        return mesh.members.stream().filter(other -> member.links.neighbours().ids().contains(other.id())).findFirst().orElseThrow();
+        return mesh.members.stream()
+                .filter(other -> member.links.neighbours().ids().contains(other.id()))
+                .findFirst()
+                .orElseThrow();
     }
 
     @ParameterizedTest
@@ -62,13 +65,20 @@ class GossipSimulationTest {
         mesh.untilWhole();
         mesh.clock.run(25_000);
         assertThat(mesh.connectionsPerNode()).isLessThanOrEqualTo(16);
-        assertThat(last.node.views()).hasSize(LIMIT).filteredOn(PeerView::neighbour).hasSizeBetween(2, 8).allMatch(PeerView::linked);
+        assertThat(last.node.views())
+                .hasSize(LIMIT)
+                .filteredOn(PeerView::neighbour)
+                .hasSizeBetween(2, 8)
+                .allMatch(PeerView::linked);
         assertThat(last.node.views()).allMatch(view -> mesh.clock.nowMs() - view.lastHeardMs() < 10_000);
 
         last.leave();
         mesh.untilRemoved(last);
         mesh.clock.run(10_000);
-        assertThat(mesh.members).allSatisfy(member -> assertThat(member.node.views()).hasSize(LIMIT - 1).allMatch(view -> view.neighbour() && view.linked()));
+        assertThat(mesh.members)
+                .allSatisfy(member -> assertThat(member.node.views())
+                        .hasSize(LIMIT - 1)
+                        .allMatch(view -> view.neighbour() && view.linked()));
         assertThat(mesh.subscribe(mesh.any(), "again")).isLessThan(1_000);
         assertThat(mesh.declaredDead).isEmpty();
     }
@@ -81,7 +91,9 @@ class GossipSimulationTest {
         mesh.network.brokenPaths.add(Set.of(one, other));
         mesh.clock.run(60_000);
         assertThat(mesh.declaredDead).isEmpty();
-        assertThat(mesh.members).filteredOn(member -> member.node.members().count(true) > 0).containsExactlyInAnyOrder(one, other);
+        assertThat(mesh.members)
+                .filteredOn(member -> member.node.members().count(true) > 0)
+                .containsExactlyInAnyOrder(one, other);
         assertThat(mesh.subscribe(one, "around")).isLessThan(1_000);
         mesh.network.brokenPaths.clear();
         mesh.untilWhole();
@@ -94,7 +106,9 @@ class GossipSimulationTest {
         SimulatedMember paused = mesh.any();
         paused.pause(6_000);
         mesh.clock.run(5_900);
-        assertThat(mesh.members).filteredOn(member -> member != paused).allMatch(member -> member.node.members().count(true) == 1);
+        assertThat(mesh.members)
+                .filteredOn(member -> member != paused)
+                .allMatch(member -> member.node.members().count(true) == 1);
         mesh.untilWhole();
         mesh.clock.run(30_000);
         assertThat(mesh.declaredDead).isEmpty();
@@ -207,7 +221,12 @@ class GossipSimulationTest {
         for (int i = 0; i < 5; i++) {
             SimulatedMember joining = mesh.join();
             joining.awaitInterest();
-            mesh.clock.runUntil("the confirmations", 10_000, () -> joining.informed().total() > 0 && joining.informed().informed() == joining.informed().total());
+            mesh.clock.runUntil(
+                    "the confirmations",
+                    10_000,
+                    () -> joining.informed().total() > 0
+                            && joining.informed().informed()
+                                    == joining.informed().total());
             assertThat(joining.informed().total()).isEqualTo(SPARSE + i);
             mesh.untilWhole();
         }
@@ -240,7 +259,8 @@ class GossipSimulationTest {
         full.apply(full.node.configure(SimulatedMember.INTERVAL_MS, 5_000, LIMIT, mesh.clock.nowMs()));
         mesh.clock.run(30_000);
         assertThat(mesh.subscribe(full, "from the full one")).isLessThan(2_000);
-        mesh.members.forEach(member -> assertThat(mesh.subscribe(member, "to it")).isLessThan(3_000));
+        mesh.members.forEach(
+                member -> assertThat(mesh.subscribe(member, "to it")).isLessThan(3_000));
         assertThat(mesh.declaredDead).isEmpty();
     }
 }
