@@ -41,7 +41,7 @@ public final class Gossip {
     @Flow(from = MESH_LINK, to = MESH_GOSSIP)
     public static final Address<Frame> RECEIVED = new Address<>("gossip.received");
 
-    /** The outbound links from which bytes were read since the last report. Published at each LOCAL_HEARTBEAT, unless it is empty. */
+    /** The outbound links from which bytes were read since the last report. Published at each LOCAL_HEARTBEAT. */
     @Flow(from = MESH_DIALER, to = MESH_GOSSIP)
     public static final Address<LinksRead> LINKS_READ = new Address<>("gossip.links-read");
 

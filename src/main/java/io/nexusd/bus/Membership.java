@@ -17,14 +17,14 @@ import java.util.OptionalLong;
 
 /** The membership table of this node: members, their state and their interest. Gossip owns it. */
 public final class Membership {
-    /** A node has become a member: it has proven its identity over a link. In order with PEER_DOWN and PEER_INTEREST. */
+    /** A node has become a member: it has proven its identity over a link, or a member has vouched for it. In order with PEER_DOWN and PEER_INTEREST. */
     @Flow(
             from = MESH_GOSSIP,
             to = {CORE_ROUTING, FRONTEND_ADMIN, MESH_DIALER})
     public static final Address<PeerUp> PEER_UP = new Address<>("membership.peer-up");
 
     /**
-     * A member was removed. Routing forgets its interest, dialer closes its queue, meshapi forgets that this node has a link to it.
+     * A member was removed. Routing forgets its interest, dialer closes its queue, link ends the links of a dead one.
      * Follows each PEER_UP exactly once, unless the process stops first.
      */
     @Flow(
@@ -42,8 +42,8 @@ public final class Membership {
     public static final Address<PeerSuspected> PEER_SUSPECTED = new Address<>("membership.peer-suspected");
 
     /**
-     * The complete interest of a member, which replaces the earlier one. Sent after PEER_UP of the member, once its interest has
-     * been fetched, and after each change; it may never come when the member is removed before.
+     * The complete interest of a member, which replaces the earlier one. Sent after PEER_UP of the member, once its interest is
+     * known, and after each change; it may never come when the member is removed before.
      */
     @Flow(from = MESH_GOSSIP, to = CORE_ROUTING)
     public static final Address<PeerInterest> PEER_INTEREST = new Address<>("membership.peer-interest");
@@ -115,7 +115,7 @@ public final class Membership {
     /** The state of a member. A dead member is removed from the table and has no state. */
     public enum State {
         ALIVE,
-        /** Silent for two beacon intervals. */
+        /** Silent for two beacon intervals, or accused of that by its neighbours. */
         SUSPECTED
     }
 

@@ -14,7 +14,7 @@ public enum Capability {
     GOSSIP(8);
 
     /** The capabilities of this software. */
-    public static final long ALL = SURVEY.flag | REPLAY.flag | JOBS.flag | ROAMING.flag;
+    public static final long ALL = SURVEY.flag | REPLAY.flag | JOBS.flag | ROAMING.flag | GOSSIP.flag;
 
     private final long flag;
 

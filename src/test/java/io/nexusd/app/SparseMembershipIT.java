@@ -53,6 +53,7 @@ class SparseMembershipIT {
     private static TestDaemon.Builder daemon(String name) {
         return TestDaemon.onLoopback(name)
                 .environment("NEXUSD_CLUSTER_ID", "sparse-membership")
+                .environment("NEXUSD_MESH_LINK_IDLE_MS", "2000")
                 .environment("NEXUSD_PEERS_STATIC", "127.0.0.1:" + seedPort);
     }
 

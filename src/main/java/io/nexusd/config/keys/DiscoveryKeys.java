@@ -65,7 +65,7 @@ public final class DiscoveryKeys {
     static final Key<Integer> BEACON_INTERVAL_MS = Key.of(
                     "discovery.beacon-interval-ms",
                     integer(10, HOUR),
-                    "mesh.dialer, mesh.gossip, mesh.link",
+                    "mesh.dialer, mesh.gossip",
                     "Interval of beacons and heartbeats; a node that is silent for two intervals is suspected.")
             .defaultsTo(SECOND)
             .in("ms");
@@ -73,8 +73,8 @@ public final class DiscoveryKeys {
     static final Key<Integer> PEER_TIMEOUT_MS = Key.of(
                     "discovery.peer-timeout-ms",
                     integer(20, DAY),
-                    "mesh.dialer, mesh.gossip, mesh.link",
-                    "Time without heartbeats after which a node is removed as dead; greater than the beacon interval.")
+                    "mesh.gossip",
+                    "Time without heartbeats after which a node is removed as dead, in a sparse mesh from its accusation on; greater than the beacon interval.")
             .defaultsTo(5 * SECOND)
             .in("ms");
 

@@ -107,9 +107,6 @@ interface Link {
         return lastMessageMonoMs();
     }
 
-    /** The peer's interval of heartbeats in milliseconds; 0 where it does not state one. */
-    int beaconIntervalMs();
-
     /** A beacon of the peer was received. */
     void beaconReceived();
 

@@ -27,17 +27,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Renews and closes silent outbound links. While a peer is suspected, a second connection to it is attempted and replaces the first: TCP
- * doubles its retransmission timeout, so a connection may stay silent for much longer than the network was down. A link that stays
- * silent is closed. Runs on dialer's event loop.
+ * doubles its retransmission timeout, so a connection may stay silent for much longer than the network was down. A link is
+ * closed when gossip finds it silent. Runs on dialer's event loop.
  */
 final class LinkSupervisor {
     private static final Logger LOG = LoggerFactory.getLogger(LinkSupervisor.class);
 
     /** Timeout of an attempt to renew a link. Each attempt is a new connection, so its first packet is sent at once. */
     private static final int RENEW_TIMEOUT_MS = 1_000;
-
-    /** Silent intervals after which a link is closed. Peers answer on a link only at every fourth heartbeat. */
-    private static final long MAX_SILENT_INTERVALS = 6;
 
     /** A link is renewed this long before the certificate of the peer expires. */
     private static final long BEFORE_EXPIRY_MS = 10_000;
@@ -65,7 +62,6 @@ final class LinkSupervisor {
     /** Null before the first heartbeat. */
     private LocalHeartbeat heartbeat;
 
-    private long lastCheckMonoMs = MonotonicClock.nowMs();
     private long lastReportMonoMs;
     private boolean stopped;
 
@@ -92,7 +88,6 @@ final class LinkSupervisor {
     void onLocalHeartbeat(LocalHeartbeat local) {
         heartbeat = local;
         reportActivity();
-        closeSilentLinks();
         suspected.forEach(this::renew);
         renewOutdated();
     }
@@ -221,41 +216,14 @@ final class LinkSupervisor {
         channels.linked(link);
     }
 
-    /** Reports peers that were heard without a complete message: a long one may take longer than a peer may be silent. */
+    /** Reports the links that were read, also without a complete message: a long one may take longer than a peer may be silent. */
     private void reportActivity() {
         long nowMonoMs = MonotonicClock.nowMs();
-        for (Link link : channels.links()) {
-            long readMonoMs = link.lastReadMonoMs();
-            if (readMonoMs > link.lastMessageMonoMs() && readMonoMs > lastReportMonoMs) {
-                bus.publish(Links.PEER_ACTIVE, new Links.PeerActive(link.peer().id(), nowMonoMs - readMonoMs));
-            }
-        }
         List<Links.PeerActive> read = channels.links().stream()
                 .filter(link -> link.lastReadMonoMs() >= lastReportMonoMs)
                 .map(link -> new Links.PeerActive(link.peer().id(), nowMonoMs - link.lastReadMonoMs()))
                 .toList();
         bus.publish(Gossip.LINKS_READ, new Gossip.LinksRead(read));
         lastReportMonoMs = nowMonoMs;
-    }
-
-    /** Closes links without traffic. A host that vanishes does not close its connections. */
-    private void closeSilentLinks() {
-        Settings.Discovery discovery = settings.get().discovery();
-        long nowMonoMs = MonotonicClock.nowMs();
-        long sinceLastCheckMs = nowMonoMs - lastCheckMonoMs;
-        lastCheckMonoMs = nowMonoMs;
-        if (sinceLastCheckMs > 2L * discovery.beaconIntervalMs()) {
-            // This process was paused and could not receive anything.
-            return;
-        }
-        for (Link link : channels.links()) {
-            int intervalMs = Math.max(discovery.beaconIntervalMs(), link.beaconIntervalMs());
-            long limitMs = Math.max(discovery.peerTimeoutMs(), MAX_SILENT_INTERVALS * intervalMs);
-            long silentMs = nowMonoMs - link.lastReadMonoMs();
-            if (silentMs > limitMs) {
-                channels.unlink(link.peer().id());
-                handler.onClosed(link.peer().id(), "silent for " + silentMs + " ms");
-            }
-        }
     }
 }

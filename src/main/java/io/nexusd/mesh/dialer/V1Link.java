@@ -230,11 +230,6 @@ final class V1Link implements Link {
     }
 
     @Override
-    public int beaconIntervalMs() {
-        return 0;
-    }
-
-    @Override
     public long lastMessageMonoMs() {
         return messageMonoMs;
     }

@@ -60,7 +60,6 @@ final class V2Link implements Link {
     private LinkHello hello;
     private Listener listener;
     private long messageMonoMs;
-    private int beaconIntervalMs;
     private String broken;
     private boolean closed;
     private boolean isIdle;
@@ -259,11 +258,6 @@ final class V2Link implements Link {
     }
 
     @Override
-    public int beaconIntervalMs() {
-        return beaconIntervalMs;
-    }
-
-    @Override
     public void beaconReceived() {
         // Beacons are unverified, so only messages over the link count.
     }
@@ -325,7 +319,6 @@ final class V2Link implements Link {
         }
         HeartbeatReceived received =
                 heartbeats.incoming(frame.getHeartbeat(), System.currentTimeMillis(), System.nanoTime());
-        beaconIntervalMs = received.beaconIntervalMs();
         listener.onHeartbeat(received);
     }
 

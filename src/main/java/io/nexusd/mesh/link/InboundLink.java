@@ -82,7 +82,6 @@ final class InboundLink {
     private final BatchReader batches;
     private NodeIdentity peer;
     private long heardMonoMs = MonotonicClock.nowMs();
-    private int beaconIntervalMs;
     private int unroutedBatches;
     /** The last note, until it is acknowledged; otherwise 0. */
     private long unacknowledgedNote;
@@ -118,11 +117,6 @@ final class InboundLink {
         return peer == null ? null : peer.id();
     }
 
-    /** When bytes of the peer were last read, monotonic milliseconds. A long message arrives in many reads. */
-    long heardMonoMs() {
-        return Math.max(heardMonoMs, activity.lastReadMonoMs());
-    }
-
     /** Reports that parts of a message were received since the given time, unless a complete message has been reported. */
     void reportPartialMessage(long sinceMonoMs, long nowMonoMs) {
         long bytesMonoMs = activity.lastReadMonoMs();
@@ -132,11 +126,6 @@ final class InboundLink {
                 && bytesMonoMs > sinceMonoMs) {
             shared.bus().publish(Links.PEER_ACTIVE, new Links.PeerActive(peer.id(), nowMonoMs - bytesMonoMs));
         }
-    }
-
-    /** The peer's interval of heartbeats in milliseconds; 0 where it does not state one. */
-    int beaconIntervalMs() {
-        return beaconIntervalMs;
     }
 
     void end(GrpcStatus status, String text) {
@@ -333,7 +322,6 @@ final class InboundLink {
         try {
             long nowNs = System.nanoTime();
             HeartbeatReceived received = heartbeats.incoming(frame, System.currentTimeMillis(), nowNs);
-            beaconIntervalMs = received.beaconIntervalMs();
             long sentNs = BatchReader.sentOnPeersClockNs(frame.getSentMonoUs(), frame.getSentAtMs());
             if (received.roundTripUs().isPresent()) {
                 transit.measure(received.roundTripUs().getAsLong() * 1000, sentNs, nowNs);

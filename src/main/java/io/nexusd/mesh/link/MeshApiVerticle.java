@@ -11,6 +11,7 @@ import io.nexusd.bus.Membership;
 import io.nexusd.codec.EventSize;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.RemovalReason;
 import io.nexusd.model.Settings;
 import io.nexusd.proto.mesh.MeshViewRequest;
 import io.nexusd.proto.mesh.NodeStateRequest;
@@ -70,9 +71,6 @@ public final class MeshApiVerticle extends VerticleBase {
     /** The most refused links that are logged, one line for each source and reason. */
     private static final int MAX_REFUSAL_LOGS = 256;
 
-    /** Silent intervals of heartbeats after which a link is closed, if they are longer than the peer timeout. */
-    private static final long SILENT_INTERVALS = 3;
-
     private final Bus bus;
     private Settings settings;
     private final RpcMeters rpcs;
@@ -88,7 +86,6 @@ public final class MeshApiVerticle extends VerticleBase {
     private RebindableListener listener;
     private long heartbeats;
     private LocalHeartbeat heartbeat;
-    private long lastCheckMonoMs;
     private long lastReportMonoMs;
 
     public MeshApiVerticle(Bus bus, Settings settings, NodeId self, Meters meters) {
@@ -118,7 +115,7 @@ public final class MeshApiVerticle extends VerticleBase {
         bus.on(Links.LOCAL_HEARTBEAT, this::onLocalHeartbeat);
         bus.on(Links.LINK_UP, up -> linkedBack.add(up.peer().id()));
         bus.on(Links.LINK_DOWN, down -> linkedBack.remove(down.id()));
-        bus.on(Membership.PEER_DOWN, down -> linkedBack.remove(down.id()));
+        bus.on(Membership.PEER_DOWN, this::onPeerDown);
         bus.on(
                 Links.PEER_REMOVED,
                 removed -> endLinks(
@@ -129,7 +126,6 @@ public final class MeshApiVerticle extends VerticleBase {
             settings = changed.after();
             listener.move(settings.mesh().bind(), settings.mesh().port());
         });
-        lastCheckMonoMs = MonotonicClock.nowMs();
         listener = new RebindableListener(vertx, bus, ListenerRole.MESH, calls::dispatch)
                 .onRetired(
                         MOVE_NOTICE_MS,
@@ -143,6 +139,14 @@ public final class MeshApiVerticle extends VerticleBase {
     @Override
     public Future<?> stop() {
         return listener.close();
+    }
+
+    private void onPeerDown(Membership.PeerDown down) {
+        linkedBack.remove(down.id());
+        if (down.reason() == RemovalReason.DEAD) {
+            // A host that vanishes does not close its connections. If the peer is alive, its next hello makes it a member again.
+            endLinks(link -> down.id().equals(link.peerId()), GrpcStatus.UNAVAILABLE, "removed as dead by this node");
+        }
     }
 
     private void onLocalHeartbeat(LocalHeartbeat local) {
@@ -167,7 +171,6 @@ public final class MeshApiVerticle extends VerticleBase {
         });
         // Checked at each heartbeat, because another timer would wake an idle node more often.
         reportPartialMessages();
-        endSilentLinks();
     }
 
     private String clusterId() {
@@ -249,21 +252,5 @@ public final class MeshApiVerticle extends VerticleBase {
         long nowMonoMs = MonotonicClock.nowMs();
         links.forEach(link -> link.reportPartialMessage(lastReportMonoMs, nowMonoMs));
         lastReportMonoMs = nowMonoMs;
-    }
-
-    private void endSilentLinks() {
-        long nowMonoMs = MonotonicClock.nowMs();
-        long sinceLastCheckMs = nowMonoMs - lastCheckMonoMs;
-        lastCheckMonoMs = nowMonoMs;
-        if (sinceLastCheckMs > 2L * settings.discovery().beaconIntervalMs()) {
-            // This process was paused and could not receive anything.
-            return;
-        }
-        for (InboundLink link : List.copyOf(links)) {
-            long timeoutMs = Math.max(settings.discovery().peerTimeoutMs(), SILENT_INTERVALS * link.beaconIntervalMs());
-            if (link.hasIdentity() && nowMonoMs - link.heardMonoMs() > timeoutMs) {
-                link.end(GrpcStatus.UNAVAILABLE, "nothing heard for " + (nowMonoMs - link.heardMonoMs()) + " ms");
-            }
-        }
     }
 }

@@ -442,11 +442,6 @@ class ChannelsTest {
         }
 
         @Override
-        public int beaconIntervalMs() {
-            return 0;
-        }
-
-        @Override
         public void beaconReceived() {}
 
         @Override

@@ -19,7 +19,7 @@ import java.util.function.Function;
 /** Stands in for the dialer and the inbound links of a simulated member, by the rules of {@link Gossip}. */
 final class SimulatedLinks {
     private static final int DIAL_TIMEOUT_MS = 5_000;
-    private static final int IDLE_MS = 20_000;
+    private static final int IDLE_MS = 15_000;
     /** Three round trips, for TCP, TLS and HTTP/2, precede the hello. */
     private static final int HANDSHAKE_WRITES = 6;
 

@@ -34,8 +34,9 @@ final class SimulatedMember implements Confirmations.Waits {
     private static final long WALL_CLOCK_MS = 1_800_000_000_000L;
 
     final NodeIdentity identity;
-    final GossipNode node;
     final SimulatedLinks links;
+    /** Null after the end, because a large mesh has no memory for the tables of former nodes. */
+    GossipNode node;
     /** Members reach each other while they are on the same side. */
     int side;
     /** The fetches of a complete interest, and the frames, that this node has sent. */
@@ -114,6 +115,7 @@ final class SimulatedMember implements Confirmations.Waits {
     /** Ends the node as a loss of power does: its connections fall silent. */
     void kill() {
         isRunning = false;
+        node = null;
     }
 
     void leave() {

@@ -76,7 +76,7 @@ final class SimulatedMembership {
     }
 
     SimulatedMember create(String name, Endpoint mesh, List<String> filters) {
-        return create(name, mesh, Capability.ALL | 8, fullMeshLimit, filters);
+        return create(name, mesh, Capability.ALL, fullMeshLimit, filters);
     }
 
     private SimulatedMember create(String name, Endpoint mesh, long capabilities, int limit, List<String> filters) {
