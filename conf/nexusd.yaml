@@ -279,7 +279,8 @@ discovery:
   # Interval of beacons and heartbeats; a node that is silent for two intervals is suspected.
   # Value: an integer from 10 to 3600000.
   beacon-interval-ms: 1000
-  # Time without heartbeats after which a node is removed as dead; greater than the beacon interval.
+  # Time without heartbeats after which a node is removed as dead, in a sparse mesh from its accusation on; greater than the
+  # beacon interval.
   # Value: an integer from 20 to 86400000.
   peer-timeout-ms: 5000
   # One or two keys for the signatures of beacons, each 32 bytes or more in base64. The first signs, both verify.
