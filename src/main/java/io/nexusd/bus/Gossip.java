@@ -1,5 +1,6 @@
 package io.nexusd.bus;
 
+import static io.nexusd.bus.Component.CORE_ROUTING;
 import static io.nexusd.bus.Component.MESH_DIALER;
 import static io.nexusd.bus.Component.MESH_GOSSIP;
 import static io.nexusd.bus.Component.MESH_LINK;
@@ -20,7 +21,9 @@ public final class Gossip {
      * The members to which the dialer keeps lasting links; it replaces the earlier record. Before the first one, every member is a
      * neighbour. Precedes the PEER_UP of the member that makes the mesh sparse, and otherwise follows the PEER_UP of a neighbour.
      */
-    @Flow(from = MESH_GOSSIP, to = MESH_DIALER)
+    @Flow(
+            from = MESH_GOSSIP,
+            to = {CORE_ROUTING, MESH_DIALER})
     public static final Address<Neighbours> NEIGHBOURS = new Address<>("gossip.neighbours");
 
     /**

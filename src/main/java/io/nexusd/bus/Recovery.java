@@ -15,7 +15,7 @@ import java.util.Optional;
 public final class Recovery {
     /** Requests the origins that a resumed subscription has to read. On a node that has just started, the reply waits for its peers. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
-    public static final Query<Position, Surveyed> SURVEY = Query.patient("recovery.survey");
+    public static final Query<Survey, Surveyed> SURVEY = Query.patient("recovery.survey");
 
     /** Reads a page of a log, wherever it is. A subscription has one request in flight for each origin. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
@@ -103,10 +103,24 @@ public final class Recovery {
      * @param topics filters that cover these messages
      * @param intactThrough the last number that this node has received from it, 0 for none
      * @param absentSince where it returns after the floor may have passed its messages, the clock before it was lost; otherwise the largest number
+     * @param isNewTopic whether the origin has only begun to publish on these topics. It may not yet have known a subscription that has just
+     *     resumed, whose survey passed over it
      */
-    public record Interrupted(String origin, List<String> topics, long intactThrough, long absentSince) {
+    public record Interrupted(
+            String origin, List<String> topics, long intactThrough, long absentSince, boolean isNewTopic) {
+        public Interrupted(String origin, List<String> topics, long intactThrough, long absentSince) {
+            this(origin, topics, intactThrough, absentSince, false);
+        }
+
         public Interrupted {
             topics = List.copyOf(topics);
+        }
+    }
+
+    /** The position and the filters of a resumed subscription. */
+    public record Survey(Position position, List<String> filters) {
+        public Survey {
+            filters = List.copyOf(filters);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.nexusd.codec;
 
+import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Settings;
 import io.nexusd.model.SharedFilter;
@@ -23,6 +24,7 @@ import io.nexusd.model.note.JobNote.Outcome;
 import io.nexusd.model.note.JobNote.Pull;
 import io.nexusd.model.note.JobNote.Report;
 import io.nexusd.model.note.JobNote.Result;
+import io.nexusd.model.note.JobNote.Roster;
 import io.nexusd.model.note.JobNote.TakeOver;
 import io.nexusd.model.note.JobNote.TookOver;
 import io.nexusd.proto.notes.Wire;
@@ -30,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** The codec of the notes about jobs. */
 final class JobNoteCodec {
@@ -39,8 +42,13 @@ final class JobNoteCodec {
         if (note instanceof Groups groups) {
             out.getGroupsBuilder()
                     .setGreeting(groups.isGreeting())
-                    .addAllGroups(
-                            groups.groups().stream().map(JobNoteCodec::toWire).toList());
+                    .setSparse(groups.isSparse())
+                    .addAllRosters(
+                            groups.rosters().stream().map(JobNoteCodec::toWire).toList())
+                    .addAllKnown(
+                            groups.known().stream().map(JobNoteCodec::toWire).toList());
+        } else if (note instanceof JobNote.Confused) {
+            out.setConfused(true);
         } else if (note instanceof Offer offer) {
             out.setOffer(offer.group());
         } else if (note instanceof Pull pull) {
@@ -53,7 +61,7 @@ final class JobNoteCodec {
         } else if (note instanceof Report report) {
             out.getReportBuilder().addAllOutcomes(toWire(report.outcomes()));
         } else if (note instanceof Inquire inquire) {
-            out.setInquire(inquire.id());
+            out.getInquireBuilder().setId(inquire.id()).addAllSources(inquire.sources());
         } else if (note instanceof Holding holding) {
             out.getHoldingBuilder().setId(holding.id()).addAllOutcomes(toWire(holding.outcomes()));
         } else if (note instanceof Copy copy) {
@@ -90,10 +98,15 @@ final class JobNoteCodec {
         return switch (in.getKindCase()) {
             case GROUPS ->
                 new Groups(
-                        in.getGroups().getGroupsList().stream()
+                        in.getGroups().getRostersList().stream()
                                 .map(JobNoteCodec::fromWire)
                                 .toList(),
-                        in.getGroups().getGreeting());
+                        in.getGroups().getKnownList().stream()
+                                .map(JobNoteCodec::fromWire)
+                                .toList(),
+                        in.getGroups().getGreeting(),
+                        in.getGroups().getSparse());
+            case CONFUSED -> new JobNote.Confused();
             case OFFER -> new Offer(in.getOffer());
             case PULL -> new Pull(in.getPull().getGroup(), in.getPull().getJobs());
             case GRANT ->
@@ -102,7 +115,8 @@ final class JobNoteCodec {
                         fromWire(in.getGrant().getJobs(), nowNs),
                         in.getGrant().getMore());
             case REPORT -> new Report(fromWire(in.getReport().getOutcomesList()));
-            case INQUIRE -> new Inquire(in.getInquire());
+            case INQUIRE ->
+                new Inquire(in.getInquire().getId(), Set.copyOf(in.getInquire().getSourcesList()));
             case HOLDING ->
                 new Holding(in.getHolding().getId(), fromWire(in.getHolding().getOutcomesList()));
             case COPY -> {
@@ -165,6 +179,23 @@ final class JobNoteCodec {
             last = job;
         }
         return out;
+    }
+
+    private static Wire.Roster toWire(Roster roster) {
+        return Wire.Roster.newBuilder()
+                .setNode(roster.node().value())
+                .setRevision(roster.revision())
+                .setWhole(roster.isWhole())
+                .addAllGroups(roster.groups().stream().map(JobNoteCodec::toWire).toList())
+                .build();
+    }
+
+    private static Roster fromWire(Wire.Roster in) {
+        return new Roster(
+                new NodeId(in.getNode()),
+                in.getRevision(),
+                in.getWhole(),
+                in.getGroupsList().stream().map(JobNoteCodec::fromWire).toList());
     }
 
     private static Wire.GroupState toWire(GroupState state) {

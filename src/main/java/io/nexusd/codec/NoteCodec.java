@@ -20,6 +20,10 @@ public final class NoteCodec {
     private NoteCodec() {}
 
     public static Bytes encode(Note note, long nowNs) {
+        return Bytes.wrap(toWire(note, nowNs).toByteArray());
+    }
+
+    static Wire.Note toWire(Note note, long nowNs) {
         Wire.Note.Builder out = Wire.Note.newBuilder();
         if (note instanceof ReplayNote replay) {
             ReplayNoteCodec.encode(replay, out, nowNs);
@@ -27,10 +31,12 @@ public final class NoteCodec {
             JobNoteCodec.encode(job, out, nowNs);
         } else if (note instanceof RoamingNote roaming) {
             RoamingNoteCodec.encode(roaming, out, nowNs);
+        } else if (note instanceof Note.Hello hello) {
+            out.setHello(hello.isNeighbour());
         } else {
-            out.setHello(true);
+            RelayedNoteCodec.encode(note, out, nowNs);
         }
-        return Bytes.wrap(out.build().toByteArray());
+        return out.build();
     }
 
     /**
@@ -40,15 +46,19 @@ public final class NoteCodec {
      */
     public static Optional<Note> decode(Bytes bytes, long nowNs) {
         try {
-            Wire.Note in = Wire.Note.parser().parseFrom(bytes.array(), bytes.offset(), bytes.size());
-            return in.hasHello()
-                    ? Optional.of(new Note.Hello())
-                    : Optional.<Note>ofNullable(ReplayNoteCodec.decode(in, nowNs))
-                            .or(() -> Optional.ofNullable(JobNoteCodec.decode(in, nowNs)))
-                            .or(() -> Optional.ofNullable(RoamingNoteCodec.decode(in, nowNs)));
+            return fromWire(Wire.Note.parser().parseFrom(bytes.array(), bytes.offset(), bytes.size()), nowNs);
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
+    }
+
+    static Optional<Note> fromWire(Wire.Note in, long nowNs) {
+        return in.hasHello()
+                ? Optional.of(new Note.Hello(in.getHello()))
+                : Optional.<Note>ofNullable(ReplayNoteCodec.decode(in, nowNs))
+                        .or(() -> Optional.ofNullable(JobNoteCodec.decode(in, nowNs)))
+                        .or(() -> Optional.ofNullable(RoamingNoteCodec.decode(in, nowNs)))
+                        .or(() -> RelayedNoteCodec.decode(in, nowNs));
     }
 
     static List<Wire.Packed> toWire(List<Packed> messages, long nowNs) {

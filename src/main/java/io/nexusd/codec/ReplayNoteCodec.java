@@ -1,5 +1,6 @@
 package io.nexusd.codec;
 
+import io.nexusd.model.NodeId;
 import io.nexusd.model.Position;
 import io.nexusd.model.note.ReplayNote;
 import io.nexusd.model.note.ReplayNote.Bequest;
@@ -11,6 +12,7 @@ import io.nexusd.model.note.ReplayNote.Fact;
 import io.nexusd.model.note.ReplayNote.Fetch;
 import io.nexusd.model.note.ReplayNote.Hole;
 import io.nexusd.model.note.ReplayNote.Inherited;
+import io.nexusd.model.note.ReplayNote.Occasion;
 import io.nexusd.model.note.ReplayNote.Page;
 import io.nexusd.model.note.ReplayNote.Status;
 import io.nexusd.model.note.ReplayNote.Step;
@@ -26,7 +28,8 @@ final class ReplayNoteCodec {
         if (note instanceof Status status) {
             out.getStatusBuilder()
                     .setClock(status.clock())
-                    .setGreeting(status.isGreeting())
+                    .setOccasion(Wire.Status.Occasion.valueOf(status.occasion().name()))
+                    .setSparse(status.isSparse())
                     .setForgottenThrough(status.forgottenThrough())
                     .addAllFacts(
                             status.facts().stream().map(ReplayNoteCodec::toWire).toList());
@@ -69,6 +72,8 @@ final class ReplayNoteCodec {
         } else if (note instanceof Claimed claimed) {
             Wire.Claimed.Builder answer = out.getClaimedBuilder().setId(claimed.id());
             claimed.bookmark().ifPresent(bookmark -> answer.setBookmark(toWire(bookmark)));
+        } else if (note instanceof ReplayNote.Aware) {
+            out.setAware(true);
         } else {
             out.setHole(true);
         }
@@ -78,12 +83,16 @@ final class ReplayNoteCodec {
     static ReplayNote decode(Wire.Note in, long nowNs) {
         return switch (in.getKindCase()) {
             case HOLE -> new Hole();
+            case AWARE -> new ReplayNote.Aware();
             case INHERITED -> new Inherited(in.getInherited());
             case STATUS -> {
                 Wire.Status status = in.getStatus();
                 yield new Status(
                         status.getClock(),
-                        status.getGreeting(),
+                        status.getOccasion() == Wire.Status.Occasion.UNRECOGNIZED
+                                ? Occasion.NEWS
+                                : Occasion.valueOf(status.getOccasion().name()),
+                        status.getSparse(),
                         status.getFactsList().stream()
                                 .map(ReplayNoteCodec::fromWire)
                                 .toList(),
@@ -146,6 +155,8 @@ final class ReplayNoteCodec {
                 .setEndedAgoMs(fact.endedAgoMs())
                 .setSilent(fact.isSilent())
                 .setOlder(fact.isOlder())
+                .setRefused(fact.isRefused())
+                .addAllHeirs(fact.heirs().stream().map(NodeId::value).toList())
                 .build();
     }
 
@@ -182,7 +193,9 @@ final class ReplayNoteCodec {
                 in.getLostAt(),
                 in.getEndedAgoMs(),
                 in.getSilent(),
-                in.getOlder());
+                in.getOlder(),
+                in.getRefused(),
+                in.getHeirsList().stream().map(NodeId::new).toList());
     }
 
     private static Bookmark fromWire(Wire.Bookmark in) {

@@ -17,6 +17,7 @@ import io.nexusd.telemetry.Meters;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,6 +36,7 @@ final class Grants {
 
     private final NotePeers peers;
     private final GroupTable groups;
+    private final GroupMembers members;
     private final Backlog backlog;
     private final JobEffects effects;
     private final BiConsumer<NodeId, JobNote> post;
@@ -42,13 +44,23 @@ final class Grants {
     private final Map<NodeId, Long> inquiries = new HashMap<>();
 
     private long lastInquiry;
+    /** The last inquiry that went to many nodes at once. Unlike a direct note, it can be lost. */
+    private long sharedInquiry;
+
     private long inquiredNs;
     private boolean isUncertain;
     private boolean isStopped;
 
-    Grants(NotePeers peers, GroupTable groups, Backlog backlog, JobEffects effects, BiConsumer<NodeId, JobNote> post) {
+    Grants(
+            NotePeers peers,
+            GroupTable groups,
+            GroupMembers members,
+            Backlog backlog,
+            JobEffects effects,
+            BiConsumer<NodeId, JobNote> post) {
         this.peers = peers;
         this.groups = groups;
+        this.members = members;
         this.backlog = backlog;
         this.effects = effects;
         this.post = post;
@@ -58,6 +70,7 @@ final class Grants {
     void offerHere() {
         if (isUncertain && !awaitsAnswers()) {
             isUncertain = false;
+            inquiries.keySet().stream().filter(this::awaitsShared).toList().forEach(this::inquire);
             backlog.select(job -> job.state == State.UNCERTAIN)
                     .forEach(job -> backlog.move(job, State.WAITING, null, 0));
         }
@@ -170,17 +183,41 @@ final class Grants {
                         job -> backlog.takeBack(job, job.deliveries + 1, peers.isDraining(node) ? LAST_REPORTS_MS : 0));
     }
 
-    /** Asks every node what it holds. Uncertain jobs wait for the answers. */
+    /** Asks every node what it holds, in a sparse mesh those with workers. Uncertain jobs wait for the answers. */
     void inquireOfAll() {
         isUncertain = true;
         inquiredNs = peers.clock().nowNs();
         inquire(peers.self());
-        peers.members(Capability.JOBS).forEach(this::inquire);
+        if (!peers.isSparse()) {
+            peers.members(Capability.JOBS).forEach(this::inquire);
+            return;
+        }
+        Set<NodeId> others = new LinkedHashSet<>(
+                inquiries.keySet().stream().filter(this::awaitsShared).toList());
+        backlog.queues().forEach(queue -> others.addAll(members.nodesWith(queue.group)));
+        // A wave could overtake the grants that are on their way.
+        backlog.select(job -> job.state == State.LEASED).stream()
+                .map(job -> job.node)
+                .distinct()
+                .filter(peers::isMember)
+                .forEach(node -> {
+                    others.remove(node);
+                    inquire(node);
+                });
+        Set<String> sources = new HashSet<>();
+        backlog.select(job -> true).forEach(job -> sources.add(job.id.source()));
+        sharedInquiry = ++lastInquiry;
+        others.forEach(node -> inquiries.put(node, sharedInquiry));
+        peers.waves().ask(others, new Inquire(sharedInquiry, sources), this::awaitsShared);
+    }
+
+    private boolean awaitsShared(NodeId node) {
+        return inquiries.getOrDefault(node, -1L) == sharedInquiry;
     }
 
     private void inquire(NodeId node) {
         inquiries.put(node, ++lastInquiry);
-        post.accept(node, new Inquire(lastInquiry));
+        post.accept(node, new Inquire(lastInquiry, Set.of()));
     }
 
     boolean awaitsAnswers() {

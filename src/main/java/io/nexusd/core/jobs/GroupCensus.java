@@ -54,7 +54,7 @@ public final class GroupCensus {
                 reply);
         open.put(census.id(), taking);
         taking.add(answer(census).groups());
-        taking.awaited().forEach(node -> peers.send(node, census));
+        peers.waves().ask(List.copyOf(taking.awaited()), census, node -> open.containsKey(census.id()));
     }
 
     Counted answer(Census census) {

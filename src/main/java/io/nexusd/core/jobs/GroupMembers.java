@@ -6,8 +6,10 @@ import io.nexusd.core.peers.NotePeers;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings.BacklogPolicy;
+import io.nexusd.model.note.JobNote.Confused;
 import io.nexusd.model.note.JobNote.GroupState;
 import io.nexusd.model.note.JobNote.Groups;
+import io.nexusd.model.note.JobNote.Roster;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -20,7 +22,10 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Keeps the {@link GroupTable} current: announces the members and declarations of this node, and applies those of others. Does no I/O. Not thread-safe. */
+/**
+ * Keeps the {@link GroupTable} current: announces the members and declarations of this node, applies those of others, and in a sparse mesh
+ * passes them on. Does no I/O. Not thread-safe.
+ */
 public final class GroupMembers {
     /** Notified when the state of a group on a node was set. */
     @FunctionalInterface
@@ -35,6 +40,9 @@ public final class GroupMembers {
     private final Map<Long, List<String>> plainByHandle = new HashMap<>();
     private final Map<String, Integer> plainByGroup = new HashMap<>();
     private final Set<NodeId> greeted = new HashSet<>();
+    private final Set<NodeId> askedToGreet = new HashSet<>();
+    private final Rosters rosters;
+    private List<Roster> unrelayed = new ArrayList<>();
     private Map<String, BacklogPolicy> declared = Map.of();
 
     GroupMembers(NotePeers peers, GroupTable groups, Workers workers, Observer observer) {
@@ -42,6 +50,7 @@ public final class GroupMembers {
         this.groups = groups;
         this.workers = workers;
         this.observer = observer;
+        rosters = new Rosters(peers);
     }
 
     /** Adds a worker, which has no credit yet. */
@@ -86,10 +95,12 @@ public final class GroupMembers {
                 groups.update(group, peers.self(), state);
                 states.add(state);
                 observer.onChanged(group, peers.self(), false);
+            } else {
+                states.add(new GroupState(key, 0, plainByGroup.getOrDefault(key, 0), 0, false, Optional.empty(), 0, 0));
             }
         }
         if (!states.isEmpty()) {
-            peers.sendToAll(new Groups(states, false));
+            peers.sendToNeighbours(new Groups(List.of(rosters.change(states)), List.of(), false, peers.isSparse()));
         }
     }
 
@@ -114,37 +125,128 @@ public final class GroupMembers {
                 idleMs);
     }
 
-    void greet(NodeId peer) {
-        peers.send(peer, new Groups(groups.all().stream().map(this::state).toList(), true));
+    /** A member is new, or notes to or from it may have been lost. */
+    void onReset(NodeId peer) {
+        askedToGreet.remove(peer);
+        greet(peer, peers.isSparse() && peers.wantsAll(peer));
+    }
+
+    void greet(NodeId peer, boolean withOthers) {
+        List<Roster> stated = withOthers
+                ? rosters.all()
+                : rosters.whole(peers.self()).stream().toList();
+        peers.send(
+                peer, new Groups(stated, groups.all().stream().map(this::state).toList(), true, peers.isSparse()));
     }
 
     void onGroups(NodeId from, Groups note) {
-        if (!peers.isMember(from)) {
+        if (note.isGreeting()) {
+            askedToGreet.remove(from);
+        }
+        for (Roster roster : note.rosters()) {
+            Rosters.Verdict verdict =
+                    roster.node().equals(peers.self()) ? Rosters.Verdict.KNOWN : rosters.apply(roster);
+            if (verdict == Rosters.Verdict.NEW) {
+                apply(roster);
+                if (note.isSparse() || peers.isSparse()) {
+                    unrelayed.add(roster);
+                }
+            } else if (verdict == Rosters.Verdict.PREMATURE && peers.isMember(from) && askedToGreet.add(from)) {
+                peers.send(from, new Confused());
+            }
+        }
+        if (note.isGreeting() && peers.isMember(from)) {
+            greeted.add(from);
+            note.known().forEach(state -> learn(from, state, false));
+        }
+    }
+
+    private void apply(Roster roster) {
+        if (!peers.isMember(roster.node())) {
             return;
         }
-        if (note.isGreeting()) {
-            onDown(from);
-            greeted.add(from);
+        if (roster.isWhole()) {
+            clear(roster.node());
         }
-        for (GroupState state : note.groups()) {
-            boolean isLearned = groups.get(state.group()) == null;
-            Group group = groups.obtain(state.group(), state.since(), state.idleMs());
-            if (group != null) {
-                groups.update(group, from, state);
-                if (isLearned && plainByGroup.containsKey(group.key)) {
-                    announce(List.of(group.key));
-                }
-                observer.onChanged(group, from, isLearned);
-                group.since = Math.min(group.since, state.since());
+        for (GroupState state : roster.groups()) {
+            if (state.workers() > 0 || state.isDeclared() || groups.get(state.group()) != null) {
+                learn(roster.node(), state, true);
             }
         }
     }
 
+    /**
+     * Begins a group unless it is known.
+     *
+     * @param isCurrent whether the state is from the latest roster of its node
+     */
+    private void learn(NodeId node, GroupState state, boolean isCurrent) {
+        boolean isLearned = groups.get(state.group()) == null;
+        Group group = groups.obtain(state.group(), state.since(), state.idleMs());
+        if (group == null) {
+            return;
+        }
+        if (isLearned) {
+            // Members without acknowledgements do not begin a group, so their rosters were not applied.
+            rosters.nodesWith(group.key).stream()
+                    .filter(peers::isMember)
+                    .forEach(other -> groups.update(
+                            group, other, rosters.state(other, group.key).orElseThrow()));
+        } else if (isCurrent) {
+            groups.update(group, node, state);
+        }
+        if (isLearned && plainByGroup.containsKey(group.key)) {
+            announce(List.of(group.key));
+        }
+        observer.onChanged(group, node, isLearned);
+        group.since = state.since() == 0 ? group.since : Math.min(group.since, state.since());
+    }
+
+    void onUp(NodeId peer) {
+        rosters.whole(peer).ifPresent(roster -> {
+            apply(roster);
+            if (peers.isSparse() && rosters.hasReturned(peer)) {
+                unrelayed.add(roster);
+            }
+        });
+    }
+
     void onDown(NodeId peer) {
         greeted.remove(peer);
+        askedToGreet.remove(peer);
+        rosters.onDown(peer);
+        clear(peer);
+    }
+
+    private void clear(NodeId peer) {
         groups.all().stream()
                 .filter(group -> group.nodes.containsKey(peer))
                 .forEach(group -> groups.update(group, peer, null));
+    }
+
+    /** Passes on the rosters that this node has learned since the last call. */
+    void relay() {
+        if (!unrelayed.isEmpty()) {
+            peers.sendToNeighbours(new Groups(unrelayed, List.of(), false, peers.isSparse()));
+            unrelayed = new ArrayList<>();
+        }
+    }
+
+    /** To be called about once a second. */
+    void tick() {
+        rosters.trim();
+    }
+
+    /** The members that have a group, or have recently had it. */
+    List<NodeId> nodesWith(String key) {
+        return rosters.nodesWith(key).stream().filter(peers::isMember).toList();
+    }
+
+    /** Whether a member has stated if its members of a group acknowledge. */
+    public boolean hasStated(NodeId peer, String key) {
+        return rosters.state(peer, key)
+                .filter(state -> state.workers() + state.plainMembers() > 0)
+                .isPresent();
     }
 
     /** Whether a member is about to state its groups. */

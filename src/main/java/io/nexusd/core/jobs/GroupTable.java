@@ -99,7 +99,7 @@ final class GroupTable {
     /** Sets the state of a group on a node, or removes the node for null. */
     void update(Group group, NodeId node, GroupState state) {
         group.idleSinceNs = group.isWanted() ? clock.nowNs() : group.idleSinceNs;
-        if (state == null || (state.workers() == 0 && state.plainMembers() == 0 && !state.isDeclared())) {
+        if (state == null || state.isEmpty()) {
             group.nodes.remove(node);
         } else {
             group.nodes.put(node, state);

@@ -57,10 +57,10 @@ public final class JobNode {
         groups = new GroupTable(peers.clock());
         backlog = new Backlog(peers, groups, effects);
         intake = new Intake(peers.clock(), groups, backlog, effects, () -> this.rules);
-        grants = new Grants(peers, groups, backlog, effects, this::post);
         workers = new Workers(peers.clock(), this::post);
         leases = new Leases(peers, workers, backlog, effects);
         members = new GroupMembers(peers, groups, workers, this::onGroupChanged);
+        grants = new Grants(peers, groups, members, backlog, effects, this::post);
         succession = new Succession(peers, groups, backlog, grants, effects);
         census = new GroupCensus(peers, groups, backlog);
         setRules(rules);
@@ -129,8 +129,16 @@ public final class JobNode {
             backlog.replication().onCopied(from, copied);
         } else if (note instanceof Groups stated) {
             members.onGroups(from, stated);
+        } else if (note instanceof JobNote.Confused) {
+            members.greet(from, true);
         } else if (note instanceof Inquire inquiry) {
-            post(from, leases.holding(from, inquiry));
+            Holding held = leases.holding(from, inquiry);
+            if (held.outcomes().isEmpty() && !from.equals(peers.self())) {
+                peers.waves().answer(from, inquiry, held);
+            } else {
+                // Later reports about these jobs must not overtake it.
+                post(from, held);
+            }
         } else if (note instanceof Holding holding) {
             grants.onHolding(from, holding);
         } else if (note instanceof Discard) {
@@ -140,15 +148,20 @@ public final class JobNode {
         } else if (note instanceof TookOver answer) {
             succession.onTookOver(from, answer);
         } else if (note instanceof Census asked) {
-            post(from, census.answer(asked));
+            peers.waves().answer(from, asked, census.answer(asked));
         } else if (note instanceof Counted counted) {
             census.onCounted(from, counted);
         }
     }
 
-    /** A member is new, or notes to or from it may have been lost. */
+    /** A member was added to the table of peers. */
+    public void onUp(NodeId peer) {
+        members.onUp(peer);
+    }
+
+    /** A member is a new neighbour, or notes to or from it may have been lost. */
     public void onReset(NodeId peer) {
-        members.greet(peer);
+        members.onReset(peer);
         workers.onReset(peer);
         grants.onReset(peer);
         backlog.replication().onReset(peer);
@@ -169,6 +182,7 @@ public final class JobNode {
 
     /** Does what the last inputs allow; returns whether something waits for a timeout. */
     public boolean advance() {
+        members.relay();
         leases.flush();
         boolean waits;
         do {
@@ -188,6 +202,7 @@ public final class JobNode {
 
     /** To be called about once a second. */
     public void tick() {
+        members.tick();
         backlog.removeExpired();
         backlog.replication().reconsider();
         for (Group group : List.copyOf(groups.all())) {

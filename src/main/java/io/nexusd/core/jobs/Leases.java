@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** The jobs that workers of this node have, and the reports to their owners. Does no I/O. Not thread-safe. */
 final class Leases {
@@ -137,10 +138,14 @@ final class Leases {
     Holding holding(NodeId inquirer, Inquire inquiry) {
         flush();
         List<Outcome> outcomes = new ArrayList<>();
-        completed.forEach(job -> outcomes.add(new Outcome(job, Result.DONE)));
+        Predicate<JobId> isAsked =
+                job -> inquiry.sources().isEmpty() || inquiry.sources().contains(job.source());
+        completed.stream().filter(isAsked).forEach(job -> outcomes.add(new Outcome(job, Result.DONE)));
         for (Lease lease : byJob.values()) {
-            addOwner(lease, inquirer);
-            outcomes.add(new Outcome(lease.job(), Result.RUNNING));
+            if (isAsked.test(lease.job())) {
+                addOwner(lease, inquirer);
+                outcomes.add(new Outcome(lease.job(), Result.RUNNING));
+            }
         }
         return new Holding(inquiry.id(), outcomes);
     }

@@ -58,6 +58,11 @@ public final class MeshClock {
         }
     }
 
+    /** The difference to the monotonic clock, which grows with each jump. */
+    public long offsetNs() {
+        return offsetNs;
+    }
+
     /** The reading of some time ago. A jump since then does not make messages look older. */
     public long ago(long durationNs) {
         long thenNs = nowNs() - durationNs;

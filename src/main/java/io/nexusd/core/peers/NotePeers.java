@@ -1,27 +1,41 @@
 package io.nexusd.core.peers;
 
+import io.nexusd.bus.Gossip;
+import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.note.Note;
+import io.nexusd.model.note.WaveNote;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
-/** The members with which this node exchanges notes, and whether they can be expected to answer. Does no I/O. Not thread-safe. */
+/**
+ * The members with which this node exchanges notes, and whether they can be expected to answer. In a sparse mesh, a note for a member that
+ * is no neighbour opens a link, so what concerns all of them goes through the neighbours. Does no I/O. Not thread-safe.
+ */
 public final class NotePeers {
     /** The longest wait for a node that should answer soon. It covers two attempts to dial. */
     public static final long PATIENCE_NS = 5_000_000_000L;
 
+    private static final int MAX_REMEMBERED = 8192;
+
     private static final class Peer {
         private final NodeIdentity identity;
         private final long joinedNs;
+        /** Whether it has ever been no neighbour. From then on, it is reachable without a link or a greeting. */
+        private boolean isOnDemand;
+
+        private boolean isBroken;
+        private boolean hasQueue;
         private boolean isGreeted;
         private boolean wasLinked;
         private boolean isSuspected;
@@ -36,10 +50,18 @@ public final class NotePeers {
     private final NodeId self;
     private final MeshClock clock;
     private final BiConsumer<NodeId, Note> post;
-    private final Map<NodeId, Peer> peers = new TreeMap<>();
+    private final Map<NodeId, Peer> peers = new LinkedHashMap<>();
     /** A link may be up before its node is a member. */
     private final Set<NodeId> linked = new HashSet<>();
 
+    /** The nodes with which notes were exchanged, also former members, and whether each took this node for a neighbour. */
+    private final Map<NodeId, Boolean> correspondents = BoundedMap.leastRecentlyUsed(MAX_REMEMBERED);
+    /** Until this node is settled, the running nodes that a sparse mesh has named and that are no members yet. */
+    private final Set<NodeId> announced = new HashSet<>();
+
+    private final Waves waves = new Waves(this);
+    private Gossip.Neighbours neighbours = Gossip.Neighbours.ALL;
+    private boolean isInformed;
     private String host = "";
     private long dialedNs;
     private boolean hasDialed;
@@ -69,10 +91,89 @@ public final class NotePeers {
 
     public void onUp(NodeIdentity peer) {
         hasMet = true;
+        announced.remove(peer.id());
         if (peer.has(Capability.REPLAY)) {
-            peers.put(peer.id(), new Peer(peer, clock.nowNs()));
-            setLinked(peer.id(), isLinked(peer.id()));
+            Peer added = new Peer(peer, clock.nowNs());
+            added.isOnDemand = !isNeighbour(peer.id());
+            peers.put(peer.id(), added);
+            added.wasLinked = isLinked(peer.id());
         }
+    }
+
+    /** Sets the neighbours. Returns the members with which this node has to {@link #start} again, because they relay for it from now on. */
+    public List<NodeId> setNeighbours(Gossip.Neighbours changed) {
+        Gossip.Neighbours before = neighbours;
+        neighbours = changed;
+        List<NodeId> promoted = new ArrayList<>();
+        peers.forEach((id, peer) -> {
+            peer.isOnDemand |= !changed.contains(id);
+            // A full mesh does not pass on what it learns, so its former members may know different things.
+            if (peer.hasQueue
+                    && changed.contains(id)
+                    && (!before.contains(id) || changed.sparse() != before.sparse())) {
+                promoted.add(id);
+            }
+        });
+        return promoted;
+    }
+
+    /** Whether some members are no neighbours. */
+    public boolean isSparse() {
+        return neighbours.sparse();
+    }
+
+    public boolean isNeighbour(NodeId id) {
+        return neighbours.contains(id);
+    }
+
+    /** Whether a member may not have greeted this node, and may have no link to it. */
+    public boolean isOnDemand(NodeId id) {
+        Peer peer = peers.get(id);
+        return peer != null && peer.isOnDemand;
+    }
+
+    /**
+     * Says hello to a member whose queue of notes is new or was emptied, unless it is no neighbour and no note can have been lost. Returns
+     * whether the protocols have to start again with it.
+     */
+    public boolean start(NodeId id) {
+        Peer peer = peers.get(id);
+        if (peer == null) {
+            return false;
+        }
+        peer.hasQueue = true;
+        boolean isDue = isNeighbour(id) || correspondents.containsKey(id);
+        if (isDue) {
+            send(id, new Note.Hello(isNeighbour(id)));
+        }
+        return isDue;
+    }
+
+    /**
+     * Takes a note from a link, and passes on the notes for the protocols that it yields, each with its author. A hello is passed on only if
+     * it is that of a member.
+     */
+    public void receive(NodeId from, Note note, BiConsumer<NodeId, Note> protocols) {
+        correspondents.putIfAbsent(from, false);
+        if (note instanceof WaveNote wave) {
+            waves.onNote(from, wave, protocols);
+        } else if (note instanceof Note.Hello hello) {
+            correspondents.put(from, hello.isNeighbour());
+            if (isMember(from)) {
+                protocols.accept(from, hello);
+            }
+        } else {
+            protocols.accept(from, note);
+        }
+    }
+
+    /** Whether the greeting for a member has what this node knows about others. */
+    public boolean wantsAll(NodeId id) {
+        return isNeighbour(id) || correspondents.getOrDefault(id, false);
+    }
+
+    public Waves waves() {
+        return waves;
     }
 
     public void onDown(NodeId id) {
@@ -80,7 +181,14 @@ public final class NotePeers {
         linked.remove(id);
     }
 
+    /** A link was closed because nothing needed it. */
+    public void onIdle(NodeId id) {
+        linked.remove(id);
+    }
+
+    /** A link is up, or has broken or could not be opened. */
     public void setLinked(NodeId id, boolean isLinked) {
+        find(id).ifPresent(peer -> peer.isBroken = !isLinked);
         if (isLinked) {
             linked.add(id);
             find(id).ifPresent(peer -> peer.wasLinked = true);
@@ -96,6 +204,19 @@ public final class NotePeers {
     /** The member has stated all that it knows. */
     public void onGreeted(NodeId id) {
         find(id).ifPresent(peer -> peer.isGreeted = true);
+        isInformed = true;
+    }
+
+    /** A greeting from a sparse mesh has named a running node, which gossip is about to name too. */
+    public void onAnnounced(NodeId id) {
+        if (!isSettled && !isMember(id) && announced.size() < MAX_REMEMBERED) {
+            announced.add(id);
+        }
+    }
+
+    /** Whether this node has just joined a sparse mesh, and no neighbour has greeted it yet. */
+    public boolean awaitsGreeting() {
+        return isSparse() && !isInformed && !(hasDialed && clock.nowNs() - dialedNs >= PATIENCE_NS);
     }
 
     /** A member or this node has begun its drain. */
@@ -112,13 +233,25 @@ public final class NotePeers {
 
     /** Sends a note, unless the node is no member. */
     public void send(NodeId to, Note note) {
+        correspondents.putIfAbsent(to, false);
         if (peers.containsKey(to)) {
             post.accept(to, note);
         }
     }
 
-    public void sendToAll(Note note) {
-        peers.keySet().forEach(id -> post.accept(id, note));
+    public void sendToNeighbours(Note note) {
+        neighbours().forEach(id -> send(id, note));
+    }
+
+    /** The members that are neighbours. */
+    List<NodeId> neighbours() {
+        return isSparse()
+                ? neighbours.ids().stream().filter(this::isMember).sorted().toList()
+                : List.copyOf(peers.keySet());
+    }
+
+    int size() {
+        return peers.size();
     }
 
     public boolean isMember(NodeId id) {
@@ -137,17 +270,26 @@ public final class NotePeers {
     /** Whether notes pass in both directions, as far as this node knows. */
     public boolean isReachable(NodeId id) {
         Peer peer = peers.get(id);
-        return peer != null && peer.isGreeted && !peer.isSuspected && linked.contains(id);
+        return peer != null && isReachable(peer);
+    }
+
+    private boolean isReachable(Peer peer) {
+        return !peer.isSuspected
+                && (peer.isOnDemand ? !peer.isBroken : peer.isGreeted && linked.contains(peer.identity.id()));
     }
 
     /** Whether a member has just joined and will probably be reachable in a moment. */
     public boolean isArriving(NodeId id) {
         Peer peer = peers.get(id);
-        return peer != null && !(peer.isGreeted && peer.wasLinked) && clock.nowNs() - peer.joinedNs < PATIENCE_NS;
+        return peer != null && isArriving(peer);
+    }
+
+    private boolean isArriving(Peer peer) {
+        return !peer.isOnDemand && !(peer.isGreeted && peer.wasLinked) && clock.nowNs() - peer.joinedNs < PATIENCE_NS;
     }
 
     public boolean isAnyArriving() {
-        return peers.keySet().stream().anyMatch(this::isArriving);
+        return peers.values().stream().anyMatch(this::isArriving);
     }
 
     public boolean isDraining(NodeId id) {
@@ -168,13 +310,21 @@ public final class NotePeers {
      */
     public boolean isSettled(boolean expectsPeers) {
         if (!isSettled && hasDialed) {
-            isSettled = clock.nowNs() - dialedNs >= PATIENCE_NS || (hasMet && !isAnyArriving());
+            isSettled = clock.nowNs() - dialedNs >= PATIENCE_NS
+                    || (hasMet && announced.isEmpty() && !awaitsGreeting() && !isAnyArriving());
         }
         return isSettled || (hasDialed && !expectsPeers && !hasMet && linked.isEmpty());
     }
 
     public List<NodeId> members(Capability capability) {
-        return peers.keySet().stream().filter(id -> has(id, capability)).toList();
+        return ids(peer -> peer.identity.has(capability));
+    }
+
+    private List<NodeId> ids(Predicate<Peer> condition) {
+        return peers.values().stream()
+                .filter(condition)
+                .map(peer -> peer.identity.id())
+                .toList();
     }
 
     /** The name of a member, or its id if there is none. */
@@ -185,7 +335,7 @@ public final class NotePeers {
     }
 
     public List<NodeId> reachable() {
-        return peers.keySet().stream().filter(this::isReachable).toList();
+        return ids(this::isReachable);
     }
 
     /** Whether a member can keep something for this node. */
@@ -198,11 +348,13 @@ public final class NotePeers {
                 .isPresent();
     }
 
-    /** The standby among the suitable members: on another host if possible, and the next one by id, so that each node serves about one other. */
+    /** The standby among the suitable members: on another host if possible, then a neighbour, and the next one by id, so that each node serves about one other. */
     public Optional<NodeId> standby(Predicate<NodeId> isSuitable) {
-        return peers.keySet().stream()
-                .filter(id -> canStandBy(id) && isSuitable.test(id))
+        return peers.values().stream()
+                .filter(peer -> isReachable(peer) && !peer.isDraining && isSuitable.test(peer.identity.id()))
+                .map(peer -> peer.identity.id())
                 .min(Comparator.comparing((NodeId id) -> !isOnOtherHost(id))
+                        .thenComparing(id -> !isNeighbour(id))
                         .thenComparing(id -> id.compareTo(self) < 0)
                         .thenComparing(Comparator.naturalOrder()));
     }

@@ -2,11 +2,13 @@ package io.nexusd.core.replay;
 
 import io.nexusd.bus.Recovery.LookUp;
 import io.nexusd.core.peers.NotePeers;
+import io.nexusd.core.peers.Waves;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.note.ReplayNote.Bookmark;
 import io.nexusd.model.note.ReplayNote.Claim;
 import io.nexusd.model.note.ReplayNote.Claimed;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +32,7 @@ final class Claims {
         private final Set<NodeId> asked = new HashSet<>();
         private final Set<NodeId> awaited = new HashSet<>();
         private final List<Bookmark> found = new ArrayList<>();
+        private int repeats;
 
         Search(Claim claim, Consumer<Optional<Bookmark>> reply, long untilNs) {
             this.claim = claim;
@@ -63,14 +66,25 @@ final class Claims {
 
     void onClaimed(NodeId from, Claimed answer) {
         Search search = searches.get(answer.id());
-        if (search != null && search.awaited.remove(from)) {
+        if (search != null) {
+            search.awaited.remove(from);
             answer.bookmark().ifPresent(search.found::add);
         }
     }
 
-    /** Asks all members again, because notes were lost or bookmarks have moved. */
-    void repeat() {
-        searches.values().forEach(search -> search.asked.clear());
+    /** Asks a member again, because notes were lost. */
+    void onReset(NodeId member) {
+        searches.values().forEach(search -> search.asked.remove(member));
+    }
+
+    /** Asks all members again, because the bookmarks of one that has left may have moved. */
+    void onDown(NodeId member) {
+        for (Search search : searches.values()) {
+            boolean hasAnswered = search.asked.contains(member) && !search.awaited.contains(member);
+            if (!peers.isSparse() || (!hasAnswered && search.repeats++ < Waves.MAX_REPEATS)) {
+                search.asked.clear();
+            }
+        }
     }
 
     /**
@@ -84,7 +98,8 @@ final class Claims {
             Optional<Bookmark> bookmark = bookmarks.take(one.claim());
             boolean isDue = bookmark.isPresent() || one.untilNs() - nowNs <= 0;
             if (isDue) {
-                peers.send(one.from(), new Claimed(one.claim().id(), bookmark));
+                peers.waves()
+                        .answer(one.from(), one.claim(), new Claimed(one.claim().id(), bookmark));
             }
             return isDue;
         });
@@ -98,13 +113,16 @@ final class Claims {
 
     private boolean isAnswered(Search search, List<NodeId> reachable, boolean isMoreExpected, long nowNs) {
         bookmarks.take(search.claim).ifPresent(search.found::add);
-        search.awaited.removeIf(id -> !peers.isReachable(id));
-        for (NodeId id : reachable) {
-            if (search.asked.add(id)) {
-                search.awaited.add(id);
-                peers.send(id, search.claim);
-            }
-        }
+        List<NodeId> gone =
+                search.awaited.stream().filter(id -> !peers.isReachable(id)).toList();
+        gone.forEach(search.awaited::remove);
+        gone.forEach(search.asked::remove);
+        List<NodeId> unasked =
+                reachable.stream().filter(id -> !search.asked.contains(id)).toList();
+        Collection<NodeId> asked =
+                peers.waves().ask(unasked, search.claim, id -> searches.containsKey(search.claim.id()));
+        search.asked.addAll(asked);
+        search.awaited.addAll(asked);
         boolean isDone = search.untilNs - nowNs <= 0
                 || (search.awaited.isEmpty() && !(isMoreExpected && search.found.isEmpty()));
         if (isDone) {

@@ -146,6 +146,9 @@ final class LogReads {
         if (hasEnded && (read.after() >= origin.end() || !origin.mayMatch(read.filters()))) {
             return Optional.of(Found.nothing(Progress.LIVE, read.after()));
         }
+        if (origins.isPassedOver(origin) && !origin.mayMatch(read.filters())) {
+            return Optional.of(Found.nothing(Progress.LIVE, read.after()));
+        }
         if (origin.isOlder) {
             return Optional.of(Found.lost(Loss.OLDER_NODE, origin.isGivenUp ? clock.next() : 0));
         }

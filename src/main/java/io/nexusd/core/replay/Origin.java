@@ -15,6 +15,9 @@ final class Origin {
     /** The nodes that have its log; two during a handover. */
     final Set<NodeId> holders = new LinkedHashSet<>();
 
+    /** The nodes that have ever inherited its log. Each holds it while it is a member. */
+    List<NodeId> heirs = List.of();
+
     /** The last number that was forwarded to this node. */
     long received;
     /** The end of its log if it has drained, otherwise 0. */

@@ -10,6 +10,7 @@ import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Position;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.model.note.ReplayNote.Fact;
+import io.nexusd.model.note.ReplayNote.Occasion;
 import io.nexusd.model.note.ReplayNote.Status;
 import io.nexusd.model.note.ReplayNote.Whereabouts;
 import java.util.Collection;
@@ -20,21 +21,27 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The directory of origins, this node included: who holds their logs, on which topics they have published, and how they ended. Members
- * exchange it when they meet, so that a new node can judge a position from before its start. Reports each origin of which messages may be
- * missing. Does no I/O. Not thread-safe.
+ * exchange it when they meet, so that a new node can judge a position from before its start. In a sparse mesh, neighbours do, and pass
+ * on what is new to them. Reports each origin of which messages may be missing. Does no I/O. Not thread-safe.
  */
 final class Origins {
     private static final int MAX_ORIGINS = 8192;
     private static final int MAX_UNKNOWN = 16;
+    private static final int MAX_HEIRS = 64;
+    /** Well within the memory of origins, so that one which some nodes have forgotten does not circulate. */
+    private static final long MAX_RELAYED_AGE_MS = 300_000;
+
     private static final long CHECK_INTERVAL_NS = 1_000_000_000L;
 
     private final NotePeers peers;
     private final MeshClock clock;
     private final Consumer<Interrupted> interruptions;
     private final Map<String, Origin> origins = new LinkedHashMap<>();
+    private final Bulletins bulletins = new Bulletins();
     private final Origin own;
     private long forgottenThrough;
 
@@ -63,6 +70,7 @@ final class Origins {
     void onOwnTopic(String topic) {
         String added = own.topics.add(topic, 1);
         if (added != null) {
+            bulletins.onOwnTopic(own, added, clock.nowNs());
             announce(List.of(fact(own, List.of(added))));
         }
     }
@@ -80,18 +88,57 @@ final class Origins {
                 ids.stream().map(origins::get).filter(Objects::nonNull).toList();
         for (Origin origin : inherited) {
             hold(origin, peers.self());
+            addHeir(origin, peers.self());
             interrupt(origin);
         }
         announce(inherited.stream().map(this::fact).toList());
     }
 
     void announce(List<Fact> facts) {
-        peers.sendToAll(new Status(clock.next(), false, facts, forgottenThrough));
+        peers.sendToNeighbours(status(Occasion.NEWS, facts));
     }
 
-    Status greeting() {
-        return new Status(
-                clock.next(), true, origins.values().stream().map(this::fact).toList(), forgottenThrough);
+    private Status status(Occasion occasion, List<Fact> facts) {
+        return new Status(clock.next(), occasion, peers.isSparse(), facts, forgottenThrough);
+    }
+
+    /** What this node says about itself. */
+    Status ownStatus(Occasion occasion) {
+        return status(occasion, List.of(fact(own)));
+    }
+
+    /** Tells a member that messages are forwarded to it from now on. */
+    void greet(NodeId member) {
+        bulletins.forget(member);
+        peers.send(
+                member,
+                peers.wantsAll(member)
+                        ? status(
+                                Occasion.GREETING,
+                                origins.values().stream().map(this::fact).toList())
+                        : ownStatus(Occasion.INTRODUCTION));
+    }
+
+    /** Sends a member of a sparse mesh the news that has to precede the next message. */
+    void brief(NodeId member) {
+        Map<Origin, Set<String>> news = bulletins.brief(member);
+        if (!news.isEmpty()) {
+            peers.send(member, status(Occasion.NEWS, facts(news)));
+        }
+    }
+
+    /** Passes on what this node has learned since the last call. */
+    void relay() {
+        Map<Origin, Set<String>> news = bulletins.takeUnrelayed();
+        if (!news.isEmpty()) {
+            announce(facts(news));
+        }
+    }
+
+    private List<Fact> facts(Map<Origin, Set<String>> news) {
+        return news.entrySet().stream()
+                .map(one -> fact(one.getKey(), List.copyOf(one.getValue())))
+                .toList();
     }
 
     private Fact fact(Origin origin) {
@@ -109,7 +156,16 @@ final class Origins {
         }
         long agoMs = origin.sealedAt > 0 || origin.lostAt > 0 ? (clock.nowNs() - origin.endedNs) / 1_000_000 : 0;
         return new Fact(
-                origin.id, whereabouts, topics, origin.sealedAt, origin.lostAt, agoMs, origin.isSilent, origin.isOlder);
+                origin.id,
+                whereabouts,
+                topics,
+                origin.sealedAt,
+                origin.lostAt,
+                agoMs,
+                origin.isSilent,
+                origin.isOlder,
+                origin.isRefused,
+                origin.heirs);
     }
 
     /** Whether the log will probably be within reach in a moment. */
@@ -121,26 +177,31 @@ final class Origins {
     void onStatus(NodeId from, Status status) {
         clock.observe(status.clock());
         forgottenThrough = Math.max(forgottenThrough, status.forgottenThrough());
-        if (status.isGreeting()) {
+        if (status.occasion() == Occasion.GREETING) {
             peers.onGreeted(from);
         }
         for (Fact fact : status.facts()) {
             if (origins.size() >= MAX_ORIGINS && !origins.containsKey(fact.origin())) {
                 forgottenThrough = clock.next();
             } else if (!fact.origin().equals(own.id)) {
-                merge(from, fact, status.isGreeting());
+                merge(from, fact, status);
             }
         }
     }
 
-    private void merge(NodeId from, Fact fact, boolean isGreeting) {
+    private void merge(NodeId from, Fact fact, Status status) {
+        boolean isGreeting = status.occasion() == Occasion.GREETING || status.occasion() == Occasion.INTRODUCTION;
+        boolean isSparse = status.isSparse() || peers.isSparse();
         boolean isNew = !origins.containsKey(fact.origin());
         boolean isOfSender = fact.origin().equals(from.value());
         Origin origin = obtain(fact.origin());
         boolean isInterrupted = isGreeting && isOfSender;
-        for (String topic : fact.topics()) {
-            isInterrupted |= origin.topics.add(topic, 1) != null && origin.isGivenUp;
-        }
+        List<String> added = fact.topics().stream()
+                .map(topic -> origin.topics.add(topic, 1))
+                .filter(Objects::nonNull)
+                .toList();
+        isInterrupted |= !added.isEmpty() && origin.isGivenUp;
+        boolean isNews = !added.isEmpty() || (isNew && fact.lostAt() > 0);
         long endedNs = clock.nowNs() - fact.endedAgoMs() * 1_000_000;
         if (fact.whereabouts() == Whereabouts.HELD) {
             isInterrupted |= hold(origin, from);
@@ -152,6 +213,22 @@ final class Origins {
             origin.endedNs = endedNs;
             isInterrupted = origin.isGivenUp;
         }
+        for (NodeId heir : fact.heirs()) {
+            if (addHeir(origin, heir)) {
+                isNews = true;
+                isInterrupted |= peers.isMember(heir) && hold(origin, heir);
+            }
+        }
+        if (isSparse && !isNew) {
+            isNews |= mergeEnd(origin, fact);
+        }
+        if (status.isSparse()
+                && isGreeting
+                && fact.whereabouts() == Whereabouts.REACHABLE
+                && fact.sealedAt() == 0
+                && !fact.isOlder()) {
+            peers.onAnnounced(new NodeId(origin.id));
+        }
         if (fact.whereabouts() == Whereabouts.REACHABLE && origin.holders.isEmpty() && !origin.isVouchedFor) {
             // A publisher may have moved from there to the sender, whose messages must not overtake the earlier ones.
             origin.isVouchedFor = true;
@@ -160,24 +237,61 @@ final class Origins {
             origin.expectedUntilNs = clock.nowNs() + NotePeers.PATIENCE_NS;
             isInterrupted = true;
         }
-        if (fact.sealedAt() > 0 && isOfSender) {
-            peers.onDraining(from);
+        if (fact.sealedAt() > 0 && (isOfSender || isSparse)) {
+            peers.onDraining(new NodeId(origin.id));
         }
         if (fact.sealedAt() > origin.sealedAt) {
             origin.sealedAt = fact.sealedAt();
             origin.endedNs = endedNs;
             isInterrupted = true;
+            isNews = true;
             if (fact.whereabouts() != Whereabouts.LOST
                     && fact.endedAgoMs() * 1_000_000 < NotePeers.PATIENCE_NS
                     && !origin.topics.isEmpty()) {
                 // Its publishers may come to this node next. This note precedes their messages on every link.
                 origin.expectedUntilNs = clock.nowNs() + NotePeers.PATIENCE_NS;
+                bulletins.onSeal(origin, clock.nowNs());
                 announce(List.of(fact(origin)));
+                isNews = false;
             }
         }
+        if (isNews && isSparse && fact.endedAgoMs() < MAX_RELAYED_AGE_MS) {
+            bulletins.relay(origin, added);
+        }
+        // The sender's own note precedes its messages, even if the topics are known by another way.
+        List<String> newTopics = isOfSender ? fact.topics() : added;
         if (isInterrupted) {
             interrupt(origin);
+        } else if (!newTopics.isEmpty() && isPassedOver(origin)) {
+            interruptions.accept(new Interrupted(origin.id, newTopics, origin.received, origin.absentSince, true));
         }
+    }
+
+    /** Takes from the neighbours of an origin what only its link could tell. Returns whether that is news. */
+    private boolean mergeEnd(Origin origin, Fact fact) {
+        boolean isNews = (fact.isSilent() && !origin.isSilent) || (fact.isRefused() && !origin.isRefused);
+        if (!isNews || origin.sealedAt > 0 || peers.isReachable(new NodeId(origin.id))) {
+            return false;
+        }
+        origin.isSilent |= fact.isSilent();
+        origin.isRefused |= fact.isRefused();
+        if (origin.holders.isEmpty() && (origin.isRefused || origin.isGivenUp)) {
+            giveUp(origin);
+        }
+        return true;
+    }
+
+    private static boolean addHeir(Origin origin, NodeId heir) {
+        boolean isNew = !origin.heirs.contains(heir) && origin.heirs.size() < MAX_HEIRS;
+        if (isNew) {
+            origin.heirs = Stream.concat(origin.heirs.stream(), Stream.of(heir)).toList();
+        }
+        return isNew;
+    }
+
+    /** Whether the log of a running origin is read only for the topics that it has announced, since each read may open a link. */
+    boolean isPassedOver(Origin origin) {
+        return origin.sealedAt == 0 && peers.isOnDemand(new NodeId(origin.id));
     }
 
     private boolean hold(Origin origin, NodeId holder) {
@@ -218,12 +332,27 @@ final class Origins {
         origin.isOlder = !peer.has(Capability.REPLAY);
         origin.isRefused = false;
         hold(origin, peer.id());
+        if (origin.sealedAt > 0) {
+            peers.onDraining(peer.id());
+        }
+        if (peers.isOnDemand(peer.id())) {
+            // No greeting will name the logs that it has inherited.
+            for (Origin inherited : origins.values()) {
+                if (inherited.heirs.contains(peer.id()) && hold(inherited, peer.id())) {
+                    interrupt(inherited);
+                }
+            }
+        }
     }
 
     /** A member was removed. To be called before the table of peers forgets it. */
     void onDown(NodeId id, RemovalReason reason) {
         boolean hasFailed = reason == RemovalReason.DEAD || reason == RemovalReason.REPLACED;
         Origin member = obtain(id.value());
+        bulletins.forget(id);
+        if (peers.isSparse() && hasFailed && (member.isSilent || member.isRefused)) {
+            bulletins.relay(member, List.of());
+        }
         for (Origin origin : List.copyOf(origins.values())) {
             if (!origin.holders.remove(id) || !origin.holders.isEmpty()) {
                 continue;
@@ -235,6 +364,10 @@ final class Origins {
             } else if (!hasFailed) {
                 // It has left in good order, so subscriptions that stay here miss nothing.
                 origin.isGivenUp = true;
+                if (peers.isOnDemand(id)) {
+                    // Its seal has taken another way than its departure.
+                    origin.expectedUntilNs = clock.nowNs() + NotePeers.PATIENCE_NS;
+                }
             } else if (reason == RemovalReason.REPLACED || member.isRefused || member.isOlder) {
                 giveUp(origin);
             }
@@ -259,6 +392,7 @@ final class Origins {
     /** Gives up the logs that have stayed out of reach, and forgets origins that ended long ago. */
     void tick(ReplayLimits limits) {
         long nowNs = clock.nowNs();
+        bulletins.trim(nowNs);
         for (Origin origin : List.copyOf(origins.values())) {
             long unchangedNs = nowNs - origin.changedNs;
             if (origin.end() != Long.MAX_VALUE && origin != own && nowNs - origin.endedNs > limits.memoryNs()) {
@@ -280,7 +414,7 @@ final class Origins {
     }
 
     /** The origins that may have messages after a position, with those that only the position names. */
-    Surveyed survey(Position position) {
+    Surveyed survey(Position position, List<String> filters) {
         Set<String> ids = new TreeSet<>();
         position.numbers().keySet().stream().filter(origins::containsKey).forEach(ids::add);
         // One unknown origin is enough for a gap, and a client can name thousands.
@@ -291,7 +425,8 @@ final class Origins {
                 .forEach(ids::add);
         ids.add(position.home());
         origins.values().stream()
-                .filter(origin -> origin.end() > position.floor())
+                .filter(origin ->
+                        origin.end() > position.floor() && !(isPassedOver(origin) && !origin.mayMatch(filters)))
                 .forEach(origin -> ids.add(origin.id));
         return new Surveyed(List.copyOf(ids), forgottenThrough <= position.floor());
     }

@@ -4,6 +4,7 @@ import io.nexusd.bus.Recovery.Found;
 import io.nexusd.bus.Recovery.Interrupted;
 import io.nexusd.bus.Recovery.LookUp;
 import io.nexusd.bus.Recovery.Read;
+import io.nexusd.bus.Recovery.Survey;
 import io.nexusd.bus.Recovery.Surveyed;
 import io.nexusd.core.peers.MeshClock;
 import io.nexusd.core.peers.NotePeers;
@@ -14,6 +15,7 @@ import io.nexusd.model.Packed;
 import io.nexusd.model.Position;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.model.note.ReplayNote;
+import io.nexusd.model.note.ReplayNote.Aware;
 import io.nexusd.model.note.ReplayNote.Bequest;
 import io.nexusd.model.note.ReplayNote.Bookmark;
 import io.nexusd.model.note.ReplayNote.Claim;
@@ -21,10 +23,12 @@ import io.nexusd.model.note.ReplayNote.Claimed;
 import io.nexusd.model.note.ReplayNote.Fetch;
 import io.nexusd.model.note.ReplayNote.Hole;
 import io.nexusd.model.note.ReplayNote.Inherited;
+import io.nexusd.model.note.ReplayNote.Occasion;
 import io.nexusd.model.note.ReplayNote.Page;
 import io.nexusd.model.note.ReplayNote.Status;
 import io.nexusd.model.note.ReplayNote.Step;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +46,12 @@ public final class ReplayNode {
     /** Monotonic clocks drift by a few milliseconds in this time at most. */
     private static final long CLOCK_INTERVAL_NS = 30_000_000_000L;
 
+    /** A larger jump of the clock is announced at once, because only neighbours get the regular readings. */
+    private static final long CLOCK_JUMP_NS = 20_000_000L;
+
+    /** A longer time between two ticks means that the process was stopped. */
+    private static final long PAUSE_NS = 2_000_000_000L;
+
     private record AfterStart(boolean expectsPeers, Runnable action) {}
 
     private final NotePeers peers;
@@ -54,6 +64,8 @@ public final class ReplayNode {
     private final LogHandover handover;
     /** The members whose interest is known. */
     private final Set<NodeId> routed = new HashSet<>();
+    /** The members that are no neighbours and have needed no greeting so far, with the time of their first interest. */
+    private final Map<NodeId, Long> ungreeted = new HashMap<>();
     /** The members that have not yet repeated the seal of this node. */
     private final Set<NodeId> unaware = new HashSet<>();
     /** At most one for each subscription. */
@@ -63,6 +75,8 @@ public final class ReplayNode {
     private int cluster;
     private long lastNumber;
     private long clockSentNs;
+    private long sentOffsetNs;
+    private long trimmedNs;
 
     /**
      * Creates the state of a node that has just started.
@@ -85,6 +99,8 @@ public final class ReplayNode {
         claims = new Claims(peers, bookmarks);
         handover = new LogHandover(peers, origins, logs, bookmarks);
         clockSentNs = clock.nowNs();
+        sentOffsetNs = clock.offsetNs();
+        trimmedNs = clockSentNs;
     }
 
     public void setLimits(ReplayLimits changed) {
@@ -151,8 +167,9 @@ public final class ReplayNode {
                 peers.hasMet() ? Set.of(Position.Flag.MESHED) : Set.of());
     }
 
-    public void survey(Position position, Consumer<Surveyed> reply) {
-        Runnable action = () -> reply.accept(origins.survey(position));
+    public void survey(Survey survey, Consumer<Surveyed> reply) {
+        Position position = survey.position();
+        Runnable action = () -> reply.accept(origins.survey(position, survey.filters()));
         if (position.home().equals(peers.self().value())) {
             action.run();
         } else {
@@ -185,9 +202,10 @@ public final class ReplayNode {
     /** A member was removed. To be called before the table of peers forgets it. */
     public void onDown(NodeId id, RemovalReason reason) {
         routed.remove(id);
+        ungreeted.remove(id);
         origins.onDown(id, reason);
         handover.onDown(id);
-        claims.repeat();
+        claims.onDown(id);
     }
 
     /** A member has become silent, or was heard again. */
@@ -201,10 +219,21 @@ public final class ReplayNode {
         Optional.ofNullable(origins.get(id.value())).ifPresent(origin -> origin.isRefused = isRefused);
     }
 
+    /** To be called in a sparse mesh before messages are forwarded to a member. */
+    public void beforeForward(NodeId id) {
+        origins.brief(id);
+    }
+
     /** The routes to a member have changed. To be called before messages are forwarded by them. */
-    public void onInterest(NodeId id) {
+    public void onInterest(NodeId id, List<String> filters) {
         if (routed.add(id)) {
-            peers.send(id, origins.greeting());
+            ungreeted.put(id, clock.nowNs());
+        }
+        // A member that wants none of the topics of this node has missed nothing. Its first interest may be an outdated
+        // one.
+        if (ungreeted.containsKey(id) && (peers.wantsAll(id) || origins.own().mayMatch(filters))) {
+            ungreeted.remove(id);
+            origins.greet(id);
         }
         logs.onInterest(id);
     }
@@ -212,10 +241,11 @@ public final class ReplayNode {
     /** Notes to or from a member may have been lost. */
     public void onReset(NodeId id) {
         if (routed.contains(id)) {
-            peers.send(id, origins.greeting());
+            ungreeted.remove(id);
+            origins.greet(id);
         }
         reads.onReset(id);
-        claims.repeat();
+        claims.onReset(id);
         handover.onReset(id);
     }
 
@@ -227,9 +257,21 @@ public final class ReplayNode {
                             && fact.origin().equals(peers.self().value()))) {
                 unaware.remove(from);
             }
+            if (status.occasion() == Occasion.SEAL) {
+                peers.waves().answer(from, status, new Aware());
+            }
+        } else if (note instanceof Aware) {
+            unaware.remove(from);
         } else if (note instanceof Hole) {
             Optional.ofNullable(origins.get(from.value())).ifPresent(origins::interrupt);
         } else if (note instanceof Fetch fetch) {
+            if (clock.nowNs() - trimmedNs > PAUSE_NS) {
+                // Positions no longer tell which of the messages beyond the age of the log a subscriber has.
+                trim();
+            }
+            if (peers.isSparse() && peers.isMember(from)) {
+                origins.brief(from);
+            }
             logs.onFetch(from, fetch);
         } else if (note instanceof Page page) {
             reads.onPage(from, page);
@@ -250,6 +292,9 @@ public final class ReplayNode {
         origins.seal();
         if (!origins.own().topics.isEmpty()) {
             unaware.addAll(peers.reachable());
+            if (peers.isSparse()) {
+                peers.waves().ask(peers.reachable(), origins.ownStatus(Occasion.SEAL), unaware::contains);
+            }
         }
     }
 
@@ -276,6 +321,10 @@ public final class ReplayNode {
             }
             return isDue;
         });
+        origins.relay();
+        if (peers.isSparse() && clock.offsetNs() - sentOffsetNs > CLOCK_JUMP_NS) {
+            announceClock();
+        }
         boolean waits = logs.answerDue();
         waits |= reads.advance();
         waits |= claims.advance(origins::expectsPeers);
@@ -287,12 +336,23 @@ public final class ReplayNode {
     public void tick() {
         origins.tick(limits);
         logs.inherited().keySet().removeIf(id -> origins.get(id) == null);
-        logs.trim(limits);
+        trim();
         bookmarks.removeBefore(clock.ago(limits.memoryNs()));
+        ungreeted.values().removeIf(sinceNs -> clock.nowNs() - sinceNs > 2 * NotePeers.PATIENCE_NS);
         if (clock.nowNs() - clockSentNs >= CLOCK_INTERVAL_NS) {
-            clockSentNs = clock.nowNs();
-            origins.announce(List.of());
+            announceClock();
         }
+    }
+
+    private void trim() {
+        trimmedNs = clock.nowNs();
+        logs.trim(limits);
+    }
+
+    private void announceClock() {
+        clockSentNs = clock.nowNs();
+        sentOffsetNs = clock.offsetNs();
+        origins.announce(List.of());
     }
 
     /** How far back the log of this node is complete for every topic. */

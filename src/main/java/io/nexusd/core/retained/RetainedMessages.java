@@ -5,11 +5,13 @@ import io.nexusd.bus.Retention;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.SessionOwner;
 import io.nexusd.codec.EventSize;
+import io.nexusd.core.peers.NotePeers;
 import io.nexusd.core.routing.RecentMessageIds;
 import io.nexusd.core.routing.RouteTable;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Topic;
+import io.nexusd.model.note.RetainedNote;
 import io.nexusd.telemetry.FetchLog;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
@@ -46,6 +48,7 @@ public final class RetainedMessages implements RetainedPublishes {
     private final RouteTable routes;
     private final RetainedStore store;
     private final RetainedSync sync;
+    private final RetainedRelay relay;
     private final Consumer<Envelope> beforeFound;
     /** Handles of the subscriptions that get retained messages. */
     private final Set<Long> wanting = new HashSet<>();
@@ -74,6 +77,7 @@ public final class RetainedMessages implements RetainedPublishes {
             Bus bus,
             Meters meters,
             RouteTable routes,
+            NotePeers peers,
             RetainedStore store,
             long maxEventBytes,
             Consumer<Envelope> beforeFound) {
@@ -85,6 +89,13 @@ public final class RetainedMessages implements RetainedPublishes {
         this.routes = routes;
         this.store = store;
         this.sync = new RetainedSync(bus, store, new FetchLog(meters), this::onFetched);
+        relay = new RetainedRelay(
+                vertx,
+                bus,
+                peers,
+                store,
+                topic -> !routes.route(topic).subscriptions().isEmpty(),
+                this::onFetched);
         meters.gauge(MeterId.RETAINED_MESSAGES, count);
         meters.gauge(MeterId.RETAINED_BYTES, bytes);
 
@@ -120,14 +131,14 @@ public final class RetainedMessages implements RetainedPublishes {
     @Override
     public Envelope onPublish(Envelope envelope) {
         Envelope newest = envelope.publishedAt(store.timestampFor(envelope.topic(), envelope.timestampMs()));
-        store.offer(newest, System.nanoTime());
+        offer(newest);
         changed();
         return newest;
     }
 
     @Override
     public List<Long> onPeerMessage(Envelope envelope, List<Long> subscriptions) {
-        RetainedStore.OfferResult offered = store.offer(envelope, System.nanoTime());
+        RetainedStore.OfferResult offered = offer(envelope);
         if (offered == RetainedStore.OfferResult.SAME && fetchedIds.contains(envelope.messageId())) {
             return subscriptions.stream()
                     .filter(handle -> !wanting.contains(handle))
@@ -135,6 +146,19 @@ public final class RetainedMessages implements RetainedPublishes {
         }
         changed();
         return subscriptions;
+    }
+
+    private RetainedStore.OfferResult offer(Envelope envelope) {
+        RetainedStore.OfferResult offered = store.offer(envelope, System.nanoTime());
+        if (offered == RetainedStore.OfferResult.FIRST || offered == RetainedStore.OfferResult.NEWER) {
+            relay.onStored(envelope);
+        }
+        return offered;
+    }
+
+    /** A neighbour has new retained messages. */
+    public void onNote(NodeId from, RetainedNote note) {
+        relay.onNote(from, note);
     }
 
     /** Adds a subscription that gets retained messages; returns the present ones. */
@@ -209,7 +233,7 @@ public final class RetainedMessages implements RetainedPublishes {
             return;
         }
         boolean isNoNews = envelope.payload().isEmpty() && !store.has(envelope.topic());
-        RetainedStore.OfferResult offered = store.offer(envelope, System.nanoTime());
+        RetainedStore.OfferResult offered = offer(envelope);
         boolean first = offered == RetainedStore.OfferResult.FIRST;
         if (!first && offered != RetainedStore.OfferResult.NEWER) {
             return;

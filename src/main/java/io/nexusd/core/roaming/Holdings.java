@@ -9,6 +9,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.note.RoamingNote.Parcel;
 import io.nexusd.model.note.RoamingNote.Title;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +20,9 @@ import java.util.Optional;
 final class Holdings implements Transfers.Listener {
     /** A search that has begun before a session moved asks for it within the time in which this many others move. */
     private static final int REMEMBERED_MOVES = 65_536;
+
+    /** Each heir that is no neighbour needs a link. */
+    private static final int SPARSE_HEIRS = 8;
 
     private final NotePeers peers;
     private final RoamingNode.Frontend frontend;
@@ -123,6 +127,8 @@ final class Holdings implements Transfers.Listener {
         // In turn, because each heir has a limit on its subscriptions.
         List<NodeId> heirs = peers.members(Capability.ROAMING).stream()
                 .filter(peers::canStandBy)
+                .sorted(Comparator.comparing(node -> !peers.isNeighbour(node)))
+                .limit(peers.isSparse() ? SPARSE_HEIRS : Long.MAX_VALUE)
                 .toList();
         for (int i = 0; !heirs.isEmpty() && !orphans.isEmpty(); i++) {
             transfers.send(heirs.get(i % heirs.size()), orphans.remove());

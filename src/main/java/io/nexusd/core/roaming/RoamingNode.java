@@ -7,8 +7,10 @@ import io.nexusd.bus.Roaming.Release;
 import io.nexusd.bus.Roaming.Released;
 import io.nexusd.core.peers.NotePeers;
 import io.nexusd.core.peers.Parts;
+import io.nexusd.core.peers.Waves;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.note.RoamingNote;
 import io.nexusd.model.note.RoamingNote.Parcel;
 import io.nexusd.model.note.RoamingNote.Piece;
@@ -18,13 +20,17 @@ import io.nexusd.model.note.RoamingNote.Taken;
 import io.nexusd.model.note.RoamingNote.Title;
 import io.nexusd.model.note.RoamingNote.Titles;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The part of a node in keeping one session for each client id. A node that lacks the session of a connecting client asks every member, and
@@ -34,6 +40,10 @@ import java.util.Set;
 public final class RoamingNode {
     private static final int TITLES_PER_NOTE = 2048;
     private static final int MAX_UNANSWERED = 65_536;
+    /** A node of this age has met the members of its mesh, so one that appears later was cut off. */
+    private static final long YOUNG_NS = 30_000_000_000L;
+    /** The members that return from a partition within this time share one wave of titles. */
+    private static final long GATHER_NS = 2_000_000_000L;
 
     /** The owner of the state of the sessions. Its methods must not call back into this class. */
     public interface Frontend {
@@ -53,6 +63,7 @@ public final class RoamingNode {
         private final Set<NodeId> asked = new HashSet<>();
         private final Set<NodeId> awaited = new HashSet<>();
         private boolean isForeign;
+        private int repeats;
 
         Search(Claim claim, long stamp, long untilNs) {
             this.claim = claim;
@@ -61,7 +72,7 @@ public final class RoamingNode {
         }
     }
 
-    private record Asked(NodeId by, Seek seek) {}
+    private record Asked(NodeId by, Seek seek, long atNs) {}
 
     private final NotePeers peers;
     private final Frontend frontend;
@@ -70,12 +81,15 @@ public final class RoamingNode {
     private final Map<Long, Search> searches = new LinkedHashMap<>();
 
     private final List<Asked> unanswered = new ArrayList<>();
+    private final long startedNs;
+    private OptionalLong titlesDueNs = OptionalLong.empty();
     private boolean isMoving;
 
     public RoamingNode(NotePeers peers, Frontend frontend) {
         this.peers = peers;
         this.frontend = frontend;
         holdings = new Holdings(peers, frontend);
+        startedNs = peers.clock().nowNs();
     }
 
     public void onClaim(Claim claim) {
@@ -92,7 +106,7 @@ public final class RoamingNode {
         if (note instanceof Seek seek) {
             peers.clock().observe(seek.title().stamp());
             if (unanswered.size() < MAX_UNANSWERED) {
-                unanswered.add(new Asked(from, seek));
+                unanswered.add(new Asked(from, seek, peers.clock().nowNs()));
             }
         } else if (note instanceof Sought sought) {
             onSought(from, sought);
@@ -103,6 +117,9 @@ public final class RoamingNode {
             holdings.transfers().onTaken(from, taken);
         } else if (note instanceof Titles titles) {
             titles.titles().forEach(this::onTitle);
+            if (peers.isOnDemand(from) || peers.isSparse()) {
+                contradict(from, titles);
+            }
         }
     }
 
@@ -125,7 +142,36 @@ public final class RoamingNode {
         }
     }
 
-    /** A member is new, or notes to or from it may have been lost. */
+    /** Sends the later titles of this node to a member that has earlier ones, since no greeting does that. */
+    private void contradict(NodeId member, Titles stated) {
+        List<Title> later = stated.titles().stream()
+                .flatMap(other -> Stream.ofNullable(holdings.get(other.key()))
+                        .filter(own -> own.owner().equals(other.owner()) && own.stamp() > other.stamp()))
+                .toList();
+        if (!later.isEmpty()) {
+            peers.send(member, new Titles(later));
+        }
+    }
+
+    /** A member was added. If it is no neighbour, the titles are spread unless it has only just joined the mesh of this node. */
+    public void onUp(NodeIdentity peer) {
+        long nowNs = peers.clock().nowNs();
+        boolean isNewcomer = peers.clock().next() - peer.startedAtMs() * 1_000_000 < YOUNG_NS;
+        if (peers.isOnDemand(peer.id()) && titlesDueNs.isEmpty() && (!isNewcomer || nowNs - startedNs < YOUNG_NS)) {
+            titlesDueNs = OptionalLong.of(nowNs + GATHER_NS);
+        }
+    }
+
+    /** To be called about once a second. */
+    public void tick() {
+        if (titlesDueNs.isPresent() && titlesDueNs.getAsLong() - peers.clock().nowNs() <= 0) {
+            titlesDueNs = OptionalLong.empty();
+            Parts.of(holdings.titles(), title -> 1, TITLES_PER_NOTE)
+                    .forEach(part -> peers.waves().spread(new Titles(part)));
+        }
+    }
+
+    /** A member is a new neighbour, or notes to or from it may have been lost. */
     public void onReset(NodeId peer) {
         holdings.transfers().onReset(peer);
         searches.values().forEach(search -> search.asked.remove(peer));
@@ -139,7 +185,12 @@ public final class RoamingNode {
     public void onDown(NodeId peer) {
         holdings.transfers().onDown(peer);
         unanswered.removeIf(asked -> asked.by().equals(peer));
-        searches.values().forEach(search -> search.asked.clear());
+        for (Search search : searches.values()) {
+            boolean hasAnswered = search.asked.contains(peer) && !search.awaited.contains(peer);
+            if (!peers.isSparse() || (!hasAnswered && search.repeats++ < Waves.MAX_REPEATS)) {
+                search.asked.clear();
+            }
+        }
     }
 
     /** Whether sessions are on their way to other nodes. */
@@ -158,10 +209,9 @@ public final class RoamingNode {
         if (searches.isEmpty() && unanswered.isEmpty()) {
             return isMoving;
         }
-        List<NodeId> reachable = peers.members(Capability.ROAMING).stream()
-                .filter(peers::isReachable)
-                .toList();
-        boolean isComplete = !peers.isAnyArriving();
+        Set<NodeId> reachable = new LinkedHashSet<>(searches.isEmpty() ? List.of() : peers.reachable());
+        reachable.removeIf(node -> !peers.has(node, Capability.ROAMING));
+        boolean isComplete = searches.isEmpty() || !peers.isAnyArriving();
         Map<String, Title> oldestOpen = new HashMap<>();
         searches.values().removeIf(search -> {
             boolean isDecided = !oldestOpen.containsKey(search.title.key()) && decide(search, reachable, isComplete);
@@ -175,7 +225,7 @@ public final class RoamingNode {
         return isMoving || !searches.isEmpty() || !unanswered.isEmpty();
     }
 
-    private boolean decide(Search search, List<NodeId> reachable, boolean isComplete) {
+    private boolean decide(Search search, Set<NodeId> reachable, boolean isComplete) {
         Title title = search.title;
         Title held = holdings.get(title.key());
         Outcome outcome = Outcome.GRANTED;
@@ -201,15 +251,19 @@ public final class RoamingNode {
     }
 
     /** Asks the members that were not asked yet; returns whether all have answered. */
-    private boolean ask(Search search, List<NodeId> reachable, boolean isComplete) {
+    private boolean ask(Search search, Set<NodeId> reachable, boolean isComplete) {
         search.awaited.retainAll(reachable);
         search.asked.retainAll(reachable);
-        for (NodeId node : reachable) {
-            if (!search.awaited.contains(node) && search.asked.add(node)) {
-                search.awaited.add(node);
-                peers.send(node, new Seek(search.title, search.claim.isClean()));
-            }
-        }
+        List<NodeId> unasked = reachable.stream()
+                .filter(node -> !search.awaited.contains(node) && !search.asked.contains(node))
+                .toList();
+        Collection<NodeId> asked = peers.waves()
+                .ask(
+                        unasked,
+                        new Seek(search.title, search.claim.isClean()),
+                        node -> searches.containsKey(search.title.stamp()) && search.awaited.contains(node));
+        search.asked.addAll(asked);
+        search.awaited.addAll(asked);
         // A new session need not wait for the start of this node: an earlier one ends when its node gets the titles.
         return search.awaited.isEmpty() && isComplete && (search.claim.isClean() || peers.isSettled(false));
     }
@@ -226,13 +280,17 @@ public final class RoamingNode {
         if (holdings.isLeaving(wanted.key()) || (own != null && precedes(own, wanted, asked.by()))) {
             return false;
         }
-        boolean isWanted = asked.seek().isClean() || (peers.isMember(asked.by()) && !peers.isDraining(asked.by()));
+        if (held != null && !isForeign && !asked.seek().isClean() && !peers.isMember(asked.by())) {
+            // A wave can precede the news of its author, which must not conclude that there is no session.
+            return peers.clock().nowNs() - asked.atNs() > NotePeers.PATIENCE_NS;
+        }
+        boolean isWanted = asked.seek().isClean() || !peers.isDraining(asked.by());
         if (held != null && !isForeign && isWanted) {
             holdings.release(held, asked.seek().isClean() ? Optional.empty() : Optional.of(asked.by()));
             return false;
         }
         String movedTo = holdings.movedTo(wanted.key()).map(NodeId::value).orElse("");
-        peers.send(asked.by(), new Sought(wanted.stamp(), isForeign, movedTo));
+        peers.waves().answer(asked.by(), asked.seek(), new Sought(wanted.stamp(), isForeign, movedTo));
         return true;
     }
 

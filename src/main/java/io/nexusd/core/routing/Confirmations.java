@@ -48,7 +48,10 @@ final class Confirmations {
         bus.on(
                 Membership.PEER_UP,
                 up -> nameByPeer.put(up.peer().id(), up.peer().name()));
-        bus.on(Membership.PEER_DOWN, down -> nameByPeer.remove(down.id()));
+        bus.on(Membership.PEER_DOWN, down -> {
+            nameByPeer.remove(down.id());
+            linked.remove(down.id());
+        });
         bus.on(Links.LINK_UP, up -> linked.add(up.peer().id()));
         bus.on(Links.LINK_DOWN, down -> linked.remove(down.id()));
     }

@@ -119,7 +119,7 @@ final class Dispatch {
             assignments = assignToGroups(route.sharedFilters(), jobGroups, peers);
             interestedPeers = peers.size();
             if (envelope.retain()) {
-                peers.addAll(routes.peers());
+                peers.addAll(routes.neighbours());
             }
             receivers = peers.receivers();
         }

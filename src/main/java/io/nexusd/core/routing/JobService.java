@@ -12,6 +12,7 @@ import io.nexusd.core.peers.NotePeers;
 import io.nexusd.model.Capability;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.BacklogPolicy;
@@ -130,6 +131,16 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
         return node.members().isAwaited(peer);
     }
 
+    /** Whether a member that is no neighbour has a new group in its interest that its roster, which takes another way, lacks so far. */
+    boolean isAwaited(NodeId peer, List<String> interest) {
+        return peers.isOnDemand(peer)
+                && peers.has(peer, Capability.JOBS)
+                && interest.stream()
+                        .filter(SharedFilter::isShared)
+                        .anyMatch(group ->
+                                !node.members().hasStated(peer, group) && !routes.isRouted(peer, List.of(group)));
+    }
+
     @Override
     public List<String> groupsOf(String topic) {
         return node.intake().groupsOf(topic, hasOlderMembers);
@@ -183,7 +194,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     }
 
     private boolean awaitsGroups() {
-        return peers.members(Capability.JOBS).stream().anyMatch(this::isAwaited);
+        return peers.awaitsGreeting() || peers.members(Capability.JOBS).stream().anyMatch(this::isAwaited);
     }
 
     /** The number of jobs that a draining node should let its workers do, because no member can take them over. */
@@ -218,6 +229,11 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
         if (note instanceof JobNote job) {
             node.onNote(from, job);
         }
+    }
+
+    @Override
+    public void onUp(NodeIdentity peer) {
+        node.onUp(peer.id());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.nexusd.core.routing;
 
 import io.nexusd.bus.Bus;
+import io.nexusd.bus.Gossip;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Links;
 import io.nexusd.bus.Membership;
@@ -10,6 +11,7 @@ import io.nexusd.codec.NoteCodec;
 import io.nexusd.core.peers.MeshClock;
 import io.nexusd.core.peers.NotePeers;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.note.Note;
 import io.nexusd.telemetry.RateLimitedLog;
 import io.nexusd.telemetry.SafeText;
@@ -41,17 +43,22 @@ final class NoteExchange {
     interface Protocol {
         void onNote(NodeId from, Note note);
 
-        /** A member is new, or notes to or from it may have been lost. */
-        void onReset(NodeId peer);
+        /** A member was added to the table of peers. */
+        default void onUp(NodeIdentity peer) {}
+
+        /** A member is a new neighbour, or notes to or from it may have been lost. */
+        default void onReset(NodeId peer) {}
 
         /** A member was removed. The table of peers still has it. */
-        void onDown(Membership.PeerDown down);
+        default void onDown(Membership.PeerDown down) {}
 
         /** Does what the last inputs allow; returns whether something waits for a timeout. */
-        boolean advance();
+        default boolean advance() {
+            return false;
+        }
 
         /** Called once a second. */
-        void tick();
+        default void tick() {}
     }
 
     private final Vertx vertx;
@@ -84,14 +91,17 @@ final class NoteExchange {
     void listen(List<Protocol> all) {
         protocols.addAll(all);
         bus.answer(Notes.RECEIVED, received -> {
-            decode(received).ifPresent(note -> onNote(received.peer(), note));
+            decode(received).ifPresent(note -> peers.receive(received.peer(), note, this::onNote));
+            wake();
             return Future.succeededFuture(Routing.Received.WITHOUT_RECEIPTS);
         });
-        bus.on(Notes.RESET, id -> {
-            peers.send(id, new Note.Hello());
-            onNote(id, new Note.Hello());
+        bus.on(Notes.RESET, this::start);
+        bus.on(Gossip.NEIGHBOURS, changed -> peers.setNeighbours(changed).forEach(this::start));
+        bus.on(Membership.PEER_UP, up -> {
+            peers.onUp(up.peer());
+            protocols.forEach(protocol -> protocol.onUp(up.peer()));
+            wake();
         });
-        bus.on(Membership.PEER_UP, up -> peers.onUp(up.peer()));
         bus.on(Membership.PEER_DOWN, down -> {
             protocols.forEach(protocol -> protocol.onDown(down));
             peers.onDown(down.id());
@@ -106,13 +116,18 @@ final class NoteExchange {
             wake();
         });
         bus.on(Links.LINK_DOWN, down -> {
-            peers.setLinked(down.id(), false);
+            if (down.idle()) {
+                peers.onIdle(down.id());
+            } else {
+                peers.setLinked(down.id(), false);
+            }
             wake();
         });
         bus.on(Links.LOCAL_HEARTBEAT, own -> peers.setHost(own.self().mesh().host()));
         bus.on(Lifecycle.FIRST_ROUND_DONE, peers::onFirstRoundDone);
         vertx.setPeriodic(TICK_MS, timer -> {
             protocols.forEach(Protocol::tick);
+            peers.waves().tick();
             wake();
         });
     }
@@ -131,13 +146,19 @@ final class NoteExchange {
         }
     }
 
-    private void onNote(NodeId from, Note note) {
-        if (!(note instanceof Note.Hello)) {
-            protocols.forEach(protocol -> protocol.onNote(from, note));
-        } else if (peers.isMember(from)) {
-            protocols.forEach(protocol -> protocol.onReset(from));
+    private void start(NodeId peer) {
+        if (peers.start(peer)) {
+            protocols.forEach(protocol -> protocol.onReset(peer));
+            wake();
         }
-        wake();
+    }
+
+    private void onNote(NodeId from, Note note) {
+        if (note instanceof Note.Hello) {
+            protocols.forEach(protocol -> protocol.onReset(from));
+        } else {
+            protocols.forEach(protocol -> protocol.onNote(from, note));
+        }
     }
 
     /** Lets the protocols advance at the end of this turn of the event loop. */
@@ -154,6 +175,7 @@ final class NoteExchange {
         for (Protocol protocol : protocols) {
             waits |= protocol.advance();
         }
+        waits |= peers.waves().advance();
         onAdvanced.run();
         for (Promise<Void> waiting : List.copyOf(conditions.keySet())) {
             if (conditions.get(waiting).getAsBoolean()) {

@@ -1,9 +1,11 @@
 package io.nexusd.core.routing;
 
 import io.nexusd.bus.Bus;
+import io.nexusd.bus.Gossip;
 import io.nexusd.bus.Interests;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Routing;
+import io.nexusd.core.peers.NotePeers;
 import io.nexusd.core.replay.ReplayNode;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
@@ -34,6 +36,8 @@ final class PeerInterests {
     private final Set<NodeId> unrouted = new HashSet<>();
     /** Interests with groups, which wait until their members have stated which of these pull jobs. */
     private final Map<NodeId, List<String>> deferred = new HashMap<>();
+    /** The revisions to confirm when a deferred interest is applied. */
+    private final Map<NodeId, Long> unconfirmed = new HashMap<>();
 
     PeerInterests(
             Bus bus,
@@ -66,23 +70,37 @@ final class PeerInterests {
         bus.on(Membership.PEER_DOWN, down -> {
             unrouted.remove(down.id());
             deferred.remove(down.id());
+            unconfirmed.remove(down.id());
             routes.removePeer(down.id());
         });
+        bus.on(Gossip.NEIGHBOURS, routes::setNeighbours);
         bus.on(Membership.PEER_INTEREST, changed -> onInterest(changed.id(), changed.filters()));
         bus.on(Membership.INTEREST_AWAITED, awaited -> {
+            unconfirmed.put(awaited.id(), awaited.revision());
             if (!deferred.containsKey(awaited.id())) {
-                bus.publish(
-                        Interests.INTEREST_APPLIED, new Interests.InterestApplied(awaited.id(), awaited.revision()));
+                confirm(awaited.id());
             }
         });
     }
 
+    private void confirm(NodeId id) {
+        Optional.ofNullable(unconfirmed.remove(id))
+                .ifPresent(revision ->
+                        bus.publish(Interests.INTEREST_APPLIED, new Interests.InterestApplied(id, revision)));
+    }
+
+    private boolean awaitsGroups(NodeId id, List<String> filters) {
+        return (jobs.isAwaited(id) && filters.stream().anyMatch(SharedFilter::isShared)) || jobs.isAwaited(id, filters);
+    }
+
     private void onInterest(NodeId id, List<String> filters) {
-        if (!jobs.isAwaited(id) || filters.stream().noneMatch(SharedFilter::isShared)) {
+        if (!awaitsGroups(id, filters)) {
             deferred.remove(id);
             apply(id, filters);
         } else if (deferred.put(id, filters) == null) {
-            notes.when(() -> !jobs.isAwaited(id))
+            long untilNs = System.nanoTime() + NotePeers.PATIENCE_NS;
+            notes.when(() ->
+                            !awaitsGroups(id, deferred.getOrDefault(id, List.of())) || untilNs - System.nanoTime() <= 0)
                     .onSuccess(v -> Optional.ofNullable(deferred.remove(id)).ifPresent(latest -> apply(id, latest)));
         }
     }
@@ -92,7 +110,7 @@ final class PeerInterests {
             routes.addPeer(id);
         }
         routes.setPeerInterest(id, filters);
-        replay.onInterest(id);
+        replay.onInterest(id, filters);
         bus.publish(Interests.PEER_ROUTES, new Interests.PeerRoutes(id, filters));
         List<Routing.Forwarding> replayed = startupReplay.replayTo(
                 id, filters.stream().filter(element -> !jobs.isPulled(element)).toList(), System.nanoTime());
@@ -101,5 +119,6 @@ final class PeerInterests {
             meters.targets(replayed.size());
             forwarder.forward(replayed);
         }
+        confirm(id);
     }
 }

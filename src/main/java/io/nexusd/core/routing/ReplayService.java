@@ -17,6 +17,7 @@ import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Position;
 import io.nexusd.model.Settings;
 import io.nexusd.model.note.Note;
@@ -93,7 +94,7 @@ final class ReplayService implements NoteExchange.Protocol {
     }
 
     void listen(Vertx vertx, History history) {
-        bus.answer(Recovery.SURVEY, position -> notes.ask(reply -> node.survey(position, reply)));
+        bus.answer(Recovery.SURVEY, survey -> notes.ask(reply -> node.survey(survey, reply)));
         bus.answer(
                 Recovery.READ,
                 read -> notes.<Found>ask(reply -> node.read(read, reply)).map(this::withoutOversized));
@@ -110,7 +111,7 @@ final class ReplayService implements NoteExchange.Protocol {
             node.addBookmark(bookmark);
             notes.wake();
         });
-        bus.on(Membership.PEER_UP, up -> node.onUp(up.peer()));
+
         bus.on(Membership.PEER_SUSPECTED, changed -> node.onSuspected(changed.id(), changed.suspected()));
         bus.on(Links.LINK_UP, up -> {
             dialed.put(up.peer().id(), up.dialed());
@@ -143,6 +144,20 @@ final class ReplayService implements NoteExchange.Protocol {
         return new Found(found.progress(), fitting, found.through(), found.loss(), found.lostThrough());
     }
 
+    /** Sends the notes that have to precede these messages in a sparse mesh. */
+    void beforeForward(List<Routing.Forwarding> forwardings) {
+        if (notes.peers().isSparse()) {
+            List<Routing.Receiver> last = List.of();
+            for (Routing.Forwarding forwarding : forwardings) {
+                // Messages on one topic share their list.
+                if (!forwarding.receivers().equals(last)) {
+                    last = forwarding.receivers();
+                    last.forEach(receiver -> node.beforeForward(receiver.id()));
+                }
+            }
+        }
+    }
+
     /** Notes how far the messages of a peer have arrived. */
     void onPeerMessages(List<Routing.Incoming> messages) {
         for (int i = messages.size() - 1; i >= 0; i--) {
@@ -172,6 +187,11 @@ final class ReplayService implements NoteExchange.Protocol {
         if (note instanceof ReplayNote replay) {
             node.onNote(from, replay);
         }
+    }
+
+    @Override
+    public void onUp(NodeIdentity peer) {
+        node.onUp(peer);
     }
 
     @Override

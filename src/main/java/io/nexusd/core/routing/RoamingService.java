@@ -5,6 +5,7 @@ import io.nexusd.bus.Membership;
 import io.nexusd.bus.Roaming;
 import io.nexusd.core.roaming.RoamingNode;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.note.Note;
 import io.nexusd.model.note.RoamingNote;
 import io.vertx.core.Future;
@@ -68,6 +69,11 @@ final class RoamingService implements NoteExchange.Protocol, RoamingNode.Fronten
     }
 
     @Override
+    public void onUp(NodeIdentity peer) {
+        node.onUp(peer);
+    }
+
+    @Override
     public void onReset(NodeId peer) {
         node.onReset(peer);
     }
@@ -83,5 +89,7 @@ final class RoamingService implements NoteExchange.Protocol, RoamingNode.Fronten
     }
 
     @Override
-    public void tick() {}
+    public void tick() {
+        node.tick();
+    }
 }

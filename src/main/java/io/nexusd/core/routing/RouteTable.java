@@ -1,5 +1,6 @@
 package io.nexusd.core.routing;
 
+import io.nexusd.bus.Gossip;
 import io.nexusd.bus.Routing.Receiver;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
@@ -7,6 +8,7 @@ import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
 import io.nexusd.model.Utf8Order;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -33,6 +35,7 @@ public final class RouteTable {
     private final Map<NodeId, List<String>> interestByPeer = new HashMap<>();
 
     private final Map<String, Route> cache = BoundedMap.leastRecentlyUsed(MAX_CACHED);
+    private Gossip.Neighbours neighbours = Gossip.Neighbours.ALL;
 
     /**
      * The receivers of a topic. The lists are immutable.
@@ -106,6 +109,17 @@ public final class RouteTable {
     /** All peers, whatever their interest. */
     Set<NodeId> peers() {
         return interestByPeer.keySet();
+    }
+
+    /** The peers that get every retained message from its origin. The others get it from their neighbours. */
+    Collection<NodeId> neighbours() {
+        return neighbours.sparse()
+                ? neighbours.ids().stream().filter(interestByPeer::containsKey).toList()
+                : peers();
+    }
+
+    void setNeighbours(Gossip.Neighbours changed) {
+        neighbours = changed;
     }
 
     /** Adds a peer without interest. */

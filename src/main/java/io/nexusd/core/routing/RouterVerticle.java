@@ -24,6 +24,8 @@ import io.nexusd.core.retained.RetainedStore;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
+import io.nexusd.model.note.Note;
+import io.nexusd.model.note.RetainedNote;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -85,25 +87,26 @@ public final class RouterVerticle extends VerticleBase {
 
     @Override
     public Future<?> start() {
+        tap = new MessageTap(vertx, bus);
+        notes = new NoteExchange(vertx, bus, self, tap::flush);
         retained = new RetainedMessages(
                 vertx,
                 bus,
                 meters,
                 routes,
+                notes.peers(),
                 retainedStore,
                 EventSize.limit(settings.app().maxPayloadBytes()),
                 fetched -> replay.node().onRetainedFetched(fetched));
-        tap = new MessageTap(vertx, bus);
         confirmations =
                 new Confirmations(vertx, bus, self, () -> settings.node().name());
         confirmations.listen();
-        notes = new NoteExchange(vertx, bus, self, tap::flush);
         replay = new ReplayService(bus, meters, notes, routes, settings);
         JobOutlet outlet = new JobOutlet(
                 bus, meters, notes.peers(), routes, history, replay.node(), confirmations, this::onRouted);
         jobs = new JobService(notes, routes, outlet, meters, settings, this::redeliver);
         RoamingService roaming = new RoamingService(bus, notes);
-        notes.listen(List.of(jobs, replay, roaming));
+        notes.listen(List.of(jobs, replay, roaming, this::onRetainedNote));
         roaming.listen();
         jobs.listen(bus);
         replay.listen(vertx, history);
@@ -168,6 +171,12 @@ public final class RouterVerticle extends VerticleBase {
                 retained.onPeerDiffers(peer);
             }
         });
+    }
+
+    private void onRetainedNote(NodeId from, Note note) {
+        if (note instanceof RetainedNote changes) {
+            retained.onNote(from, changes);
+        }
     }
 
     private void apply(Settings changed) {
@@ -251,6 +260,7 @@ public final class RouterVerticle extends VerticleBase {
         if (batch.forwardings().isEmpty()) {
             return NO_OVERFLOWS;
         }
+        replay.beforeForward(batch.forwardings());
         boolean wait =
                 forwarder.isBehind() || settings.delivery().backpressurePolicy() == Settings.BackpressurePolicy.BLOCK;
         Future<List<OverflowCount>> queued = forwarder

@@ -4,6 +4,7 @@ import io.nexusd.bus.Recovery.Found;
 import io.nexusd.bus.Recovery.Interrupted;
 import io.nexusd.bus.Recovery.Progress;
 import io.nexusd.bus.Recovery.Read;
+import io.nexusd.bus.Recovery.Survey;
 import io.nexusd.core.replay.Cursor;
 import io.nexusd.core.replay.Lanes;
 import io.nexusd.core.replay.TopicCover;
@@ -106,7 +107,7 @@ final class CatchUp {
         replay = begun;
         resumedNs = OptionalLong.of(nowNs);
         if (isSurveyDue) {
-            outlet.survey(position, surveyed -> {
+            outlet.survey(new Survey(position, options.filters()), surveyed -> {
                 if (replay == begun) {
                     isSurveyDue = false;
                     surveyed.origins().forEach(origin -> lanes.open(origin, cursor.from(origin)));
@@ -133,7 +134,9 @@ final class CatchUp {
         hasNewPosition |= !node.is(Position.Flag.MESHED);
         node = node.with(Position.Flag.MESHED);
         boolean isYoung = resumedNs.isPresent() && nowNs - resumedNs.getAsLong() < YOUNG_NS;
-        if (isYoung || lanes.has(event.origin()) || TopicCover.overlaps(event.topics(), options.filters())) {
+        if (event.isNewTopic()
+                ? isYoung && TopicCover.overlaps(event.topics(), options.filters())
+                : isYoung || lanes.has(event.origin()) || TopicCover.overlaps(event.topics(), options.filters())) {
             lanes.open(event.origin(), cursor.from(event));
         }
     }

@@ -4,7 +4,6 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Jobs;
 import io.nexusd.bus.Recovery;
 import io.nexusd.bus.Routing.Redelivery;
-import io.nexusd.model.Position;
 import io.nexusd.model.note.JobNote.Result;
 import io.nexusd.telemetry.Meters.Redelivered;
 import java.util.List;
@@ -62,8 +61,8 @@ class SessionOutlet {
     }
 
     /** Requests the origins that may have messages after a position. */
-    void survey(Position position, Consumer<Recovery.Surveyed> reply) {
-        bus.request(Recovery.SURVEY, position)
+    void survey(Recovery.Survey survey, Consumer<Recovery.Surveyed> reply) {
+        bus.request(Recovery.SURVEY, survey)
                 .otherwise(new Recovery.Surveyed(List.of(), false))
                 .onSuccess(reply::accept);
     }

@@ -120,7 +120,7 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
     /** Charges the queue to the budget, and takes from it the limit for the next messages. */
     void balance() {
         BoundedQueue<?> queue = outbox.queue();
- long bytes = queue.bytes() + outbox.notes().bytes();
+        long bytes = queue.bytes() + outbox.notes().bytes();
         budget.charge(bytes - chargedBytes);
         chargedBytes = bytes;
         queue.setLimits(queue.limit(), budget.nextLimitBytes(queue.byteLimit(), queue.bytes()));

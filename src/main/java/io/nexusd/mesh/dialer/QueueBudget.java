@@ -12,7 +12,7 @@ final class QueueBudget {
 
     private static final int STEPS = 16;
 
- private long queueBytes;
+    private long queueBytes;
     private long totalBytes;
     private long usedBytes;
 

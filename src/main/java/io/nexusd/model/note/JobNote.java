@@ -1,14 +1,33 @@
 package io.nexusd.model.note;
 
+import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Settings;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** The notes about jobs. A group is named by its shared filter. The owner of a job is its origin, or the standby that has taken it over. */
 public sealed interface JobNote extends Note {
-    /** The groups of the sender: all of them in a greeting, otherwise those that have changed. */
-    record Groups(List<GroupState> groups, boolean isGreeting) implements JobNote {}
+    /**
+     * The groups of the sender and, in a sparse mesh, of others.
+     *
+     * @param known in a greeting, all groups that the sender knows, also those without a worker
+     * @param isSparse whether the sender has members that are no neighbours, so that the receiver passes on what is new to it
+     */
+    record Groups(List<Roster> rosters, List<GroupState> known, boolean isGreeting, boolean isSparse)
+            implements JobNote {}
+
+    /** The sender has missed a change of a roster, and asks for a greeting. */
+    record Confused() implements JobNote {}
+
+    /**
+     * The members and declarations of one node.
+     *
+     * @param revision grows by one with each change
+     * @param isWhole whether it has all groups, or only those that have changed since the revision before
+     */
+    record Roster(NodeId node, long revision, boolean isWhole, List<GroupState> groups) {}
 
     /** The sender has jobs. The receiver answers at once, and pulls whenever it has credit until a grant says that there are no more. */
     record Offer(String group) implements JobNote {}
@@ -22,8 +41,12 @@ public sealed interface JobNote extends Note {
     /** Ends leases. */
     record Report(List<Outcome> outcomes) implements JobNote {}
 
-    /** Asks for the leases that the receiver holds and has recently completed, and for reports about them from now on. */
-    record Inquire(long id) implements JobNote {}
+    /**
+     * Asks for the leases that the receiver holds and has recently completed, and for reports about them from now on.
+     *
+     * @param sources the origins of the jobs in question; empty for all
+     */
+    record Inquire(long id, Set<String> sources) implements JobNote {}
 
     /** The answer to an inquiry. */
     record Holding(long id, List<Outcome> outcomes) implements JobNote {}
@@ -93,7 +116,7 @@ public sealed interface JobNote extends Note {
      * @param plainMembers the members without acknowledgements
      * @param membersHash equal for two groups with the same workers
      * @param whenFull the policy that a declaration or a worker has chosen
-     * @param since the clock of the mesh when the group began
+     * @param since the clock of the mesh when the group began; 0 if it has never had a worker
      * @param idleMs for how long the sender has known of no worker
      */
     record GroupState(
@@ -104,7 +127,12 @@ public sealed interface JobNote extends Note {
             boolean isDeclared,
             Optional<Settings.BacklogPolicy> whenFull,
             long since,
-            long idleMs) {}
+            long idleMs) {
+        /** Whether the node has no member and no declaration. */
+        public boolean isEmpty() {
+            return workers == 0 && plainMembers == 0 && !isDeclared;
+        }
+    }
 
     /** What an operator does to groups. */
     enum Action {

@@ -1,5 +1,6 @@
 package io.nexusd.model.note;
 
+import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Position;
 import java.util.List;
@@ -12,10 +13,25 @@ public sealed interface ReplayNote extends Note {
      * What the sender knows about origins.
      *
      * @param clock its clock of the mesh
-     * @param isGreeting whether the facts are complete. The sender forwards messages from now on, and earlier ones may be missing
+     * @param isSparse whether the sender has members that are no neighbours, so that the receiver passes on what is new to it
      * @param forgottenThrough the end of the last origin with messages that the mesh no longer remembers
      */
-    record Status(long clock, boolean isGreeting, List<Fact> facts, long forgottenThrough) implements ReplayNote {}
+    record Status(long clock, Occasion occasion, boolean isSparse, List<Fact> facts, long forgottenThrough)
+            implements ReplayNote {}
+
+    /** Why a status is sent. */
+    enum Occasion {
+        NEWS,
+        /** The sender forwards messages from now on, and earlier ones may be missing. The facts are all that it knows. */
+        GREETING,
+        /** The same for a member that is no neighbour, with the facts about the sender alone. */
+        INTRODUCTION,
+        /** The sender drains, and waits until every member has answered with {@link Aware}. */
+        SEAL
+    }
+
+    /** The answer to a seal. */
+    record Aware() implements ReplayNote {}
 
     /** The sender has not forwarded some messages. */
     record Hole() implements ReplayNote {}
@@ -65,6 +81,8 @@ public sealed interface ReplayNote extends Note {
      * @param endedAgoMs the time since either
      * @param isSilent whether it may have published on further topics while nobody heard it
      * @param isOlder whether it is a node without a log
+     * @param isRefused whether its host has refused a connection
+     * @param heirs the nodes that have inherited its log
      */
     record Fact(
             String origin,
@@ -74,7 +92,9 @@ public sealed interface ReplayNote extends Note {
             long lostAt,
             long endedAgoMs,
             boolean isSilent,
-            boolean isOlder) {}
+            boolean isOlder,
+            boolean isRefused,
+            List<NodeId> heirs) {}
 
     /**
      * Some of what remains of an origin.

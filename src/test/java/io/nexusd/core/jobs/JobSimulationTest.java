@@ -88,6 +88,7 @@ class JobSimulationTest {
         start(4);
         start(1);
         start(0);
+        IntStream.range(0, mesh.bystanders()).forEach(i -> start(i % 2));
         if (mesh.random.nextBoolean()) {
             start(8);
         }

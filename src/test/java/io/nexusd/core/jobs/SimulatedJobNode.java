@@ -91,6 +91,7 @@ final class SimulatedJobNode extends SimulatedNode implements JobEffects {
             jobs.tick();
         }
         jobs.advance();
+        replay.advance();
         if (mesh.nowNs >= leavesNs) {
             mesh.end(this, true);
         }
@@ -150,6 +151,7 @@ final class SimulatedJobNode extends SimulatedNode implements JobEffects {
 
     @Override
     protected void onUp(NodeIdentity peer) {
+        jobs.onUp(peer.id());
         replay.onUp(peer);
     }
 
@@ -181,6 +183,6 @@ final class SimulatedJobNode extends SimulatedNode implements JobEffects {
 
     @Override
     protected void onReached(SimulatedNode peer) {
-        replay.onInterest(peer.id);
+        replay.onInterest(peer.id, List.of());
     }
 }

@@ -8,6 +8,10 @@ import io.nexusd.model.RemovalReason;
 import io.nexusd.model.note.Note;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
 
 /** A node of a {@link SimulatedMesh}: the table of peers, and hooks for the state machines under test. */
 public abstract class SimulatedNode {
@@ -18,6 +22,9 @@ public abstract class SimulatedNode {
     public boolean isAlive = true;
     long frozenUntilNs;
     boolean hasLeft;
+    final Map<NodeId, SimulatedMesh.Direction> directions = new HashMap<>();
+    /** The members to which a link is open or being dialed. */
+    final Set<NodeId> wanted = new LinkedHashSet<>();
     /** What the bus would deliver in a later turn. */
     final Deque<Runnable> bus = new ArrayDeque<>();
 
@@ -43,7 +50,16 @@ public abstract class SimulatedNode {
     }
 
     final NodeIdentity identity() {
-        return new NodeIdentity(id, "c", id.value(), new Endpoint("127.0.0.1", 1), 0, 2, "", 0, Capability.ALL);
+        return new NodeIdentity(
+                id,
+                "c",
+                id.value(),
+                new Endpoint("127.0.0.1", 1),
+                0,
+                2,
+                "",
+                1_000_000_000L + startedNs / 1_000_000,
+                Capability.ALL);
     }
 
     protected abstract void onUp(NodeIdentity peer);

@@ -79,7 +79,9 @@ class RoamingSimulationTest {
         }
 
         @Override
-        protected void onUp(NodeIdentity peer) {}
+        protected void onUp(NodeIdentity peer) {
+            roaming.onUp(peer);
+        }
 
         @Override
         protected void onDown(NodeId peer, RemovalReason reason) {
@@ -107,6 +109,9 @@ class RoamingSimulationTest {
         @Override
         protected void step(boolean isNewSecond) {
             roaming.advance();
+            if (isNewSecond) {
+                roaming.tick();
+            }
         }
     }
 
@@ -118,10 +123,10 @@ class RoamingSimulationTest {
         return mesh.nodes.stream().filter(node -> node.isAlive).map(Node.class::cast);
     }
 
-    /** Starts four nodes, the first of which has a session for each key, too large for one piece. */
+    /** Starts four nodes or more, the first of which has a session for each key, too large for one piece. */
     private static SimulatedMesh start(long seed) {
         SimulatedMesh mesh = new SimulatedMesh(seed);
-        IntStream.range(0, 4).forEach(i -> mesh.start(new Node(mesh)));
+        IntStream.range(0, 4 + mesh.bystanders()).forEach(i -> mesh.start(new Node(mesh)));
         mesh.run(3 * SECOND, () -> {});
         Node first = (Node) mesh.nodes.get(0);
         KEYS.forEach(key -> first.connect(key, "owner"));

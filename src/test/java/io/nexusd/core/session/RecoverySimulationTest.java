@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,13 +32,14 @@ class RecoverySimulationTest {
 
     private final Meters meters = new Meters(new SimpleMeterRegistry());
     private final Map<String, Sent> confirmed = new LinkedHashMap<>();
-    private final SimulatedDaemon[] publishers = new SimulatedDaemon[2];
+    private SimulatedDaemon[] publishers = new SimulatedDaemon[2];
     /** The nodes that have no messages, neither their own nor inherited ones. */
     private final Set<SimulatedDaemon> empty = new LinkedHashSet<>();
 
     private SimulatedMesh mesh;
     private List<SimulatedSubscriber> subscribers;
     private long logBytes = 1_000_000;
+    private IntFunction<String> topicOfPublisher = any -> "t/" + mesh.random.nextInt(3);
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("io.nexusd.core.peers.SimulatedMesh#seeds")
@@ -89,6 +93,41 @@ class RecoverySimulationTest {
             assertThat(subscriber.gapsNs).as(story(subscriber)).isEmpty();
             assertThat(missing(subscriber)).as(story(subscriber)).isEmpty();
         }
+    }
+
+    /** Each topic has two publishers and two subscribers, on random nodes. {@code -Dnexusd.nodes} sets the size of the mesh. */
+    @Test
+    void shouldLoseNothingAndOpenFewLinksWhileAQuarterOfALargeMeshIsReplacedAtATime() {
+        int size = Integer.getInteger("nexusd.nodes", 64);
+        int topics = size / 8;
+        mesh = new SimulatedMesh(Long.getLong("nexusd.seed", -1));
+        IntStream.range(0, size).forEach(i -> start());
+        publishers = new SimulatedDaemon[2 * topics];
+        topicOfPublisher = publisher -> "t/" + publisher % topics;
+        subscribers = IntStream.range(0, 2 * topics)
+                .mapToObj(i -> new SimulatedSubscriber(mesh, (i < topics ? "t/" : "+/") + i % topics))
+                .toList();
+        mesh.run(5 * SECOND, this::subscribe);
+        List<SimulatedDaemon> old = daemons().toList();
+        for (int quarter = 0; quarter < 4; quarter++) {
+            traffic(2 * SECOND);
+            old.subList(quarter * size / 4, (quarter + 1) * size / 4).forEach(this::drain);
+            traffic(4 * SECOND);
+        }
+        mesh.run(25 * SECOND, this::subscribe);
+
+        System.out.printf(
+                "%d nodes: %d messages, %d links opened on demand, %d open at the end%n",
+                size, confirmed.size(), mesh.openedOnDemand, mesh.links());
+        assertThat(old).noneMatch(node -> node.isAlive);
+        for (SimulatedSubscriber subscriber : subscribers) {
+            assertThat(subscriber.gapsNs).as(subscriber.filter).isEmpty();
+            assertThat(missing(subscriber)).as(subscriber.filter).isEmpty();
+            assertOrdered(
+                    subscriber, message -> confirmed.get(message.messageId()).publisher());
+        }
+        assertThat(mesh.openedOnDemand).isLessThan(16L * size);
+        assertThat(mesh.links()).isLessThanOrEqualTo(8L * size);
     }
 
     private void failWithinThePromise() {
@@ -145,7 +184,7 @@ class RecoverySimulationTest {
 
     private void begin(long seed) {
         mesh = new SimulatedMesh(seed);
-        for (int i = 3 + mesh.random.nextInt(2); i > 0; i--) {
+        for (int i = 3 + mesh.bystanders() + mesh.random.nextInt(2); i > 0; i--) {
             start();
         }
         subscribers = Stream.of("t/#", "t/0", "+/1")
@@ -188,18 +227,23 @@ class RecoverySimulationTest {
     private void traffic(long forNs) {
         mesh.run(forNs, () -> {
             subscribe();
-            int publisher = mesh.random.nextInt(publishers.length);
-            SimulatedDaemon node = publishers[publisher];
-            if (node == null || !node.isAlive || node.hasReleasedClients) {
-                publishers[publisher] = ready().orElse(null);
-                mesh.log("publisher " + publisher + " connects to " + publishers[publisher]);
-            } else if (node.isReady()) {
-                Sent sent = new Sent("t/" + mesh.random.nextInt(3), publisher, confirmed.size(), mesh.nowNs);
-                confirmed.put("m" + sent.serial(), sent);
-                empty.remove(node);
-                node.publish("m" + sent.serial(), sent.topic());
+            for (int i = 0; i <= publishers.length / 8; i++) {
+                publish(mesh.random.nextInt(publishers.length));
             }
         });
+    }
+
+    private void publish(int publisher) {
+        SimulatedDaemon node = publishers[publisher];
+        if (node == null || !node.isAlive || node.hasReleasedClients) {
+            publishers[publisher] = ready().orElse(null);
+            mesh.log("publisher " + publisher + " connects to " + publishers[publisher]);
+        } else if (node.isReady()) {
+            Sent sent = new Sent(topicOfPublisher.apply(publisher), publisher, confirmed.size(), mesh.nowNs);
+            confirmed.put("m" + sent.serial(), sent);
+            empty.remove(node);
+            node.publish("m" + sent.serial(), sent.topic());
+        }
     }
 
     private List<Sent> missing(SimulatedSubscriber subscriber) {
@@ -222,7 +266,7 @@ class RecoverySimulationTest {
             }
         }
         assertThat(subscriber.received).isNotEmpty();
-        assertThat(disordered).as(story(subscriber)).isEmpty();
+        assertThat(disordered).as(() -> story(subscriber)).isEmpty();
     }
 
     private String story(SimulatedSubscriber subscriber) {

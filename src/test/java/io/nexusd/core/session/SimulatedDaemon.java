@@ -22,13 +22,14 @@ import io.nexusd.security.Caller;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.testkit.TestSettings;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** The real {@link ReplayNode}, history and sessions of one node, with the least routing between them. */
 final class SimulatedDaemon extends SimulatedNode {
@@ -39,12 +40,12 @@ final class SimulatedDaemon extends SimulatedNode {
     private final Meters meters;
     private final ReplayNode replay;
     private final History history = new History(20, 1_000_000);
-    private final Map<NodeId, Set<String>> routes = new TreeMap<>();
+    private final Map<NodeId, Set<String>> routes = new HashMap<>();
     private final Map<String, Session> sessions = new TreeMap<>();
     private final SessionOutlet outlet = new SessionOutlet(null, null, null, null) {
         @Override
-        void survey(Position position, Consumer<Recovery.Surveyed> reply) {
-            replay.survey(position, found -> later(() -> reply.accept(found)));
+        void survey(Recovery.Survey survey, Consumer<Recovery.Surveyed> reply) {
+            replay.survey(survey, found -> later(() -> reply.accept(found)));
         }
 
         @Override
@@ -62,6 +63,8 @@ final class SimulatedDaemon extends SimulatedNode {
             return mesh.nowNs;
         }
     };
+    private Set<String> interest = Set.of();
+
     boolean hasReleasedClients;
 
     SimulatedDaemon(SimulatedMesh mesh, Meters meters, long logBytes) {
@@ -94,6 +97,9 @@ final class SimulatedDaemon extends SimulatedNode {
         route(message);
         for (SimulatedNode node : mesh.nodes) {
             if (node instanceof SimulatedDaemon peer && matches(routes.getOrDefault(peer.id, Set.of()), topic)) {
+                if (peers.isSparse()) {
+                    replay.beforeForward(peer.id);
+                }
                 mesh.forward(id, peer.id, () -> {
                     peer.replay.onForwarded(message);
                     peer.route(message);
@@ -174,6 +180,9 @@ final class SimulatedDaemon extends SimulatedNode {
             replay.handOver(isTaken -> mesh.end(this, true));
         }
         replay.advance();
+        interest = sessions.values().stream()
+                .flatMap(session -> session.options().filters().stream())
+                .collect(Collectors.toSet());
         sessions.values()
                 .removeIf(session ->
                         session.state() instanceof SessionState.Detached detached && detached.isOver(mesh.nowNs));
@@ -208,13 +217,9 @@ final class SimulatedDaemon extends SimulatedNode {
 
     @Override
     protected void onReached(SimulatedNode peer) {
-        Set<String> interest = new HashSet<>();
-        ((SimulatedDaemon) peer)
-                .sessions
-                .values()
-                .forEach(session -> interest.addAll(session.options().filters()));
-        if (!interest.equals(routes.put(peer.id, interest))) {
-            replay.onInterest(peer.id);
+        Set<String> wanted = ((SimulatedDaemon) peer).interest;
+        if (!wanted.equals(routes.put(peer.id, wanted))) {
+            replay.onInterest(peer.id, List.copyOf(wanted));
         }
     }
 }
