@@ -48,7 +48,7 @@ test("in a sparse mesh of 1,000 nodes, the first screen names a neighbour that l
   await page.keyboard.press("n");
   await page.getByPlaceholder("Search").fill("node0777");
   await page.getByText("1 of 1,000", { exact: true }).waitFor();
-  await page.keyboard.press("2");
+  await page.evaluate(() => (location.hash = "#/mesh"));
   await page.getByText("alive, link on demand").first().waitFor();
   await page.getByLabel("As seen by").selectOption({ label: "node0500" });
   await page.getByRole("heading", { name: "Neighbours, as node0500 sees them" }).waitFor();
