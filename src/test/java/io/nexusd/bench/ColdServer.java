@@ -3,6 +3,7 @@ package io.nexusd.bench;
 import io.nexusd.cli.CliException;
 import io.nexusd.k8s.Cgroup;
 import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.Image;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -15,8 +16,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** One server that has just been started, with the time and CPU that it took to be ready. Closing it ends the process. */
@@ -25,7 +24,6 @@ final class ColdServer implements AutoCloseable {
     private static final long POD_BYTES = 512L << 20;
 
     private static final int POD_CPU_MILLIS = 500;
-    private static final Pattern IMAGE_OPTIONS = Pattern.compile("NEXUSD_JAVA_OPTS=\"(.*)\"");
 
     private static final int LIMIT_S = 60;
     private static final int RETRY_MS = 5;
@@ -82,7 +80,7 @@ final class ColdServer implements AutoCloseable {
         builder.environment()
                 .put(
                         "NEXUSD_JAVA_OPTS",
-                        (kind == Kind.POD ? imageOptions() + " " + cgroup.javaOptions() : "") + " " + javaOptions);
+                        (kind == Kind.POD ? Image.javaOptions() + " " + cgroup.javaOptions() : "") + " " + javaOptions);
         long startedNs = System.nanoTime();
         try {
             process = builder.start();
@@ -132,18 +130,6 @@ final class ColdServer implements AutoCloseable {
             Files.writeString(
                     file, "cluster:\n  id: cold-" + ProcessHandle.current().pid() + "\n");
             return file.toString();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static String imageOptions() {
-        try {
-            Matcher options = IMAGE_OPTIONS.matcher(Files.readString(Path.of("Dockerfile")));
-            if (!options.find()) {
-                throw new IllegalStateException("the Dockerfile does not set NEXUSD_JAVA_OPTS");
-            }
-            return options.group(1);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

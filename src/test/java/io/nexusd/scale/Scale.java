@@ -25,9 +25,19 @@ public final class Scale implements Runnable {
             names = "--only",
             split = ",",
             defaultValue =
-                    "filters,subscribers,connections,membership,heap,sparse,sparse-processes,simulation,mesh,processes,console",
+                    "growth,filters,subscribers,connections,membership,heap,sparse,sparse-processes,simulation,mesh,processes,console",
             description = "What to measure; ${DEFAULT-VALUE}.")
     private List<String> only;
+
+    @Option(names = "--topics", split = ",", defaultValue = "1000,10000,100000", description = "${DEFAULT-VALUE}.")
+    private List<Integer> topics;
+
+    @Option(
+            names = "--topic-connections",
+            split = ",",
+            defaultValue = "100,1000",
+            description = "On how many their subscriptions are; ${DEFAULT-VALUE}.")
+    private List<Integer> topicConnections;
 
     @Option(names = "--filters", split = ",", defaultValue = "10,1000,10000,100000", description = "${DEFAULT-VALUE}.")
     private List<Integer> filters;
@@ -126,6 +136,9 @@ public final class Scale implements Runnable {
 
     @Override
     public void run() {
+        if (only.contains("growth")) {
+            new GrowthScale(messages, idleSeconds).run(topics, topicConnections).print();
+        }
         if (only.contains("filters")) {
             new FiltersScale(messages).run(filters).print();
         }
