@@ -77,6 +77,7 @@ final class SessionRegistry {
     private final List<Session> unflushed = new ArrayList<>();
 
     private final List<Runnable> afterFlush = new ArrayList<>();
+    private Sweep sweep = new Sweep(List.of());
     private long lastSerial;
     private long tickTimer = NO_TIMER;
     private boolean flushScheduled;
@@ -165,6 +166,7 @@ final class SessionRegistry {
             // A timer would wake an idle node.
             vertx.cancelTimer(tickTimer);
             tickTimer = NO_TIMER;
+            sweep = new Sweep(List.of());
             gauges.setQueued(0, 0);
             gauges.setUnacknowledged(0);
         }
@@ -348,27 +350,15 @@ final class SessionRegistry {
         scheduleFlush();
     }
 
-    /** Performs the periodic work of every session, and ends those that were not resumed in time. */
+    /** Performs the periodic work of the next sessions, and ends those that were not resumed in time. */
     void tick() {
-        long nowNs = System.nanoTime();
-        int deepest = 0;
-        long queued = 0;
-        long inFlight = 0;
-        for (Session session : List.copyOf(byId.values())) {
-            if (session.state() instanceof SessionState.Detached detached) {
-                if (detached.isOver(nowNs)) {
-                    remove(session, detached.outcome());
-                    continue;
-                }
-                queued += detached.missed().count();
-            }
-            session.tick(nowNs);
-            deepest = Math.max(deepest, session.queued());
-            queued += session.queued();
-            inFlight += session.inFlight();
+        if (sweep.isComplete()) {
+            sweep = new Sweep(byId.values());
         }
-        gauges.setQueued(queued, deepest);
-        gauges.setUnacknowledged(inFlight);
+        sweep.advance(System.nanoTime(), this::remove);
+        if (sweep.isComplete()) {
+            sweep.report(gauges);
+        }
     }
 
     /** The subscriptions as operators see them. */
