@@ -1,19 +1,19 @@
 package io.nexusd.launch;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.OperatingSystemMXBean;
-import com.sun.management.VMOption;
 import java.lang.management.ManagementFactory;
-import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Returns unused memory to the operating system while the daemon is idle: after a period of load it collects and shrinks the heap, and
- * trims the heap of the C library, which the compilers have used. Without it, an idle JVM on a large machine keeps a heap of dozens of
- * megabytes. Runs on its own thread; ADR 44 explains why options of the JVM do not suffice.
+ * Returns unused memory to the operating system: that of the C library, which the compilers have used, and after a period of load that of
+ * the heap. Under load it lets {@link HeapSizer} adjust the heap. Runs on its own thread; ADR 44 explains why options of the JVM do not
+ * suffice.
  */
 final class HeapTrimmer implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(HeapTrimmer.class);
@@ -32,16 +32,10 @@ final class HeapTrimmer implements Runnable {
     /** The number of checks after which an idle process is trimmed again, since it allocates a little all the time. */
     private static final int REPEAT_AFTER_CHECKS = 30;
 
-    private record Option(String name, String value) {}
-
-    /**
-     * The free part of the heap after a collection in percent; the defaults are 40 and 70. The minimum is set first, since it must never
-     * exceed the maximum.
-     */
-    private static final List<Option> OPTIONS =
-            List.of(new Option("MinHeapFreeRatio", "20"), new Option("MaxHeapFreeRatio", "40"));
-
     private final OperatingSystemMXBean process = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+
+    private final Semaphore collections = new Semaphore(0);
+    private Optional<HeapSizer> sizer = Optional.empty();
 
     private HeapTrimmer() {}
 
@@ -57,7 +51,8 @@ final class HeapTrimmer implements Runnable {
 
     @Override
     public void run() {
-        limitFreeHeap();
+        sizer = HeapSizer.ofThisJvm();
+        sizer.ifPresent(found -> found.start(collections::release));
         boolean wasBusy = true;
         int idleChecks = 0;
         int checksSinceTrim = 0;
@@ -65,7 +60,7 @@ final class HeapTrimmer implements Runnable {
         long checkedNs = System.nanoTime();
         try {
             while (true) {
-                Thread.sleep(CHECK_INTERVAL_MS);
+                awaitCheck();
                 long nowCpuNs = process.getProcessCpuTime();
                 long nowNs = System.nanoTime();
                 double load = (double) (nowCpuNs - cpuNs) / (nowNs - checkedNs) / process.getAvailableProcessors();
@@ -75,9 +70,12 @@ final class HeapTrimmer implements Runnable {
                 idleChecks = load < IDLE_LOAD ? idleChecks + 1 : 0;
                 wasBusy |= load >= BUSY_LOAD || checksSinceTrim >= REPEAT_AFTER_CHECKS;
                 if (wasBusy && idleChecks >= IDLE_CHECKS) {
-                    trim();
+                    sizer.ifPresentOrElse(HeapSizer::shrink, System::gc);
+                    trimNativeHeap();
                     wasBusy = false;
                     checksSinceTrim = 0;
+                } else if (load >= BUSY_LOAD) {
+                    trimNativeHeap();
                 }
             }
         } catch (InterruptedException e) {
@@ -85,25 +83,18 @@ final class HeapTrimmer implements Runnable {
         }
     }
 
-    private static void limitFreeHeap() {
-        HotSpotDiagnosticMXBean vm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-        if (vm == null) {
-            return;
-        }
-        for (Option option : OPTIONS) {
-            try {
-                VMOption current = vm.getVMOption(option.name());
-                if (current.isWriteable() && current.getOrigin() == VMOption.Origin.DEFAULT) {
-                    vm.setVMOption(option.name(), option.value());
-                }
-            } catch (IllegalArgumentException e) {
-                LOG.debug("JVM option cannot be changed option={} error={}", option.name(), e.getMessage());
+    /** Waits for the next check, and adjusts the heap after each collection meanwhile. */
+    private void awaitCheck() throws InterruptedException {
+        long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CHECK_INTERVAL_MS);
+        for (long leftNs = endNs - System.nanoTime(); leftNs > 0; leftNs = endNs - System.nanoTime()) {
+            if (collections.tryAcquire(leftNs, TimeUnit.NANOSECONDS)) {
+                collections.drainPermits();
+                sizer.ifPresent(HeapSizer::adjust);
             }
         }
     }
 
-    private static void trim() {
-        System.gc();
+    private static void trimNativeHeap() {
         try {
             ManagementFactory.getPlatformMBeanServer()
                     .invoke(

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The options that {@code bin/nexusd} chooses on a small host give way to those of the operator. */
+/** The options that {@code bin/nexusd} chooses give way to those of the operator. */
 class StartScriptIT {
     private static final String OPTIONS = "-XX:+UseParallelGC -XX:+PrintCommandLineFlags";
 
@@ -29,6 +29,19 @@ class StartScriptIT {
         assertThat(start("NEXUSD_JAVA_OPTS=@" + file))
                 .contains("+UseParallelGC")
                 .doesNotContain("+UseSerialGC");
+    }
+
+    @Test
+    void shouldStartWithASmallHeapAndTheSerialCollector() {
+        assertThat(start("NEXUSD_JAVA_OPTS=-XX:+PrintCommandLineFlags"))
+                .contains("+UseSerialGC", "InitialHeapSize=" + (24 << 20));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-Xms64m", "-XX:InitialHeapSize=64m", "-XX:MaxRAM=640m -XX:InitialRAMPercentage=10"})
+    void shouldUseTheInitialHeapOfTheEnvironment(String options) {
+        assertThat(start("JAVA_TOOL_OPTIONS=-XX:+PrintCommandLineFlags " + options))
+                .contains("InitialHeapSize=" + (64 << 20));
     }
 
     private static String start(String variable) {

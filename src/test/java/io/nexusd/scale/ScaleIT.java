@@ -38,6 +38,13 @@ class ScaleIT {
     }
 
     @Test
+    void shouldMeasureGrowth() {
+        FigureTable table = new GrowthScale(2_000, IDLE_SECONDS).run(List.of(50), List.of(5));
+        assertThat(table.number(1, "subscriptions")).isEqualTo(50);
+        assertThat(table.number(1, "resident MB")).isPositive();
+    }
+
+    @Test
     void shouldServeAndReleaseManyConnections() {
         FigureTable table = new ConnectionsScale(IDLE_SECONDS).run(List.of(50));
         assertThat(table.number(0, "connections")).isEqualTo(50);

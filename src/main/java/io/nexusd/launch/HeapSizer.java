@@ -1,0 +1,169 @@
+package io.nexusd.launch;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.VMOption;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.management.NotificationEmitter;
+
+/**
+ * Changes the size of the heap of the running JVM, which offers one way to do so: a full collection with other limits for the free part.
+ * Under load, the serial collector would keep the heap so small that it copies messages in flight again and again, and G1 would grow it to
+ * a gigabyte. See ADR 44. Used by one thread.
+ */
+final class HeapSizer {
+    /** The heap of a loaded daemon with a full origin log. The young generation of the serial collector gets a third. */
+    private static final long LOADED_BYTES = 176L << 20;
+
+    /** From this number of collections in a second on, the serial collector gets the heap of a loaded daemon. */
+    private static final int FREQUENT_COLLECTIONS = 3;
+
+    /** G1 is left alone while more is in use, since full collections then take long and gain little. */
+    private static final long MAX_KEPT_BYTES = 128L << 20;
+
+    /** G1 is shrunk for at most one part of the time in this many. */
+    private static final int SHRINK_TIME_DIVISOR = 12;
+
+    /** The serial collector returns 0, 10, 40 and 100% of what it could in successive full collections. */
+    private static final int SHRINK_STEPS = 4;
+
+    private static final long SECOND_NS = 1_000_000_000L;
+    private static final String MIN_FREE = "MinHeapFreeRatio";
+    private static final String MAX_FREE = "MaxHeapFreeRatio";
+
+    /** The free part of the heap in percent; the defaults are 40 and 70. */
+    private static final int USUAL_MIN_FREE = 20;
+
+    private static final int USUAL_MAX_FREE = 40;
+
+    private final HotSpotDiagnosticMXBean vm;
+    private final Runtime runtime = Runtime.getRuntime();
+    private final List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
+    private final boolean isSerial;
+    private final boolean isUnconfiguredG1;
+    private boolean isGrown;
+    private long countedNs = System.nanoTime();
+    private long counted = collections();
+    private long nextShrinkNs = countedNs;
+    /** What was in use after G1 was last shrunk, or less if its old generation has had less since. */
+    private long keptBytes;
+
+    private HeapSizer(HotSpotDiagnosticMXBean vm) {
+        this.vm = vm;
+        isSerial = isOn("UseSerialGC");
+        isUnconfiguredG1 = isOn("UseG1GC")
+                && Stream.of("UseG1GC", "MaxHeapSize", "InitialHeapSize", "MaxRAMPercentage", "InitialRAMPercentage")
+                        .noneMatch(this::isSetByOperator);
+    }
+
+    /** Returns nothing if the JVM lacks the options, or if the operator has set them. */
+    static Optional<HeapSizer> ofThisJvm() {
+        try {
+            return Optional.ofNullable(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class))
+                    .map(HeapSizer::new)
+                    .filter(sizer ->
+                            Stream.of(MIN_FREE, MAX_FREE, "DisableExplicitGC").noneMatch(sizer::isSetByOperator));
+        } catch (IllegalArgumentException unknownOption) {
+            return Optional.empty();
+        }
+    }
+
+    /** Sets the usual limits, and has the listener called on a thread of the JVM after each collection. */
+    void start(Runnable onCollection) {
+        limitFree(USUAL_MIN_FREE, USUAL_MAX_FREE);
+        for (GarbageCollectorMXBean collector : collectors) {
+            if (collector instanceof NotificationEmitter emitter) {
+                emitter.addNotificationListener((notification, context) -> onCollection.run(), null, null);
+            }
+        }
+    }
+
+    /** Brings the heap to the size of a loaded daemon if the collector has missed that. To be called after collections. */
+    void adjust() {
+        if (isSerial && !isGrown && areCollectionsFrequent()) {
+            growSerial();
+        } else if (isUnconfiguredG1) {
+            limitG1();
+        }
+    }
+
+    /** Collects, and returns what an idle daemon does not need. */
+    void shrink() {
+        limitFree(USUAL_MIN_FREE, USUAL_MAX_FREE);
+        System.gc();
+        for (int step = 1; isSerial && step < SHRINK_STEPS && runtime.totalMemory() > 3 * oldBytes(); step++) {
+            System.gc();
+        }
+        isGrown = false;
+        counted = collections();
+    }
+
+    private boolean areCollectionsFrequent() {
+        long nowNs = System.nanoTime();
+        if (nowNs - countedNs > SECOND_NS) {
+            countedNs = nowNs;
+            counted = collections();
+        }
+        return collections() - counted >= FREQUENT_COLLECTIONS;
+    }
+
+    /** The limits apply to the old generation, and the young one follows with half of its size. */
+    private void growSerial() {
+        isGrown = true;
+        if (runtime.totalMemory() < Math.min(LOADED_BYTES, runtime.maxMemory())) {
+            System.gc();
+            limitFree(freePercent(oldBytes(), LOADED_BYTES * 2 / 3), 100);
+            System.gc();
+            limitFree(USUAL_MIN_FREE, 100);
+        }
+    }
+
+    private void limitG1() {
+        long startNs = System.nanoTime();
+        keptBytes = Math.min(keptBytes, oldBytes());
+        if (runtime.totalMemory() > LOADED_BYTES * 5 / 4 && keptBytes <= MAX_KEPT_BYTES && startNs - nextShrinkNs > 0) {
+            limitFree(USUAL_MIN_FREE, freePercent(Math.max(keptBytes, LOADED_BYTES / 4), LOADED_BYTES));
+            System.gc();
+            keptBytes = oldBytes();
+            nextShrinkNs = startNs + (System.nanoTime() - startNs) * SHRINK_TIME_DIVISOR;
+        }
+    }
+
+    private static int freePercent(long usedBytes, long wantedBytes) {
+        return (int) Math.max(USUAL_MIN_FREE, Math.min(99, 100 - Math.ceil(100.0 * usedBytes / wantedBytes)));
+    }
+
+    /** The minimum must never exceed the maximum, not even between two calls. */
+    private void limitFree(int minPercent, int maxPercent) {
+        vm.setVMOption(MAX_FREE, "100");
+        vm.setVMOption(MIN_FREE, String.valueOf(minPercent));
+        vm.setVMOption(MAX_FREE, String.valueOf(maxPercent));
+    }
+
+    /** After a full collection, this is what is in use, without what other threads have allocated since. */
+    private static long oldBytes() {
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool ->
+                        pool.getName().equals("Tenured Gen") || pool.getName().equals("G1 Old Gen"))
+                .mapToLong(pool -> pool.getUsage().getUsed())
+                .sum();
+    }
+
+    private long collections() {
+        return collectors.stream()
+                .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+                .sum();
+    }
+
+    private boolean isOn(String option) {
+        return Boolean.parseBoolean(vm.getVMOption(option).getValue());
+    }
+
+    private boolean isSetByOperator(String option) {
+        VMOption.Origin origin = vm.getVMOption(option).getOrigin();
+        return origin != VMOption.Origin.DEFAULT && origin != VMOption.Origin.ERGONOMIC;
+    }
+}

@@ -1,0 +1,75 @@
+package io.nexusd.launch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.testkit.ShellCommand;
+import java.lang.ref.Reference;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Each case has a JVM of its own, since collectors and their options cannot change. */
+class HeapSizerIT {
+    /** G1 as the choice of the JVM, with an initial heap of 512 MiB. */
+    private static final String LARGE_HOST = "-XX:+AlwaysActAsServerClassMachine -XX:MaxRAM=32g";
+
+    private record Sizes(long firstMib, long loadedMib, long idleMib) {}
+
+    /** Prints the MiB of the heap after the first adjustment, after much garbage, and when idle. */
+    static final class Program {
+        private Program() {}
+
+        public static void main(String[] args) {
+            Optional<HeapSizer> sizer = HeapSizer.ofThisJvm();
+            sizer.ifPresent(found -> found.start(() -> {}));
+            sizer.ifPresent(HeapSizer::adjust);
+            long firstMib = Runtime.getRuntime().totalMemory() >> 20;
+            Object[] recent = new Object[16];
+            byte[] kept = new byte[6 << 20];
+            for (int i = 0; i < 4_000; i++) {
+                recent[i % recent.length] = new byte[64 * 1024];
+                sizer.ifPresent(HeapSizer::adjust);
+            }
+            Reference.reachabilityFence(kept);
+            long loadedMib = Runtime.getRuntime().totalMemory() >> 20;
+            sizer.ifPresent(HeapSizer::shrink);
+            System.out.println(
+                    firstMib + " " + loadedMib + " " + (Runtime.getRuntime().totalMemory() >> 20));
+        }
+    }
+
+    @Test
+    void shouldGrowASerialHeapUnderLoadAndShrinkItWhenIdle() {
+        Sizes sizes = run("-XX:+UseSerialGC -Xms24m -Xmx1g");
+
+        assertThat(sizes.loadedMib()).isBetween(100L, 220L);
+        assertThat(sizes.idleMib()).isLessThan(48);
+    }
+
+    @Test
+    void shouldShrinkTheHeapThatG1TakesOnALargeHost() {
+        assertThat(run(LARGE_HOST).firstMib()).isLessThan(220);
+    }
+
+    @Test
+    void shouldLeaveTheSizesOfTheOperator() {
+        assertThat(run("-XX:+UseSerialGC -Xms24m -Xmx1g -XX:MaxHeapFreeRatio=60")
+                        .loadedMib())
+                .isLessThan(48);
+        assertThat(run(LARGE_HOST + " -Xmx1g").firstMib()).isGreaterThanOrEqualTo(512);
+    }
+
+    private static Sizes run(String options) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of(options.split(" ", -1)));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Program.class.getName()));
+        List<Long> mib = Stream.of(ShellCommand.output(command).strip().split(" ", -1))
+                .map(Long::valueOf)
+                .toList();
+        return new Sizes(mib.get(0), mib.get(1), mib.get(2));
+    }
+}
