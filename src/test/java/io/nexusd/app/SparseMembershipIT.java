@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @LongRun
 class SparseMembershipIT {
-    private static final Duration LIMIT = Duration.ofSeconds(180);
+    private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final int NODES = 5;
     private static final List<TestDaemon> DAEMONS = new ArrayList<>();
     private static int seedPort;

@@ -135,7 +135,7 @@ public final class MembershipScenarios {
 
     private void starveUntil(SimulatedMember member, long endMs) {
         if (mesh.clock.nowMs() < endMs) {
-            long pauseMs = 1 + random.nextInt(MAX_PAUSE_MS);
+            long pauseMs = 1L + random.nextInt(MAX_PAUSE_MS);
             member.pause(pauseMs);
             mesh.clock.after(pauseMs + 1 + random.nextInt(MAX_RUN_MS), () -> starveUntil(member, endMs));
         }

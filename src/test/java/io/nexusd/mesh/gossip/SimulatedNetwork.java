@@ -39,7 +39,7 @@ final class SimulatedNetwork {
     }
 
     long delayMs() {
-        long delayMs = 1 + random.nextInt(MAX_DELAY_MS);
+        long delayMs = 1L + random.nextInt(MAX_DELAY_MS);
         for (long retransmissionMs = RETRANSMISSION_MS; isLost(); retransmissionMs *= 2) {
             delayMs += retransmissionMs;
         }
