@@ -322,9 +322,11 @@ final class GossipNode {
 
     /** Ends a step: follows the changes of the members, and adds what is to be sent. */
     private List<MembershipEvent> finish(List<MembershipEvent> events, long nowMonoMs) {
-        for (MembershipEvent event : events) {
+        // By index, because a new member can add events.
+        for (int i = 0; i < events.size(); i++) {
+            MembershipEvent event = events.get(i);
             if (event instanceof Joined joined) {
-                onJoined(joined.peer());
+                onJoined(joined.peer(), nowMonoMs, events);
             } else if (event instanceof Removed removed) {
                 onRemoved(removed);
             }
@@ -339,9 +341,12 @@ final class GossipNode {
         return events;
     }
 
-    private void onJoined(NodeIdentity peer) {
+    private void onJoined(NodeIdentity peer, long nowMonoMs, List<MembershipEvent> events) {
         members.former().found(peer.id());
-        members.find(peer.id()).ifPresent(neighbourhood::onJoined);
+        members.find(peer.id()).ifPresent(member -> {
+            neighbourhood.onJoined(member);
+            plan.onJoined(member, nowMonoMs, events);
+        });
         if (!peer.has(Capability.GOSSIP)) {
             plan.onOthersChanged();
         }

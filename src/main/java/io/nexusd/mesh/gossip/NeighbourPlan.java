@@ -33,6 +33,16 @@ final class NeighbourPlan {
         hasOthersChanged = true;
     }
 
+    /** A step can cross the limit and return, so a new member may have been admitted by the rules of the other kind of mesh. */
+    void onJoined(RemoteMember member, long nowMonoMs, List<MembershipEvent> events) {
+        if (plan.sparse() && members.isRumoured(member)) {
+            member.unwatch();
+        } else if (!plan.sparse() && !members.isSparse() && !member.isWatched()) {
+            member.watchFrom(nowMonoMs);
+            events.add(new Learned(member.description()));
+        }
+    }
+
     /** Adds a change of the plan to the events of a step. */
     void review(long nowMonoMs, List<MembershipEvent> events) {
         boolean isChanged = neighbourhood.review() || hasOthersChanged;

@@ -144,7 +144,8 @@ public final class MeshApiVerticle extends VerticleBase {
     private void onPeerDown(Membership.PeerDown down) {
         linkedBack.remove(down.id());
         if (down.reason() == RemovalReason.DEAD) {
-            // A host that vanishes does not close its connections. If the peer is alive, its next hello makes it a member again.
+            // A host that vanishes does not close its connections. If the peer is alive, its next hello makes it a
+            // member again.
             endLinks(link -> down.id().equals(link.peerId()), GrpcStatus.UNAVAILABLE, "removed as dead by this node");
         }
     }

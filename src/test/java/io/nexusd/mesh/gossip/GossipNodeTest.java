@@ -1,0 +1,117 @@
+package io.nexusd.mesh.gossip;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.bus.Links.KnownMember;
+import io.nexusd.bus.Links.PeerConnected;
+import io.nexusd.mesh.gossip.MembershipEvent.InterestChanged;
+import io.nexusd.mesh.gossip.MembershipEvent.Joined;
+import io.nexusd.mesh.gossip.MembershipEvent.Learned;
+import io.nexusd.mesh.gossip.MembershipEvent.Located;
+import io.nexusd.mesh.gossip.MembershipEvent.NeighboursChanged;
+import io.nexusd.mesh.gossip.MembershipEvent.Send;
+import io.nexusd.model.Capability;
+import io.nexusd.model.Crc64;
+import io.nexusd.model.Endpoint;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.Rumour;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** A node with two members, which is the limit of its full mesh. */
+class GossipNodeTest {
+    private static final NodeIdentity A = identity("a", "c");
+    private static final NodeIdentity B = identity("b", "c");
+    private static final NodeIdentity C = identity("c", "c");
+
+    private final GossipNode node = new GossipNode(identity("self", "c"), new NoWaits(), new SplittableRandom(1));
+    private long nowMs = 1_000_000;
+
+    GossipNodeTest() {
+        node.configure(1_000, 5_000, 3, nowMs);
+        node.onPeerConnected(new PeerConnected(A, "", 0), nowMs, 0);
+        node.onPeerConnected(new PeerConnected(B, "", 0), nowMs, 0);
+    }
+
+    private static NodeIdentity identity(String name, String cluster) {
+        return new NodeIdentity(new NodeId(name), cluster, name, new Endpoint(name, 5671), 0, 2, "", 1, Capability.ALL);
+    }
+
+    private static Rumour alive(NodeIdentity identity, long incarnation) {
+        return new Rumour.Alive(identity, incarnation, 0, List.of());
+    }
+
+    private List<MembershipEvent> hear(Rumour... rumours) {
+        return node.onRumours(A.id(), List.of(rumours), nowMs, 0);
+    }
+
+    private static List<Rumour> sent(List<MembershipEvent> events) {
+        return events.stream()
+                .filter(Send.class::isInstance)
+                .flatMap(event -> ((Send) event).rumours().stream())
+                .toList();
+    }
+
+    /** Lets time pass in which the first two members are heard. */
+    private void pass(int durationMs) {
+        for (int i = 0; i < durationMs / 500; i++) {
+            nowMs += 500;
+            hear();
+            node.onRumours(B.id(), List.of(), nowMs, 0);
+            node.tick(500, nowMs);
+        }
+    }
+
+    @Test
+    void shouldBeSparseBeforeTheMemberThatMakesItSoIsAnnounced() {
+        assertThat(hear(alive(C, 1)))
+                .extracting(event -> (Object) event.getClass())
+                .startsWith(NeighboursChanged.class, Located.class, Joined.class);
+    }
+
+    @Test
+    void shouldDialAndAwaitAMemberThatComesWhileAnotherLeaves() {
+        assertThat(hear(alive(C, 1), new Rumour.Left(B.id(), 1)))
+                .contains(new Learned(new KnownMember(C.id(), "c", C.mesh())));
+        pass(2_000);
+        assertThat(node.members().contains(C.id())).isTrue();
+    }
+
+    @Test
+    void shouldBelieveOnlyMembersAndOnlyOfItsCluster() {
+        node.onRumours(new NodeId("stranger"), List.of(alive(C, 1), new Rumour.Left(B.id(), 1)), nowMs, 0);
+        hear(alive(identity("foreign", "other"), 1));
+        assertThat(node.members().all()).extracting(RemoteMember::identity).containsExactly(A, B);
+    }
+
+    @Test
+    void shouldFollowAVerdictOnlyAfterTheMemberHadTimeToRefuteIt() {
+        hear(alive(C, 1), alive(identity("d", "c"), 1), new Rumour.Dead(C.id(), 1));
+        pass(2_000);
+        hear(alive(C, 2));
+        pass(2_000);
+        assertThat(node.members().contains(C.id())).isTrue();
+
+        hear(new Rumour.Suspect(C.id(), 2, A.id()), new Rumour.Dead(C.id(), 2));
+        assertThat(node.members().contains(C.id())).isTrue();
+        pass(3_000);
+        assertThat(node.members().contains(C.id())).isFalse();
+        assertThat(sent(hear(alive(C, 2)))).contains(new Rumour.Dead(C.id(), 2));
+        assertThat(hear(alive(C, 3))).contains(new Joined(C));
+    }
+
+    @Test
+    void shouldPullAnInterestWhoseDifferenceGivesAnotherHash() {
+        NodeId id = C.id();
+        hear(alive(C, 1), new Rumour.InterestOffer(id, 1));
+        hear(new Rumour.InterestPage(id, 1, Crc64.ofLines(List.of("x")), 0, 0, List.of("x")));
+        assertThat(hear(new Rumour.InterestChange(id, 1, 2, Crc64.ofLines(List.of("y")), List.of("y"), List.of("x"))))
+                .contains(new InterestChanged(id, List.of("y")));
+
+        List<MembershipEvent> events = hear(new Rumour.InterestChange(id, 2, 3, 42, List.of("z"), List.of()));
+        assertThat(events).noneMatch(InterestChanged.class::isInstance);
+        assertThat(sent(events)).containsExactly(new Rumour.InterestRequest(id, 0));
+    }
+}
