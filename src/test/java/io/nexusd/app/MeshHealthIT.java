@@ -26,13 +26,17 @@ import java.util.List;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the first of five daemons says about all of them. It has access rules, and the last one loses messages. */
+/** What the first of five daemons on one ring says about all of them. It has access rules, and the last one loses messages. */
 @ExtendWith(ShowLogs.class)
 @LongRun
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MeshHealthIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int SIZE = 5;
@@ -62,6 +66,8 @@ class MeshHealthIT {
                     .environment("NEXUSD_PEERS_RETRY_INTERVAL_MS", "200")
                     .environment("NEXUSD_PEERS_RETRY_COUNT", "1000000")
                     .environment("NEXUSD_DISCOVERY_PEER_TIMEOUT_MS", "120000")
+                    .environment("NEXUSD_MESH_FULL_MESH_LIMIT", "2")
+                    .environment("NEXUSD_MESH_LINK_IDLE_MS", "1000")
                     .environment("NEXUSD_JOBS_GROUPS", "resize/images/#")
                     .environment("NEXUSD_DELIVERY_SUBSCRIBER_QUEUE_LIMIT", String.valueOf(QUEUE_LIMIT));
             if (i == 0) {
@@ -72,7 +78,7 @@ class MeshHealthIT {
             NODES.add(node.start());
         }
         NODES.forEach(TestDaemon::awaitReady);
-        MeshState.awaitFull(LIMIT, NODES);
+        MeshState.awaitPeers(SIZE - 1, LIMIT, NODES);
     }
 
     @AfterAll
@@ -119,7 +125,9 @@ class MeshHealthIT {
         assertThat(health("guest").statusCode()).isEqualTo(403);
     }
 
+    /** The last one, because the other nodes may take over the jobs of this node. */
     @Test
+    @Order(Integer.MAX_VALUE)
     void shouldNameANodeThatHangs() {
         NODES.get(2).freeze();
         try {
@@ -134,6 +142,28 @@ class MeshHealthIT {
         } finally {
             NODES.get(2).thaw();
         }
+    }
+
+    @Test
+    void shouldAnswerForTheWholeMeshWithoutALinkToEachNode() {
+        NODES.forEach(node -> node.client().publish("images/new", "x"));
+
+        eventually(() -> {
+            JsonObject status = cli("--json", "MESH", "STATUS").objects().get(0);
+            assertThat(status.getJsonArray("amiss")).isEmpty();
+            assertThat(status.getInteger("links")).isEqualTo(2 * SIZE);
+            assertThat(cli("--json", "GROUPS").objects().get(0).getLong("backlog"))
+                    .isEqualTo(SIZE);
+            assertThat(cli("--json", "MESH", "CONFIG").err()).isEmpty();
+            assertThat(cli("--json", "MESH", "HEALTH").objects())
+                    .filteredOn(node -> node.getString("state").equals("answered"))
+                    .hasSize(SIZE);
+            // The link to the standby may be open for the copy of the job.
+            assertThat(cli("--json", "MESH", "PEERS").objects())
+                    .filteredOn(peer -> peer.getBoolean("on_demand", false))
+                    .hasSize(2)
+                    .anyMatch(peer -> !peer.getBoolean("linked"));
+        });
     }
 
     private static void eventually(ThrowingRunnable assertion) {

@@ -67,7 +67,7 @@ final class Surveyor {
     Future<Result> take(Subject subject) {
         return node.members()
                 .compose(members -> attempt(subject, FIRST_ATTEMPT_MS, Set.of(), members)
-                        .compose(first -> repeatIfCut(subject, first, members))
+                        .compose(first -> repeatIfFailed(subject, first, members))
                         .map(answer -> new Result(
                                 System.currentTimeMillis(), members, explained(answer, members), node.lost())));
     }
@@ -78,25 +78,28 @@ final class Surveyor {
         return spread(new Question(id, subject, withinMs, Set.of(), excluded), members);
     }
 
-    /** A node that stalls after it has passed a question on keeps the answers of others. They are then asked around it. */
-    private Future<Answer> repeatIfCut(Subject subject, Answer first, Peers members) {
+    /**
+     * A node that stalls after it has passed a question on keeps the answers of others, which are then asked around it. If it keeps none,
+     * it gets a second chance: the first answer of a busy node is slow, because its code is not loaded yet.
+     */
+    private Future<Answer> repeatIfFailed(Subject subject, Answer first, Peers members) {
         Set<NodeId> answered = answered(first);
         Map<NodeId, String> failures = new HashMap<>(first.failures());
         failures.keySet().removeAll(answered);
-        boolean isCut = !failures.isEmpty()
-                && members.peers().stream()
-                        .filter(Surveyor::canAnswer)
-                        .map(member -> member.peer().id())
-                        .anyMatch(id -> !answered.contains(id) && !failures.containsKey(id));
-        if (!isCut) {
+        if (failures.isEmpty()) {
             return Future.succeededFuture(first);
         }
+        boolean isCut = members.peers().stream()
+                .filter(Surveyor::canAnswer)
+                .map(member -> member.peer().id())
+                .anyMatch(id -> !answered.contains(id) && !failures.containsKey(id));
         // Sums cannot be merged without counting nodes twice, so the better answer is taken whole.
-        return attempt(subject, SECOND_ATTEMPT_MS, failures.keySet(), members).map(second -> {
-            failures.putAll(second.failures());
-            Answer better = second.reports().size() > first.reports().size() ? second : first;
-            return new Answer(better.reports(), failures, better.groups());
-        });
+        return attempt(subject, SECOND_ATTEMPT_MS, isCut ? failures.keySet() : Set.of(), members)
+                .map(second -> {
+                    failures.putAll(second.failures());
+                    Answer better = second.reports().size() > first.reports().size() ? second : first;
+                    return new Answer(better.reports(), failures, better.groups());
+                });
     }
 
     /** Answers the question of a neighbour. */

@@ -101,7 +101,7 @@ final class SurveyedMesh {
         return result.toCompletionStage().toCompletableFuture().join();
     }
 
-    private void after(long ms, Runnable action) {
+    void after(long ms, Runnable action) {
         events.add(new Event(nowMs + ms, order++, action));
     }
 

@@ -58,7 +58,15 @@ class SurveyorTest {
                 .containsExactlyInAnyOrderElementsOf(
                         mesh.hung.stream().map(i -> mesh.nodes.get(i).id()).toList());
         assertThat(result.answer().reports()).hasSize(SIZE - mesh.hung.size());
-        assertThat(mesh.nowMs).isLessThanOrEqualTo(Surveyor.FIRST_ATTEMPT_MS);
+        assertThat(mesh.nowMs).isLessThanOrEqualTo(Surveyor.FIRST_ATTEMPT_MS + Surveyor.SECOND_ATTEMPT_MS);
+    }
+
+    @Test
+    void shouldAskANodeAgainThatWasLateOnce() {
+        mesh.hung.add(3);
+        mesh.after(1_000, mesh.hung::clear);
+
+        assertThat(mesh.take(Subject.SUMMARY).answer().reports()).hasSize(SIZE);
     }
 
     @Test
