@@ -43,7 +43,7 @@ public final class Links {
             to = {CORE_ROUTING, MESH_GOSSIP, MESH_LINK})
     public static final Address<LinkUp> LINK_UP = new Address<>("links.link-up");
 
-    /** An outbound link broke, and dialer is dialing again. Not sent for the links that this node closes when it stops. */
+    /** An outbound link was closed as idle; or it broke or could not be opened on demand, and dialer is dialing again. Not sent for the links that this node closes when it stops. */
     @Flow(
             from = MESH_DIALER,
             to = {CORE_ROUTING, MESH_GOSSIP, MESH_LINK})
@@ -55,7 +55,7 @@ public final class Links {
 
     /**
      * A node of this cluster has opened a link to this node, or has stated a new name or address over an open one. Dialer dials the
-     * node at once unless it has a link to it.
+     * node at once unless it has a link to it, or the mesh is sparse.
      */
     @Flow(
             from = MESH_LINK,

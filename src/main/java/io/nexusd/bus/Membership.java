@@ -20,7 +20,7 @@ public final class Membership {
     /** A node has become a member: it has proven its identity over a link, or a member has vouched for it. In order with PEER_DOWN and PEER_INTEREST. */
     @Flow(
             from = MESH_GOSSIP,
-            to = {CORE_ROUTING, FRONTEND_ADMIN, MESH_DIALER})
+            to = {CORE_ROUTING, FRONTEND_ADMIN, MESH_DIALER, MESH_LINK})
     public static final Address<PeerUp> PEER_UP = new Address<>("membership.peer-up");
 
     /**

@@ -37,7 +37,8 @@ public final class MemberCodec {
                 .setProtocolVersion(self.protocolVersion())
                 .setVersion(self.version())
                 .setStartedAtMs(self.startedAtMs())
-                .setCapabilities(self.capabilities());
+                .setCapabilities(self.capabilities())
+                .setCertificateName(self.certificateName());
     }
 
     /** The identity in a hello. Links exist since protocol version 2, which is therefore the default. */
@@ -51,7 +52,8 @@ public final class MemberCodec {
                 Math.max(NodeIdentity.PROTOCOL_VERSION, hello.getProtocolVersion()),
                 hello.getVersion(),
                 hello.getStartedAtMs(),
-                hello.getCapabilities());
+                hello.getCapabilities(),
+                hello.getCertificateName());
     }
 
     public static Members toProto(KnownMembers known) {

@@ -270,7 +270,7 @@ public final class Node implements ProcessSignals.Running {
                 new AdminVerticle(bus, settings, security, config.isAdminPortDefault(), meters, registry),
                 router,
                 dialer,
-                new GossipVerticle(bus, settings, id, Version.current(), startedAtMs, meters),
+                new GossipVerticle(bus, settings, security.tls(), id, Version.current(), startedAtMs, meters),
                 sidecar,
                 new DiscoveryVerticle(bus, settings, security, id, meters),
                 links,

@@ -10,6 +10,7 @@ package io.nexusd.model;
  * @param version version of its software, empty when unknown
  * @param startedAtMs its start on its own wall clock, milliseconds since the epoch; 0 when unknown
  * @param capabilities the flags of its {@link Capability capabilities}
+ * @param certificateName the name that owns its id; empty unless it uses TLS between nodes
  */
 public record NodeIdentity(
         NodeId id,
@@ -20,9 +21,24 @@ public record NodeIdentity(
         int protocolVersion,
         String version,
         long startedAtMs,
-        long capabilities) {
+        long capabilities,
+        String certificateName) {
     /** The protocol version of this software. */
     public static final int PROTOCOL_VERSION = 2;
+
+    /** A node that states no certificate. */
+    public NodeIdentity(
+            NodeId id,
+            String clusterId,
+            String name,
+            Endpoint mesh,
+            int appPort,
+            int protocolVersion,
+            String version,
+            long startedAtMs,
+            long capabilities) {
+        this(id, clusterId, name, mesh, appPort, protocolVersion, version, startedAtMs, capabilities, "");
+    }
 
     /** A node without capabilities. */
     public NodeIdentity(

@@ -2,6 +2,8 @@ package io.nexusd.security;
 
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.Settings;
 import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.Optional;
@@ -14,7 +16,9 @@ public final class InstanceOwners {
     /** A name with more ids loses its own oldest ones, so that no node can make others lose theirs. */
     private static final int MAX_IDS_OF_NAME = 16_384;
 
-    private static final int MAX_NAMES = 4096;
+    private static final int MAX_NAMES = 16_384;
+    /** A longer name is not stated, because it would be part of every rumour about its node. */
+    private static final int MAX_STATED_LENGTH = 512;
 
     private final Map<String, Map<NodeId, Boolean>> idsByName = new BoundedMap<>(MAX_NAMES);
 
@@ -26,6 +30,25 @@ public final class InstanceOwners {
      */
     public Optional<String> claim(NodeId id, Optional<X509Certificate> certificate) {
         return certificate.flatMap(proven -> claim(id, nameOf(proven)));
+    }
+
+    /** Records the owner that a new member states, unless its id has one. In a sparse mesh, its first link may come much later. */
+    public void onMember(NodeIdentity member) {
+        String name = member.certificateName();
+        if (!name.isEmpty()
+                && name.length() <= MAX_STATED_LENGTH
+                && name.chars().noneMatch(Character::isISOControl)) {
+            claim(member.id(), name);
+        }
+    }
+
+    /** The name that this node states; empty without TLS between nodes. */
+    public static String ownName(TlsSettings tls) {
+        return tls.node()
+                .filter(any -> tls.mesh() != Settings.TlsMode.OFF)
+                .map(identity -> nameOf(identity.certificate()))
+                .filter(name -> name.length() <= MAX_STATED_LENGTH)
+                .orElse("");
     }
 
     /** A certificate that identifies no application, because it has several URIs or no name, still has to own its instance ids. */

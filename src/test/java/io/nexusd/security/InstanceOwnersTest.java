@@ -2,7 +2,9 @@ package io.nexusd.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
@@ -69,6 +71,14 @@ class InstanceOwnersTest {
             owners.claim(NodeId.random(), "pods");
         }
         assertThat(owners.claim(id, "b")).isPresent();
+    }
+
+    @Test
+    void shouldProtectAMemberBeforeItsFirstLink() {
+        owners.onMember(new NodeIdentity(id, "c", "", new Endpoint("h", 1), 0, 2, "", 0, 0, "a"));
+        owners.onMember(new NodeIdentity(id, "c", "", new Endpoint("h", 1), 0, 2, "", 0, 0, "b"));
+        assertThat(owners.claim(id, "b")).isPresent();
+        assertThat(owners.claim(id, "a")).isEmpty();
     }
 
     @Test

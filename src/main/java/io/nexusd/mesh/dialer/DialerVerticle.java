@@ -360,6 +360,7 @@ public final class DialerVerticle extends VerticleBase {
         NodeId id = peer.id();
         boolean isVouchedFor = plan.isVouchedFor(id);
         plan.onUp(peer);
+        connector.owners().onMember(peer);
         if (plan.isSparse()) {
             enter(id);
             memberLinks.dialSoon();

@@ -47,6 +47,10 @@ final class PeerConnector {
         connections = new MeshConnections(vertx, settings.peers().dialTimeoutMs(), tls);
     }
 
+    InstanceOwners owners() {
+        return owners;
+    }
+
     MeshConnections connections() {
         return connections;
     }

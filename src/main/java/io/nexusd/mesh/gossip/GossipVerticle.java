@@ -36,6 +36,8 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Rumour;
 import io.nexusd.model.Settings;
+import io.nexusd.security.InstanceOwners;
+import io.nexusd.security.TlsSettings;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.SafeText;
@@ -98,17 +100,21 @@ public final class GossipVerticle extends VerticleBase {
     /** The cluster in the heartbeats. During a change of the cluster it is still the old one. */
     private String clusterId;
 
+    private String certificateName;
+
     private long tickTimer;
     private boolean leaving;
     private boolean changingCluster;
     private boolean heartbeatScheduled;
     private long ticks;
 
-    public GossipVerticle(Bus bus, Settings settings, NodeId self, String version, long startedAtMs, Meters meters) {
+    public GossipVerticle(
+            Bus bus, Settings settings, TlsSettings tls, NodeId self, String version, long startedAtMs, Meters meters) {
         this.bus = bus;
         this.settings = settings;
         this.self = self;
         this.version = version;
+        this.certificateName = InstanceOwners.ownName(tls);
         this.startedAtMs = startedAtMs;
         this.clusterId = settings.cluster().id();
         this.meters = meters;
@@ -155,7 +161,10 @@ public final class GossipVerticle extends VerticleBase {
     }
 
     private void subscribeToLifecycle() {
-        bus.on(Lifecycle.CONFIG_CHANGED, changed -> onConfigChanged(changed.after()));
+        bus.on(Lifecycle.CONFIG_CHANGED, changed -> {
+            certificateName = InstanceOwners.ownName(changed.security().tls());
+            onConfigChanged(changed.after());
+        });
         bus.on(Lifecycle.LISTENER_BOUND, bound -> {
             if (bound.listener() == ListenerRole.MESH) {
                 meshPort = bound.port();
@@ -350,7 +359,8 @@ public final class GossipVerticle extends VerticleBase {
                 NodeIdentity.PROTOCOL_VERSION,
                 version,
                 startedAtMs,
-                Capability.ALL);
+                Capability.ALL,
+                certificateName);
     }
 
     private KnownMembers knownMembers() {

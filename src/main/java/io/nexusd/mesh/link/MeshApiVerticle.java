@@ -113,6 +113,7 @@ public final class MeshApiVerticle extends VerticleBase {
     @Override
     public Future<?> start() {
         bus.on(Links.LOCAL_HEARTBEAT, this::onLocalHeartbeat);
+        bus.on(Membership.PEER_UP, up -> shared.owners().onMember(up.peer()));
         bus.on(Links.LINK_UP, up -> linkedBack.add(up.peer().id()));
         bus.on(Links.LINK_DOWN, down -> linkedBack.remove(down.id()));
         bus.on(Membership.PEER_DOWN, this::onPeerDown);

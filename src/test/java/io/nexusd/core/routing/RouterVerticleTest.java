@@ -16,6 +16,8 @@ import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.testkit.TestSettings;
+import io.vertx.core.Context;
+import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.Timeout;
@@ -38,6 +40,7 @@ class RouterVerticleTest {
     private final List<Routing.Delivery> deliveries = new ArrayList<>();
     private final List<Routing.Forwarding> forwardings = new ArrayList<>();
     private Bus bus;
+    private volatile Context routerContext;
 
     @BeforeEach
     void deploy(Vertx vertx, VertxTestContext context) {
@@ -50,13 +53,17 @@ class RouterVerticleTest {
             forwardings.addAll(forward.forwardings());
             return Future.succeededFuture(new Routing.Forwarded(List.of()));
         });
-        vertx.deployVerticle(new RouterVerticle(
-                        bus,
-                        new TestSettings().build(),
-                        new NodeId("self"),
-                        STARTED_AT_MS,
-                        new Meters(new SimpleMeterRegistry())))
-                .onComplete(context.succeedingThenComplete());
+        RouterVerticle router = new RouterVerticle(
+                bus,
+                new TestSettings().build(),
+                new NodeId("self"),
+                STARTED_AT_MS,
+                new Meters(new SimpleMeterRegistry()));
+        Deployable deployable = own -> {
+            routerContext = own;
+            return router.deploy(own);
+        };
+        vertx.deployVerticle(deployable).onComplete(context.succeedingThenComplete());
     }
 
     @Test
@@ -140,9 +147,11 @@ class RouterVerticleTest {
                     List<String> expected = List.of("a", "z", "ﾰ", "😀");
                     assertThat(interest.filters()).isEqualTo(expected);
                     assertThat(interest.topicHash()).isEqualTo(Crc64.ofLines(expected));
-                    for (long handle = 1; handle <= 5; handle++) {
-                        bus.publish(Interests.UNSUBSCRIBE, new Interests.Unsubscribe(handle));
-                    }
+                    routerContext.runOnContext(v -> {
+                        for (long handle = 1; handle <= 5; handle++) {
+                            bus.publish(Interests.UNSUBSCRIBE, new Interests.Unsubscribe(handle));
+                        }
+                    });
                 } else {
                     assertThat(interest.filters()).isEmpty();
                     assertThat(interest.topicHash()).isZero();
@@ -151,9 +160,12 @@ class RouterVerticleTest {
             });
         });
         List<String> filters = List.of("😀", "z", "a", "a", "ﾰ");
-        for (int i = 0; i < filters.size(); i++) {
-            bus.request(Interests.SUBSCRIBE, new Interests.Subscribe(i + 1, List.of(filters.get(i)), "", false));
-        }
+        // On the loop of the router, so that no pause of this thread separates them.
+        routerContext.runOnContext(v -> {
+            for (int i = 0; i < filters.size(); i++) {
+                bus.request(Interests.SUBSCRIBE, new Interests.Subscribe(i + 1, List.of(filters.get(i)), "", false));
+            }
+        });
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.model.Settings;
+import io.nexusd.security.TlsSettings;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -64,7 +65,8 @@ class GossipVerticleTest {
                         "NEXUSD_DISCOVERY_PEER_TIMEOUT_MS", "500"),
                 Path.of("target"));
         Settings settings = ((LoadResult.Loaded) loaded).config().settings();
-        vertx.deployVerticle(new GossipVerticle(bus, settings, SELF, "1.0", 1, new Meters(new SimpleMeterRegistry())))
+        vertx.deployVerticle(new GossipVerticle(
+                        bus, settings, TlsSettings.OFF, SELF, "1.0", 1, new Meters(new SimpleMeterRegistry())))
                 .toCompletionStage()
                 .toCompletableFuture()
                 .get(60, TimeUnit.SECONDS);
