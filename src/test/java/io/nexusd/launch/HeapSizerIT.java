@@ -29,11 +29,14 @@ class HeapSizerIT {
             long firstMib = Runtime.getRuntime().totalMemory() >> 20;
             Object[] recent = new Object[16];
             byte[] kept = new byte[6 << 20];
-            for (int i = 0; i < 4_000; i++) {
-                recent[i % recent.length] = new byte[64 * 1024];
-                sizer.ifPresent(HeapSizer::adjust);
+            try {
+                for (int i = 0; i < 4_000; i++) {
+                    recent[i % recent.length] = new byte[64 * 1024];
+                    sizer.ifPresent(HeapSizer::adjust);
+                }
+            } finally {
+                Reference.reachabilityFence(kept);
             }
-            Reference.reachabilityFence(kept);
             long loadedMib = Runtime.getRuntime().totalMemory() >> 20;
             sizer.ifPresent(HeapSizer::shrink);
             System.out.println(
