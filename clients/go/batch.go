@@ -12,7 +12,8 @@ import (
 )
 
 const (
-	maxBatchMessages = 1000
+	// Such a batch stays in the caches of the processor, and the daemon works on it while the next one is filled.
+	maxBatchMessages = 200
 	// Every daemon takes a batch of this size with its framing. A larger message has a batch of its own.
 	maxBatchBytes = 1000 << 10
 	// The messages of a batch share its deadline, so it takes them only for this part of the time limit.

@@ -8,8 +8,14 @@ import (
 	"time"
 )
 
-// The number of unanswered batches at which messages wait, and so form larger batches.
-const window = 4
+const (
+	// The number of unanswered batches at which messages wait, and so form larger batches.
+	window = 4
+	// The number of unanswered batches at which full ones wait too.
+	fullWindow = 32
+	// Of larger frames, only a window is kept for later batches.
+	smallFrameBytes = 128 << 10
+)
 
 // outbox has the messages of a client from their publishing to their outcome, of which each gets exactly one.
 type outbox struct {
@@ -112,7 +118,9 @@ func (o *outbox) maySend() bool {
 	if len(o.waiting) == 0 || len(o.sent) == 0 {
 		return len(o.waiting) > 0
 	}
-	return len(o.sent) < window && max(o.sent[0].bytes, o.waiting[0].bytes) <= maxBatchBytes
+	isFull := o.waiting[0].messages == maxBatchMessages
+	hasRoom := len(o.sent) < window || (isFull && len(o.sent) < fullWindow)
+	return hasRoom && max(o.sent[0].bytes, o.waiting[0].bytes) <= maxBatchBytes
 }
 
 // take returns the next batch, which counts as sent.
@@ -133,7 +141,7 @@ func (o *outbox) answer(responses encoded) {
 	defer o.mu.Unlock()
 	if len(o.sent) > 0 {
 		b := shift(&o.sent)
-		if b.frame != nil && !b.isRepeated && len(o.spareFrames) < window && cap(b.frame) <= maxBatchBytes {
+		if b.frame != nil && !b.isRepeated && o.mayKeep(b.frame) {
 			o.spareFrames = append(o.spareFrames, b.frame[:0])
 		}
 		o.settle(b, responses, nil)
@@ -141,6 +149,13 @@ func (o *outbox) answer(responses encoded) {
 			o.sendable.wakeAll()
 		}
 	}
+}
+
+func (o *outbox) mayKeep(frame []byte) bool {
+	if cap(frame) <= smallFrameBytes {
+		return len(o.spareFrames) < fullWindow
+	}
+	return len(o.spareFrames) < window && cap(frame) <= maxBatchBytes
 }
 
 func (o *outbox) isLargeSent() bool {
