@@ -297,6 +297,10 @@ public final class DialerVerticle extends VerticleBase {
         // Gossip has removed the members of the old cluster. Their queues are draining; only links of other nodes are
         // closed.
         book.clusterChanged(MonotonicClock.nowMs());
+        channels.links().stream()
+                .map(link -> link.peer().id())
+                .filter(id -> !plan.isMember(id))
+                .forEach(plan::onDown);
         channels.closeUnverified();
         scheduler.dialDue();
     }

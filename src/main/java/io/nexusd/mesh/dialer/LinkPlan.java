@@ -136,6 +136,8 @@ final class LinkPlan {
         Node node = node(peer.id());
         strangers.remove(peer.id());
         members.put(peer.id(), node);
+        // The router has heard of no failure of this member.
+        node.isBroken = false;
         node.stated = node.stated.isEmpty() ? List.of(peer.mesh()) : node.stated;
         if (isLasting(peer.id())) {
             want(peer.id());
