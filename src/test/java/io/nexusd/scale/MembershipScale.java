@@ -47,7 +47,7 @@ final class MembershipScale {
         long leftMs = step(nodes, "leave", () -> mesh.leave(ENDS));
         MembershipScenarios.Split split = step(nodes, "split", mesh::splitInHalves);
         MembershipScenarios.Replacement replacement = step(nodes, "replace", mesh::replaceAll);
-        MembershipScenarios.Starved starved = step(nodes, "starve", () -> mesh.starve(starvedMinutes * 60_000L));
+        MembershipScenarios.Starved starved = step(nodes, "starve", () -> starve(nodes));
         table.row(
                 nodes,
                 startMs / 1000.0,
@@ -63,6 +63,13 @@ final class MembershipScale {
                 split.healedMs() / 1000.0,
                 replacement.messages(),
                 replacement.unrouted());
+    }
+
+    /** Starts a mesh of its own, which has no former members to slow the longest scenario down. */
+    private MembershipScenarios.Starved starve(int nodes) {
+        MembershipScenarios mesh = new MembershipScenarios(seed);
+        mesh.startAll(nodes);
+        return mesh.starve(starvedMinutes * 60_000L);
     }
 
     private static <T> T step(int nodes, String name, Supplier<T> scenario) {
