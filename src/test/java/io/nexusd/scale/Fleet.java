@@ -18,6 +18,9 @@ final class Fleet implements AutoCloseable {
     /** The value of mesh.full-mesh-limit with which all daemons link to each other. */
     static final int NO_LIMIT = 4096;
 
+    /** More cold processes than these starve each other on a small machine until their timeouts expire. */
+    private static final int STARTING_AT_A_TIME = 3;
+
     private static final String ESTABLISHED = "01";
 
     private final List<TestDaemon> processes = new ArrayList<>();
@@ -72,7 +75,7 @@ final class Fleet implements AutoCloseable {
         return ofProcesses(daemons, limited(beaconIntervalMs, NO_LIMIT));
     }
 
-    /** Starts a process for each daemon, all at once, and waits until all accept applications. */
+    /** Starts a process for each daemon, a few at a time, and waits until all accept applications. */
     static Fleet ofProcesses(int daemons, Map<String, String> environment) {
         Fleet fleet = new Fleet();
         for (int i = 0; i < daemons; i++) {
@@ -95,6 +98,9 @@ final class Fleet implements AutoCloseable {
             fleet.processes.add(builder.start());
             fleet.appPorts.add(app);
             fleet.meshPorts.add(mesh);
+            if (i >= STARTING_AT_A_TIME) {
+                fleet.processes.get(i - STARTING_AT_A_TIME).awaitServing();
+            }
         }
         fleet.processes.forEach(TestDaemon::awaitServing);
         return fleet;
