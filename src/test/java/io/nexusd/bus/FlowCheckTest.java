@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 /** The check finds each kind of wrong declaration in the classes of the fixture, and reports no correct one. */
 class FlowCheckTest {
     private static final String PACKAGE = "io.nexusd.bus.fixture";
-    private static final String MESH_GOSSIP = PACKAGE + ".gossip.Gossip";
+    private static final String GOSSIP = PACKAGE + ".mesh.gossip.Gossip";
 
     private final FlowCheck check = new FlowCheck(BusFlowTest.compiled(FlowCheckTest.class), PACKAGE);
 
@@ -19,25 +19,25 @@ class FlowCheckTest {
                 .toList();
         assertThat(withoutLines)
                 .containsExactlyInAnyOrder(
-                        "Contract.ONE_SENDER_TOO_MANY: @Flow(from) names dialer, which does not send it",
-                        "Contract.ONE_RECEIVER_TOO_FEW: dialer receives it in " + PACKAGE
-                                + ".dialer.Dialer.<init>, but @Flow(to) does not name it",
+                        "Contract.ONE_SENDER_TOO_MANY: @Flow(from) names mesh.dialer, which does not send it",
+                        "Contract.ONE_RECEIVER_TOO_FEW: mesh.dialer receives it in " + PACKAGE
+                                + ".mesh.dialer.Dialer.<init>, but @Flow(to) does not name it",
                         "Contract.NEVER_SENT: no component sends it",
                         "Contract.NEVER_ANSWERED: no component answers it",
-                        "Contract.ANSWERED_TWICE: a query is answered by one component, not by [core.routing, dialer]",
+                        "Contract.ANSWERED_TWICE: a query is answered by one component, not by [core.routing, mesh.dialer]",
                         "Contract.UNDECLARED has no @Flow",
                         "Contract.PASSED_ON: no component sends it",
-                        MESH_GOSSIP
+                        GOSSIP
                                 + ".hide: Contract.PASSED_ON is not passed to a method of Bus here, write that call where the"
                                 + " constant is",
-                        MESH_GOSSIP + ".passOn: the address of Bus.publish is no constant, write one in the call",
+                        GOSSIP + ".passOn: the address of Bus.publish is no constant, write one in the call",
                         "Contract.REFERRED_TO: no component sends it",
-                        MESH_GOSSIP
+                        GOSSIP
                                 + ".hide: Contract.REFERRED_TO is not passed to a method of Bus here, write that call where the"
                                 + " constant is",
-                        MESH_GOSSIP + ".hide: the reference Bus::publish hides the address, write a lambda",
-                        MESH_GOSSIP + ".hide: an address that is no constant cannot be declared",
-                        MESH_GOSSIP + ".hide: the address of Bus.publish is no constant, write one in the call",
+                        GOSSIP + ".hide: the reference Bus::publish hides the address, write a lambda",
+                        GOSSIP + ".hide: an address that is no constant cannot be declared",
+                        GOSSIP + ".hide: the address of Bus.publish is no constant, write one in the call",
                         "Contract.USED_BY_NO_COMPONENT: no component sends it",
                         PACKAGE + ".cli.Command.run: Contract.USED_BY_NO_COMPONENT is used, but by no component");
     }
@@ -46,7 +46,7 @@ class FlowCheckTest {
     void shouldWriteARowForEachAddress() {
         assertThat(check.rows())
                 .contains(
-                        "| `Contract.RIGHT` | one way | dialer, gossip | core.routing |",
-                        "| `Contract.RIGHT_QUERY` | query | gossip | core.routing |");
+                        "| `Contract.RIGHT` | one way | mesh.dialer, mesh.gossip | core.routing |",
+                        "| `Contract.RIGHT_QUERY` | query | mesh.gossip | core.routing |");
     }
 }

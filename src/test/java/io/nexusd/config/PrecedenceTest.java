@@ -179,7 +179,7 @@ class PrecedenceTest {
                         "Admin[bind=127.0.0.7, port=9190, remote=true, hostNames=[console.a.example, nexusd-lb], auth=ALL",
                         "tls=AdminTls[mode=OPTIONAL")
                 .contains(
-                        "Mesh[bind=127.0.0.3, port=5771, outboundQueueLimit=10100, outboundQueueBytes=33554532, handshake")
+                        "Mesh[bind=127.0.0.3, port=5771, fullMeshLimit=132, outboundQueueLimit=10100, outboundQueueBytes=33554532, handshake")
                 .contains("App[bind=127.0.0.5, port=5772, maxPayloadBytes=4194404, maxSubscriptions=10100")
                 .contains(
                         "maxTopicsPerSubscription=1100, http=Http[enabled=false, corsOrigins=[https://a.example, ",
