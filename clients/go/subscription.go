@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"runtime/debug"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -31,7 +32,7 @@ type Subscription struct {
 	closing sync.Once
 	closed  chan struct{}
 	// Whether work was cut off; valid when closed is closed.
-	isOverdue bool
+	isOverdue atomic.Bool
 }
 
 func newSubscription(c *Client, options *subscribeOptions, handler Handler, drains bool) *Subscription {
@@ -41,7 +42,14 @@ func newSubscription(c *Client, options *subscribeOptions, handler Handler, drai
 		b.leases = newLeases(b, options.request)
 	}
 	s := &Subscription{client: c, inbox: b, drains: drains && b.leases == nil, closed: make(chan struct{})}
-	s.work, s.stopWork = context.WithCancel(c.connector.life)
+	work, cancel := context.WithCancel(c.connector.life)
+	s.work, s.stopWork = work, func() {
+		// Noted first, since a handler may return as soon as its context ends.
+		if s.idle != nil && !isClosed(s.idle) {
+			s.isOverdue.Store(true)
+		}
+		cancel()
+	}
 	s.feed = startFeed(c.connector, options.request, b)
 	if handler != nil {
 		s.idle = make(chan struct{})
@@ -91,7 +99,7 @@ func (s *Subscription) Shutdown(ctx context.Context) error {
 		s.stopWork()
 		<-s.closed
 	}
-	if s.isOverdue {
+	if s.isOverdue.Load() {
 		return errors.Join(fmt.Errorf("nexusd: work on %v was still running when it was closed", s.feed.request.Topics), ctx.Err())
 	}
 	return nil
@@ -134,7 +142,7 @@ func (s *Subscription) close(discards bool) {
 		s.unsubscribe()
 	}
 	if (s.idle != nil && !awaitClosed(s.work, s.idle)) || (leases != nil && !leases.awaitIdle(s.work)) {
-		s.isOverdue = true
+		s.isOverdue.Store(true)
 	}
 	s.inbox.close(ErrClosed, discards)
 	if leases != nil {
