@@ -56,10 +56,12 @@ class CliOutputIT {
             ForeignClient client = daemon.client();
             try (BufferedReader reader =
                     new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-                while (!reader.ready()) {
+                while (!reader.ready() && process.isAlive()) {
                     client.publish("out/a", "x");
                 }
-                assertThat(reader.readLine()).isNotNull();
+                assertThat(reader.readLine())
+                        .as("the first line; see cli-output.err")
+                        .isNotNull();
             }
             while (process.isAlive()) {
                 client.publish("out/a", "x");
