@@ -92,11 +92,6 @@ final class EventBatchEncoder implements FlushListener {
         return encode(messages, false, FrameArrays.NONE);
     }
 
-    /** Returns one gRPC frame with all messages as a {@code message_batch}. */
-    static Buffer batch(List<QueuedMessage> messages) {
-        return encode(messages, true, FrameArrays.NONE);
-    }
-
     private static Buffer encode(List<QueuedMessage> messages, boolean batch, FrameArrays arrays) {
         int fieldBytes = 0;
         int shared = 0;

@@ -21,7 +21,6 @@ public final class FrameBuilder {
     private static final int MIN_SHARED_BYTES = 1024;
 
     private final byte[] copied;
-    /** Null unless the array may be of this pool. */
     private final FrameArrays arrays;
 
     private int at;
@@ -35,17 +34,12 @@ public final class FrameBuilder {
      *
      * @param size the number of bytes that will be written
      * @param sharedBytes the number of these bytes that are shared, see {@link #sharedBytes}
+     * @param arrays the pool of the array
      */
-    public FrameBuilder(int size, int sharedBytes) {
-        copied = new byte[size - sharedBytes];
-        arrays = null;
-    }
-
-    /** As {@link #FrameBuilder(int, int)}, with an array of a pool. */
     public FrameBuilder(int size, int sharedBytes, FrameArrays arrays) {
         // Frames with shared heads would keep these alive in the pool.
-        this.arrays = sharedBytes == 0 ? arrays : null;
-        copied = sharedBytes == 0 ? arrays.take(size) : new byte[size - sharedBytes];
+        this.arrays = sharedBytes == 0 ? arrays : FrameArrays.NONE;
+        copied = this.arrays.take(size - sharedBytes);
     }
 
     /** The number of bytes of a message that are shared. */
@@ -106,9 +100,7 @@ public final class FrameBuilder {
     public Buffer toBuffer() {
         if (parts == null) {
             Buffer frames = GrpcFrames.wrap(copied, 0, at);
-            if (arrays != null) {
-                arrays.onBuilt(copied, frames);
-            }
+            arrays.onBuilt(copied, frames);
             return frames;
         }
         close();

@@ -35,7 +35,8 @@ class EventBatchEncoderTest {
 
     @Test
     void shouldWriteAllMessagesAsOneBatch() throws InvalidProtocolBufferException {
-        List<MessageEvent> events = events(EventBatchEncoder.batch(encoded).getBytes());
+        List<MessageEvent> events =
+                events(new EventBatchEncoder().write(encoded, true).getBytes());
 
         assertThat(events).hasSize(1);
         assertThat(events.get(0).getMessageBatch().getMessagesList()).isEqualTo(messages);
@@ -43,8 +44,8 @@ class EventBatchEncoderTest {
 
     @Test
     void shouldWriteABatchOfOne() throws InvalidProtocolBufferException {
-        List<MessageEvent> events =
-                events(EventBatchEncoder.batch(encoded.subList(0, 1)).getBytes());
+        List<MessageEvent> events = events(
+                new EventBatchEncoder().write(encoded.subList(0, 1), true).getBytes());
 
         assertThat(events.get(0).getMessageBatch().getMessagesList()).isEqualTo(messages.subList(0, 1));
     }
@@ -100,7 +101,8 @@ class EventBatchEncoderTest {
         Buffer first = writer.write(new ArrayList<>(encoded), true);
         assertThat(writer.write(new ArrayList<>(encoded), true)).isSameAs(first);
         assertThat(writer.write(encoded, false)).isEqualTo(EventBatchEncoder.frames(encoded));
-        assertThat(writer.write(encoded.subList(1, 5), true)).isEqualTo(EventBatchEncoder.batch(encoded.subList(1, 5)));
+        assertThat(writer.write(encoded.subList(1, 5), true))
+                .isEqualTo(new EventBatchEncoder().write(encoded.subList(1, 5), true));
         List<QueuedMessage> equalOnes = encoded.stream()
                 .map(message -> MessageFramesTest.message(message.envelope(), message.sequence()))
                 .toList();

@@ -61,7 +61,8 @@ class MessageFramesTest {
                 .build();
         QueuedMessage delivered = Deliveries.delivered(plain, 300, 2);
         assertThat(parse(delivered).getMessage()).isEqualTo(expected);
-        byte[] batch = EventBatchEncoder.batch(List.of(plain, delivered)).getBytes();
+        byte[] batch =
+                new EventBatchEncoder().write(List.of(plain, delivered), true).getBytes();
         assertThat(MessageEvent.parseFrom(Arrays.copyOfRange(batch, GrpcFrames.PREFIX_BYTES, batch.length))
                         .getMessageBatch()
                         .getMessagesList())

@@ -33,7 +33,7 @@ class FrameBuilderTest {
                 expected.writeBytes(delimiter);
                 expected.writeBytes(message.toByteArray());
             }
-            FrameBuilder frame = new FrameBuilder(expected.size(), shared);
+            FrameBuilder frame = new FrameBuilder(expected.size(), shared, FrameArrays.NONE);
             messages.forEach(message -> {
                 frame.delimiter(3, message.size());
                 frame.message(message);
@@ -44,7 +44,7 @@ class FrameBuilderTest {
 
     @Test
     void shouldFrameANumberAndBytes() {
-        FrameBuilder frame = new FrameBuilder(GrpcFrames.PREFIX_BYTES + 2 + 2, 0);
+        FrameBuilder frame = new FrameBuilder(GrpcFrames.PREFIX_BYTES + 2 + 2, 0, FrameArrays.NONE);
         frame.prefix(4);
         frame.number(2, 9);
         frame.bytes(new byte[] {7, 8});
@@ -55,7 +55,7 @@ class FrameBuilderTest {
     void shouldNotCopyALongMessage() {
         byte[] head = new byte[LONG];
         EncodedEnvelope message = new EncodedEnvelope(head, new byte[] {1});
-        FrameBuilder frame = new FrameBuilder(message.size(), FrameBuilder.sharedBytes(message));
+        FrameBuilder frame = new FrameBuilder(message.size(), FrameBuilder.sharedBytes(message), FrameArrays.NONE);
         frame.message(message);
         Buffer whole = frame.toBuffer();
         head[0] = 42;
@@ -66,7 +66,7 @@ class FrameBuilderTest {
     @Test
     void shouldContainTheSameBytesInEachWrite() {
         EncodedEnvelope message = message(LONG, 1);
-        FrameBuilder frame = new FrameBuilder(message.size(), FrameBuilder.sharedBytes(message));
+        FrameBuilder frame = new FrameBuilder(message.size(), FrameBuilder.sharedBytes(message), FrameArrays.NONE);
         frame.message(message);
         BufferInternal whole = (BufferInternal) frame.toBuffer();
         ByteBuf first = whole.getByteBuf();
