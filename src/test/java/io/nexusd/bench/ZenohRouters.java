@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Two linked Zenoh routers and their load, both from scripts/client-loads/zenoh.c. Closing it ends the routers. */
+/** Two linked Zenoh routers and their load, both from scripts/client-loads/zenoh/load.c. Closing it ends the routers. */
 final class ZenohRouters implements AutoCloseable {
     private static final String PROGRAM = "target/zenoh-load";
 
@@ -28,7 +28,7 @@ final class ZenohRouters implements AutoCloseable {
                 "-O2",
                 "-pthread",
                 "-o" + PROGRAM,
-                "scripts/client-loads/zenoh.c",
+                "scripts/client-loads/zenoh/load.c",
                 "-I" + prefix.resolve("include"),
                 "-L" + libraries,
                 "-Wl,-rpath," + libraries,
