@@ -172,10 +172,14 @@ final class Applications implements AutoCloseable {
     }
 
     private void look(Supplier<Boolean> condition, Promise<Void> holds) {
-        if (condition.get()) {
-            holds.complete();
-        } else {
-            vertx.setTimer(1, timer -> look(condition, holds));
+        try {
+            if (condition.get()) {
+                holds.complete();
+            } else {
+                vertx.setTimer(1, timer -> look(condition, holds));
+            }
+        } catch (IllegalStateException e) {
+            holds.fail(e);
         }
     }
 

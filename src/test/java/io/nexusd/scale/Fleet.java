@@ -106,13 +106,15 @@ final class Fleet implements AutoCloseable {
         return fleet;
     }
 
-    /** Returns the beacon interval and the peer timeout, which is five intervals as by default. */
+    /** Returns the beacon interval, with the peer timeout and the time to linger in their default proportions to it. */
     static Map<String, String> beacons(int intervalMs) {
         return Map.of(
                 "NEXUSD_DISCOVERY_BEACON_INTERVAL_MS",
                 String.valueOf(intervalMs),
                 "NEXUSD_DISCOVERY_PEER_TIMEOUT_MS",
-                String.valueOf(5 * intervalMs));
+                String.valueOf(5 * intervalMs),
+                "NEXUSD_HISTORY_LINGER_MS",
+                String.valueOf(30 * Math.max(1000, intervalMs)));
     }
 
     /** Returns these and the size up to which all daemons link to each other. */
