@@ -17,8 +17,8 @@ import java.util.List;
  * thread-safe.
  */
 public final class FrameBuilder {
-    /** The size from which sharing a head costs less than copying it. */
-    private static final int MIN_SHARED_BYTES = 1024;
+    /** Below this size, sharing costs more than copying: Netty merges the parts of each HTTP/2 frame in a new array. */
+    private static final int MIN_SHARED_BYTES = 32 * 1024;
 
     private final byte[] copied;
     private final FrameArrays arrays;

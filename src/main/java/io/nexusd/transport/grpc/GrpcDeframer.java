@@ -81,11 +81,7 @@ final class GrpcDeframer implements PartialMessage {
     List<MessageSlice> read(byte[] chunk, int from, int to) {
         List<MessageSlice> messages = new ArrayList<>();
         int position = from;
-        inflated = 0;
-        if (lent != null) {
-            spare = lent;
-            lent = null;
-        }
+        beginRead();
         while (position < to) {
             if (inflated >= INFLATED_AT_ONCE_BYTES) {
                 rest = new MessageSlice(chunk, position, to);
@@ -106,18 +102,59 @@ final class GrpcDeframer implements PartialMessage {
                 prefixFilled = 0;
             } else {
                 int taken = Math.min(missing, available);
-                append(chunk, position, taken);
+                System.arraycopy(chunk, position, roomFor(taken), partialFilled, taken);
                 position += taken;
-                if (partialFilled == messageLength) {
-                    messages.add(message(partial, 0, messageLength));
-                    lent = reusesMemory && partial.length <= MAX_KEPT_BYTES ? partial : null;
-                    partial = null;
-                    partialFilled = 0;
-                    prefixFilled = 0;
-                }
+                onAppended(taken, messages);
             }
         }
         return messages;
+    }
+
+    /**
+     * Reads the next chunk of a stream without compression, and keeps no reference to it. Each byte is copied once.
+     *
+     * @param scratch at least as large as the chunk; takes the messages that are whole in it
+     */
+    List<MessageSlice> readBorrowed(ByteBuf chunk, byte[] scratch) {
+        List<MessageSlice> messages = new ArrayList<>();
+        int position = chunk.readerIndex();
+        int to = chunk.writerIndex();
+        int used = 0;
+        beginRead();
+        while (position < to) {
+            int missing = messageLength - partialFilled;
+            if (prefixFilled < GrpcFrames.PREFIX_BYTES) {
+                prefix[prefixFilled++] = chunk.getByte(position++);
+                if (prefixFilled == GrpcFrames.PREFIX_BYTES) {
+                    startMessage(messages);
+                }
+            } else if (partialFilled == 0 && to - position >= missing) {
+                chunk.getBytes(position, scratch, used, missing);
+                messages.add(message(scratch, used, used + missing));
+                used += missing;
+                position += missing;
+                prefixFilled = 0;
+            } else {
+                int taken = Math.min(missing, to - position);
+                chunk.getBytes(position, roomFor(taken), partialFilled, taken);
+                position += taken;
+                onAppended(taken, messages);
+            }
+        }
+        return messages;
+    }
+
+    /** Whether {@link #readBorrowed} may be used. */
+    boolean canBorrow() {
+        return reusesMemory && !gzip;
+    }
+
+    private void beginRead() {
+        inflated = 0;
+        if (lent != null) {
+            spare = lent;
+            lent = null;
+        }
     }
 
     /** Reads the next chunk from a stream that no longer uses its buffer. */
@@ -210,7 +247,8 @@ final class GrpcDeframer implements PartialMessage {
         return message;
     }
 
-    private void append(byte[] chunk, int position, int count) {
+    /** Returns the array of the incomplete message, with room for further bytes. */
+    private byte[] roomFor(int count) {
         int needed = partialFilled + count;
         if (partial == null && reusesMemory) {
             partial = spare == null ? SpareArray.take(messageLength) : spare;
@@ -222,7 +260,17 @@ final class GrpcDeframer implements PartialMessage {
             int doubled = (int) Math.min(messageLength, 2L * partial.length);
             partial = Arrays.copyOf(partial, Math.max(doubled, needed));
         }
-        System.arraycopy(chunk, position, partial, partialFilled, count);
-        partialFilled = needed;
+        return partial;
+    }
+
+    private void onAppended(int count, List<MessageSlice> messages) {
+        partialFilled += count;
+        if (partialFilled == messageLength) {
+            messages.add(message(partial, 0, messageLength));
+            lent = reusesMemory && partial.length <= MAX_KEPT_BYTES ? partial : null;
+            partial = null;
+            partialFilled = 0;
+            prefixFilled = 0;
+        }
     }
 }

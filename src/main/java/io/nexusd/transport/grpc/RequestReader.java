@@ -1,13 +1,16 @@
 package io.nexusd.transport.grpc;
 
+import io.netty.buffer.ByteBuf;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
+import io.nexusd.transport.http2.DirectReads;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * Reads the request of one {@link ServerCall}. In: the bytes of the stream. Out: the messages of each read, to the call. Stops reading while
@@ -15,6 +18,10 @@ import java.util.concurrent.Executor;
  * control then stops the client. Runs on the event loop of the connection.
  */
 final class RequestReader {
+    /** The messages that are whole in one frame, while they are processed. */
+    private static final ThreadLocal<byte[]> SCRATCH =
+            ThreadLocal.withInitial(() -> new byte[GrpcFrames.HTTP2_FRAME_BYTES]);
+
     private final ServerCall call;
     private final HttpServerRequest request;
     private final GrpcDeframer deframer;
@@ -31,6 +38,11 @@ final class RequestReader {
     private boolean isStalled;
     /** Whether the client has to read responses before more of its request is read. */
     private boolean isUnread;
+
+    /** The bytes that Vert.x has passed on. */
+    private long takenBytes;
+
+    private boolean readsDirectly;
 
     RequestReader(
             ServerCall call,
@@ -105,17 +117,31 @@ final class RequestReader {
     }
 
     private void read(Buffer chunk) {
+        // Not with the first chunk, which is the only one of most unary calls.
+        if (takenBytes > 0 && !readsDirectly && deframer.canBorrow()) {
+            readsDirectly = true;
+            DirectReads.apply(request, () -> !isStopped() && takenBytes == request.bytesRead(), this::readBorrowed);
+        }
+        takenBytes += chunk.length();
+        read(() -> deframer.read(chunk), chunk.length());
+    }
+
+    private void readBorrowed(ByteBuf chunk) {
+        read(() -> deframer.readBorrowed(chunk, SCRATCH.get()), chunk.readableBytes());
+    }
+
+    private void read(Supplier<List<MessageSlice>> chunk, int bytes) {
         if (call.hasEnded()) {
             return;
         }
         List<MessageSlice> messages;
         try {
-            messages = deframer.read(chunk);
+            messages = chunk.get();
         } catch (GrpcStatusException e) {
             call.refuse(e);
             return;
         }
-        deliver(messages, chunk.length());
+        deliver(messages, bytes);
         if (deframer.hasRest()) {
             // The inflated messages are processed before more are inflated.
             isStalled = true;

@@ -19,9 +19,12 @@ import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.junit5.Timeout;
 import io.vertx.junit5.VertxExtension;
 import io.vertx.junit5.VertxTestContext;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -103,6 +106,42 @@ class CallTest {
                     assertThat(refusals.get()).isPositive();
                     context.completeNow();
                 })));
+    }
+
+    @Test
+    void shouldKeepTheOrderOfRequestsWhileItsReaderPausesAndResumes(Vertx vertx, VertxTestContext context) {
+        List<String> sent = IntStream.range(0, 2_000)
+                .mapToObj(i -> i + "x".repeat(i % 9 == 0 ? 40_000 : i))
+                .toList();
+        List<String> received = new ArrayList<>();
+        AtomicInteger reads = new AtomicInteger();
+        connected(vertx, request -> {
+                    ServerCall call = new ServerCall(request, () -> MAX_BYTES);
+                    call.reuseMemory();
+                    call.onMessages(messages -> {
+                        messages.forEach(
+                                one -> received.add(one.parsed(Ack.parser()).getMessageId()));
+                        if (reads.incrementAndGet() % 100 == 0) {
+                            call.pause();
+                            vertx.setTimer(1, timer -> call.resume());
+                        }
+                    });
+                    call.onHalfClose(() -> context.verify(() -> {
+                        assertThat(received).isEqualTo(sent);
+                        // The others have bypassed Vert.x.
+                        assertThat(request.bytesRead())
+                                .isLessThan(
+                                        sent.stream().mapToLong(String::length).sum());
+                        context.completeNow();
+                    }));
+                })
+                .compose(connection -> ClientCall.open(connection, server, "/t.T/Stream", MAX_BYTES))
+                .onSuccess(call -> {
+                    sent.forEach(id -> call.write(
+                            GrpcFrames.frame(Ack.newBuilder().setMessageId(id).build())));
+                    call.halfClose();
+                })
+                .onFailure(context::failNow);
     }
 
     @Test

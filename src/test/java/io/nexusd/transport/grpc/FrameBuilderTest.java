@@ -14,7 +14,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class FrameBuilderTest {
-    private static final int LONG = 5_000;
+    private static final int LONG = 40_000;
 
     private final Random random = new Random(7);
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.netty.buffer.Unpooled;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
 import io.vertx.core.buffer.Buffer;
@@ -43,7 +44,14 @@ class GrpcDeframerTest {
         for (int at = 0; at < all.length; ) {
             int length = Math.min(all.length - at, 1 + random.nextInt(random.nextBoolean() ? 3 : 20_000));
             byte[] chunk = Arrays.copyOfRange(all, at, at + length);
-            for (MessageSlice message : reader.read(chunk, 0, length)) {
+            boolean borrows = reusesMemory && random.nextBoolean();
+            List<MessageSlice> messages = borrows
+                    ? reader.readBorrowed(Unpooled.wrappedBuffer(chunk), new byte[length])
+                    : reader.read(chunk, 0, length);
+            if (borrows) {
+                Arrays.fill(chunk, (byte) 0);
+            }
+            for (MessageSlice message : messages) {
                 received.add(ByteString.copyFrom(message.array(), message.from(), message.size()));
             }
             at += length;

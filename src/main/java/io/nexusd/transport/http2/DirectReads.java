@@ -1,0 +1,64 @@
+package io.nexusd.transport.http2;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.nexusd.transport.NettyChannels;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.internal.ContextInternal;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Passes the data of requests from the buffers of Netty to their readers. Vert.x would copy each frame into a new array first. Frames that
+ * a reader is not ready for, and the last one, take the way through Vert.x. Runs on the event loop of the connection.
+ */
+public final class DirectReads extends Http2FrameListenerDecorator {
+    private record Reader(ContextInternal context, BooleanSupplier isReady, Consumer<ByteBuf> onData) {}
+
+    private final Http2Connection connection;
+    private final Http2Connection.PropertyKey key;
+
+    private DirectReads(Http2ConnectionHandler frames) {
+        super(frames.decoder().frameListener());
+        connection = frames.connection();
+        key = connection.newKey();
+    }
+
+    /**
+     * Applies to the further frames of a request. To be called in one of its handlers.
+     *
+     * @param isReady whether the reader takes data now, and has taken all that Vert.x has received
+     * @param onData gets bytes that are valid until it returns
+     */
+    public static void apply(HttpServerRequest request, BooleanSupplier isReady, Consumer<ByteBuf> onData) {
+        Channel channel = NettyChannels.of(request.connection());
+        Http2ConnectionHandler frames =
+                channel == null ? null : channel.pipeline().get(Http2ConnectionHandler.class);
+        Http2Stream stream = frames == null ? null : frames.connection().stream((int) request.streamId());
+        if (stream != null) {
+            DirectReads reads =
+                    frames.decoder().frameListener() instanceof DirectReads present ? present : new DirectReads(frames);
+            frames.decoder().frameListener(reads);
+            stream.setProperty(reads.key, new Reader(ContextInternal.current(), isReady, onData));
+        }
+    }
+
+    @Override
+    public int onDataRead(ChannelHandlerContext context, int streamId, ByteBuf data, int padding, boolean isLast)
+            throws Http2Exception {
+        Http2Stream stream = connection.stream(streamId);
+        Reader reader = stream == null || isLast ? null : stream.getProperty(key);
+        if (reader == null || !reader.isReady().getAsBoolean()) {
+            return super.onDataRead(context, streamId, data, padding, isLast);
+        }
+        int consumed = data.readableBytes() + padding;
+        reader.context().dispatch(data, reader.onData()::accept);
+        return consumed;
+    }
+}
