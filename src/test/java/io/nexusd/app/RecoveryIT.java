@@ -33,6 +33,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -154,15 +155,7 @@ class RecoveryIT {
     @Test
     void shouldHoldThirtySecondsOfFiveThousandMessagesAcrossTheDrainOfTheirOrigin() {
         ResumeSubscribeRequest.Builder resume = away("many");
-        try (NexusdClient publisher = NexusdClient.connect(mesh.at(1))) {
-            for (int i = 0; i < 150_000; i++) {
-                CompletionStage<?> confirmed = publisher.publishAsync(io.nexusd.client.Message.of(
-                        "many", ByteBuffer.allocate(256).putInt(i).array()));
-                if (i % 1000 == 999) {
-                    confirmed.toCompletableFuture().join();
-                }
-            }
-        }
+        publishAtFullSpeed("many", 0, 150_000);
         mesh.stop(1);
         Iterator<MessageEvent> events = ClientCalls.blockingServerStreamingCall(
                 client(2).calls(),
@@ -181,6 +174,42 @@ class RecoveryIT {
             }
         }
         assertThat(received).isEqualTo(150_000);
+    }
+
+    /** The live messages fill the queue of the subscriber, which holds the link. The pages of the log need the same link. */
+    @Test
+    void shouldCatchUpWithAPublisherAtFullSpeed() {
+        int missed = 100_000;
+        int all = 300_000;
+        ResumeSubscribeRequest.Builder resume = away("busy");
+        publishAtFullSpeed("busy", 0, missed);
+        Iterator<MessageEvent> events = ClientCalls.blockingServerStreamingCall(
+                client(2).calls(),
+                ForeignClient.RESUME,
+                CallOptions.DEFAULT.withDeadlineAfter(2, TimeUnit.MINUTES),
+                resume.build());
+        assertThat(events.next().getSubscriptionInfo().getGapDetected()).isFalse();
+        CompletableFuture<Void> publisher = CompletableFuture.runAsync(() -> publishAtFullSpeed("busy", missed, all));
+        for (int received = 0; received < all; ) {
+            MessageEvent event = events.next();
+            assertThat(event.hasGap() || event.hasBackpressureWarning()).isFalse();
+            if (event.hasMessage() || event.hasReplayMessage()) {
+                ByteString payload = (event.hasMessage() ? event.getMessage() : event.getReplayMessage()).getPayload();
+                assertThat(payload.asReadOnlyByteBuffer().getInt()).isEqualTo(received++);
+            }
+        }
+        publisher.join();
+    }
+
+    private static void publishAtFullSpeed(String topic, int from, int to) {
+        try (NexusdClient publisher = NexusdClient.connect(mesh.at(1))) {
+            CompletionStage<?> last = CompletableFuture.completedFuture(null);
+            for (int i = from; i < to; i++) {
+                last = publisher.publishAsync(io.nexusd.client.Message.of(
+                        topic, ByteBuffer.allocate(256).putInt(i).array()));
+            }
+            last.toCompletableFuture().join();
+        }
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.nexusd.core.peers.NotePeers;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.note.Note;
+import io.nexusd.model.note.ReplayNote;
 import io.nexusd.telemetry.RateLimitedLog;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
@@ -76,11 +77,7 @@ final class NoteExchange {
         this.vertx = vertx;
         this.bus = bus;
         MeshClock clock = new MeshClock(System::nanoTime, ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now()));
-        peers = new NotePeers(
-                self,
-                clock,
-                (to, note) ->
-                        bus.publish(Notes.SEND, new Notes.Encoded(to, NoteCodec.encode(note, System.nanoTime()))));
+        peers = new NotePeers(self, clock, this::post);
         log = new RateLimitedLog(vertx, 10, 60_000, suppressed -> LOG.warn("more invalid notes count={}", suppressed));
     }
 
@@ -130,6 +127,13 @@ final class NoteExchange {
             peers.waves().tick();
             wake();
         });
+    }
+
+    private void post(NodeId to, Note note) {
+        if (note instanceof ReplayNote.Fetch) {
+            bus.publish(Notes.PAGE_AWAITED, to);
+        }
+        bus.publish(Notes.SEND, new Notes.Encoded(to, NoteCodec.encode(note, System.nanoTime())));
     }
 
     private Optional<Note> decode(Notes.Encoded received) {

@@ -122,6 +122,9 @@ interface Link {
          */
         void onAcknowledged(long throughSequence, int refused);
 
+        /** The peer has received the notes up to and including a number. The messages between them remain unacknowledged. */
+        default void onNotesAcknowledged(long throughSequence) {}
+
         /** The numbers of subscribers of messages that the next {@link #onAcknowledged} acknowledges, as far as the peer states them. */
         default void onReceipts(List<EnvelopeReceipt> receipts) {}
 

@@ -274,6 +274,11 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
     }
 
     @Override
+    public void onNotesAcknowledged(long throughSequence) {
+        outbox.notes().acknowledge(throughSequence);
+    }
+
+    @Override
     public void onResendRequired() {
         outbox.relink(0);
         pump();

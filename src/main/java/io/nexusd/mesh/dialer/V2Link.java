@@ -297,6 +297,9 @@ final class V2Link implements Link {
                     if (frame.getAck().getReceiptsCount() > 0 && listener != null) {
                         listener.onReceipts(frame.getAck().getReceiptsList());
                     }
+                    if (frame.getAck().getNotesThroughSequence() > 0 && listener != null) {
+                        listener.onNotesAcknowledged(frame.getAck().getNotesThroughSequence());
+                    }
                 }
                 case HEARTBEAT -> onHeartbeat(frame);
                 case MEMBERS -> onMembers(frame.getMembers());

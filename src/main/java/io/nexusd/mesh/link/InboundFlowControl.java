@@ -17,6 +17,13 @@ final class InboundFlowControl {
     private static final int MAX_BURSTS = 8;
     private static final long MAX_BYTES = 1024 * 1024;
 
+    /** Above what a peer sends without an acknowledgement before its publishers wait, with the default limits of its queue. */
+    private static final int AHEAD_BURSTS = 10_000;
+
+    private static final long AHEAD_BYTES = 24 * 1024 * 1024;
+    /** As long as a subscriber waits for a page. */
+    private static final long AHEAD_NS = 5_000_000_000L;
+
     /** Notified when messages are routed. */
     @FunctionalInterface
     interface RoutedHandler {
@@ -28,6 +35,7 @@ final class InboundFlowControl {
     private int bursts;
     private long bytes;
     private boolean paused;
+    private long aheadUntilNs = System.nanoTime();
 
     InboundFlowControl(Bus bus, ServerCall call) {
         this.bus = bus;
@@ -48,11 +56,37 @@ final class InboundFlowControl {
         track(bus.request(Notes.RECEIVED, note), note.note().size(), onRouted);
     }
 
+    /**
+     * Raises the limits for some time, so that a note arrives behind messages that cannot be routed without it. The sender then waits for
+     * their acknowledgements instead.
+     */
+    void readAhead() {
+        aheadUntilNs = System.nanoTime() + AHEAD_NS;
+        resumeIfRoom();
+    }
+
+    boolean readsAhead() {
+        return aheadUntilNs - System.nanoTime() > 0;
+    }
+
+    /** Whether what is not routed yet has reached one part in this many of the limits. */
+    private boolean hasReached(int divisor) {
+        return (bursts >= MAX_BURSTS / divisor || bytes >= MAX_BYTES / divisor)
+                && (!readsAhead() || bursts >= AHEAD_BURSTS || bytes >= AHEAD_BYTES || !call.pendingBytes(bytes));
+    }
+
+    private void resumeIfRoom() {
+        if (paused && !hasReached(2)) {
+            paused = false;
+            call.resume();
+        }
+    }
+
     private void track(Future<Received> routed, long burstBytes, RoutedHandler onRouted) {
         bursts++;
         bytes += burstBytes;
         boolean crowded = !call.pendingBytes(bytes);
-        if (!paused && (crowded || bursts >= MAX_BURSTS || bytes >= MAX_BYTES)) {
+        if (!paused && (crowded || hasReached(1))) {
             paused = true;
             call.pause();
         }
@@ -67,10 +101,7 @@ final class InboundFlowControl {
                 return;
             }
             onRouted.onRouted(result.result());
-            if (paused && bursts < MAX_BURSTS / 2 && bytes < MAX_BYTES / 2) {
-                paused = false;
-                call.resume();
-            }
+            resumeIfRoom();
         });
     }
 }

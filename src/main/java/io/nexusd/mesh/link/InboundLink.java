@@ -282,11 +282,12 @@ final class InboundLink {
     }
 
     private void onNote(LinkNote note) {
-        unacknowledgedNote = note.getSequence();
-        if (shared.sequences().record(peer.id(), note.getSequence(), 1) == 0) {
+        long sequence = note.getSequence();
+        unacknowledgedNote = sequence;
+        if (shared.sequences().record(peer.id(), sequence, 1) == 0) {
             flowControl.route(
                     new Notes.Encoded(peer.id(), Bytes.wrap(note.getNote().toByteArray())),
-                    routed -> acknowledgeNotes());
+                    routed -> onNoteRouted(sequence));
         }
         reportActivity();
     }
@@ -297,6 +298,19 @@ final class InboundLink {
             write(LinkFrame.newBuilder().setAck(LinkAck.newBuilder().setThroughSequence(unacknowledgedNote)));
             unacknowledgedNote = 0;
         }
+    }
+
+    private void onNoteRouted(long sequence) {
+        acknowledgeNotes();
+        // The peer would keep every page until the subscriber has caught up.
+        if (unacknowledgedNote != 0 && flowControl.readsAhead()) {
+            write(LinkFrame.newBuilder().setAck(LinkAck.newBuilder().setNotesThroughSequence(sequence)));
+        }
+    }
+
+    /** A subscriber waits for a page from the peer. */
+    void onPageAwaited() {
+        flowControl.readAhead();
     }
 
     private void onRefused(Meters.Refused reason) {

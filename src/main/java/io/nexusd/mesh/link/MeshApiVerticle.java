@@ -8,6 +8,7 @@ import io.nexusd.bus.Lifecycle.ListenerRole;
 import io.nexusd.bus.Links;
 import io.nexusd.bus.Links.LocalHeartbeat;
 import io.nexusd.bus.Membership;
+import io.nexusd.bus.Notes;
 import io.nexusd.codec.EventSize;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.NodeId;
@@ -117,6 +118,12 @@ public final class MeshApiVerticle extends VerticleBase {
         bus.on(Links.LINK_UP, up -> linkedBack.add(up.peer().id()));
         bus.on(Links.LINK_DOWN, down -> linkedBack.remove(down.id()));
         bus.on(Membership.PEER_DOWN, this::onPeerDown);
+        bus.on(
+                Notes.PAGE_AWAITED,
+                peer -> links.stream()
+                        .filter(link -> peer.equals(link.peerId()))
+                        .toList()
+                        .forEach(InboundLink::onPageAwaited));
         bus.on(
                 Links.PEER_REMOVED,
                 removed -> endLinks(
