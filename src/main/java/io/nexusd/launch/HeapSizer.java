@@ -18,6 +18,9 @@ final class HeapSizer {
     /** The heap of a loaded daemon with a full origin log. The young generation of the serial collector gets a third. */
     private static final long LOADED_BYTES = 176L << 20;
 
+    /** The same for G1, which needs further memory of its own and divides the heap as the load requires. */
+    private static final long LOADED_G1_BYTES = 136L << 20;
+
     /** From this number of collections in a second on, the serial collector gets the heap of a loaded daemon. */
     private static final int FREQUENT_COLLECTIONS = 3;
 
@@ -124,8 +127,8 @@ final class HeapSizer {
     private void limitG1() {
         long startNs = System.nanoTime();
         keptBytes = Math.min(keptBytes, oldBytes());
-        if (runtime.totalMemory() > LOADED_BYTES * 5 / 4 && keptBytes <= MAX_KEPT_BYTES && startNs - nextShrinkNs > 0) {
-            limitFree(USUAL_MIN_FREE, freePercent(Math.max(keptBytes, LOADED_BYTES / 4), LOADED_BYTES));
+        if (runtime.totalMemory() > LOADED_G1_BYTES * 5 / 4 && keptBytes <= MAX_KEPT_BYTES && startNs - nextShrinkNs > 0) {
+            limitFree(USUAL_MIN_FREE, freePercent(Math.max(keptBytes, LOADED_G1_BYTES / 4), LOADED_G1_BYTES));
             System.gc();
             keptBytes = oldBytes();
             nextShrinkNs = startNs + (System.nanoTime() - startNs) * SHRINK_TIME_DIVISOR;
