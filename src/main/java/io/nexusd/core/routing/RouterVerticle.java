@@ -212,9 +212,6 @@ public final class RouterVerticle extends VerticleBase {
     }
 
     private void onRouted(Envelope envelope, boolean fromPeer, int subscriptions, int peers) {
-        if (!fromPeer) {
-            meters.payload(envelope.payload().size());
-        }
         topicMeters.count(envelope, fromPeer);
         tap.record(envelope, fromPeer, subscriptions, peers);
     }
@@ -234,9 +231,22 @@ public final class RouterVerticle extends VerticleBase {
         DispatchBatch batch =
                 dispatch.publishes(envelopes, System.nanoTime(), bus.spans().maker());
         tap.flush();
-        meters.published(envelopes.size() - batch.refused().size());
+        countPublishes(envelopes, batch.refused());
         meters.targets(batch.targets());
         return batch;
+    }
+
+    /** In a loop of its own: between the writes of routing, each atomic update of the histogram would wait for the memory. */
+    private void countPublishes(List<Envelope> envelopes, List<Routing.Refused> refused) {
+        int skipped = 0;
+        for (int i = 0; i < envelopes.size(); i++) {
+            if (skipped < refused.size() && refused.get(skipped).index() == i) {
+                skipped++;
+            } else {
+                meters.payload(envelopes.get(i).payload().size());
+            }
+        }
+        meters.published(envelopes.size() - skipped);
     }
 
     private Future<Published> send(DispatchBatch batch) {

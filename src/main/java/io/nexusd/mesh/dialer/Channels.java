@@ -180,6 +180,7 @@ final class Channels {
         Spans.Maker spans = bus.spans().maker();
         PendingReply<List<OverflowCount>> reply = new PendingReply<>(full -> full);
         boolean mayWait = delivery.blockTimeoutMs() > 0;
+        PeerChannel last = null;
         for (int i = 0; i < forward.forwardings().size(); i++) {
             Forwarding forwarding = forward.forwardings().get(i);
             EncodedEnvelope encoded = EnvelopeEncoder.forNodes(forwarding.envelope());
@@ -199,9 +200,10 @@ final class Channels {
                     undelivered.drop(List.of(entry), "");
                     continue;
                 }
-                if (touched.add(channel)) {
+                if (channel != last && touched.add(channel)) {
                     channel.balance();
                 }
+                last = channel;
                 if (spans != null) {
                     trace(spans, entry, channel);
                 }
