@@ -127,7 +127,9 @@ final class HeapSizer {
     private void limitG1() {
         long startNs = System.nanoTime();
         keptBytes = Math.min(keptBytes, oldBytes());
-        if (runtime.totalMemory() > LOADED_G1_BYTES * 5 / 4 && keptBytes <= MAX_KEPT_BYTES && startNs - nextShrinkNs > 0) {
+        if (runtime.totalMemory() > LOADED_G1_BYTES * 5 / 4
+                && keptBytes <= MAX_KEPT_BYTES
+                && startNs - nextShrinkNs > 0) {
             limitFree(USUAL_MIN_FREE, freePercent(Math.max(keptBytes, LOADED_G1_BYTES / 4), LOADED_G1_BYTES));
             System.gc();
             keptBytes = oldBytes();
