@@ -44,13 +44,13 @@ type batch struct {
 // withdraw takes a message out if it was not sent, and reports whether that is so.
 func (b *batch) withdraw(index int) bool {
 	if !b.isSent && !isClosed(b.done) {
-		f := fields{rest: b.frame}
+		f := fields{data: b.frame}
 		for range b.placeOf(index) {
 			f.next()
 		}
-		before := b.frame[:len(b.frame)-len(f.rest)]
+		before := b.frame[:f.end]
 		f.next()
-		b.frame = slices.Concat(before, f.rest)
+		b.frame = slices.Concat(before, b.frame[f.end:])
 		b.withdrawn = slices.Insert(b.withdrawn, index-b.placeOf(index), index)
 	}
 	return !b.isSent
@@ -81,9 +81,9 @@ func (b *batch) unawaitedFailures() (count int, first error) {
 
 // areAllAccepted relies on the field success coming first. If it does not, each response is decoded.
 func areAllAccepted(responses []byte) bool {
-	f := fields{rest: responses}
+	f := fields{data: responses}
 	for f.next() {
-		if len(f.bytes) < 2 || f.bytes[0] != 1<<3 || f.bytes[1] != 1 {
+		if response := f.bytes(); len(response) < 2 || response[0] != 1<<3 || response[1] != 1 {
 			return false
 		}
 	}
@@ -95,7 +95,7 @@ func (b *batch) receipt(index int) (Receipt, error) {
 		return Receipt{}, b.err
 	}
 	if b.offsets == nil {
-		for f, start := (fields{rest: b.responses}), 0; f.next(); start = len(b.responses) - len(f.rest) {
+		for f, start := (fields{data: b.responses}), 0; f.next(); start = f.end {
 			if f.number == 1 {
 				b.offsets = append(b.offsets, int32(start))
 			}
@@ -104,9 +104,9 @@ func (b *batch) receipt(index int) (Receipt, error) {
 	var response pb.PublishResponse
 	var f fields
 	if place := b.placeOf(index); place < len(b.offsets) {
-		f.rest = b.responses[b.offsets[place]:]
+		f.data = b.responses[b.offsets[place]:]
 	}
-	if !f.next() || proto.Unmarshal(f.bytes, &response) != nil {
+	if !f.next() || proto.Unmarshal(f.bytes(), &response) != nil {
 		return Receipt{}, fmt.Errorf("%w: %w", ErrUnconfirmed, errMalformed)
 	}
 	if !response.Success {

@@ -12,35 +12,43 @@ import (
 
 var errMalformed = errors.New("the daemon has sent a malformed message")
 
-// fields reads the fields of an encoded message one after the other.
+// fields reads the fields of an encoded message one after the other. It moves offsets, since the collector makes it
+// expensive to store slices.
 type fields struct {
-	rest []byte
-	// The current field, with its value by its type. The other value is zero.
+	data []byte
+	// The current field, with its value by its type. The other value is zero or empty.
 	number      protowire.Number
-	bytes       []byte
+	start, end  int
 	integer     uint64
 	isMalformed bool
 }
 
+// bytes returns the content of the current field. An append to it does not reach the next field.
+func (f *fields) bytes() []byte { return f.data[f.start:f.end:f.end] }
+
 func (f *fields) next() bool {
-	if len(f.rest) == 0 {
+	rest := f.data[f.end:]
+	if len(rest) == 0 {
 		return false
 	}
-	tag, size := uint64(f.rest[0]), 1
+	tag, tagSize := uint64(rest[0]), 1
 	if tag >= 0x80 {
-		if tag, size = protowire.ConsumeVarint(f.rest); size < 0 {
+		if tag, tagSize = protowire.ConsumeVarint(rest); tagSize < 0 {
 			f.isMalformed = true
 			return false
 		}
 	}
-	value := f.rest[size:]
-	f.number, f.bytes, f.integer = protowire.Number(tag>>3), nil, 0
+	value := rest[tagSize:]
+	var size, length int
+	f.number, f.integer = protowire.Number(tag>>3), 0
 	switch kind := protowire.Type(tag & 7); {
 	case kind == protowire.BytesType && len(value) > 0 && value[0] < 0x80 && int(value[0]) < len(value):
-		size = 1 + int(value[0])
-		f.bytes = value[1:size]
+		length = int(value[0])
+		size = 1 + length
 	case kind == protowire.BytesType:
-		f.bytes, size = protowire.ConsumeBytes(value)
+		var content []byte
+		content, size = protowire.ConsumeBytes(value)
+		length = len(content)
 	case kind == protowire.VarintType:
 		f.integer, size = protowire.ConsumeVarint(value)
 	case kind == protowire.Fixed64Type:
@@ -52,7 +60,8 @@ func (f *fields) next() bool {
 		f.isMalformed = true
 		return false
 	}
-	f.rest = value[size:]
+	f.end += tagSize + size
+	f.start = f.end - length
 	return true
 }
 
@@ -70,7 +79,6 @@ type decoder struct {
 	topic, contentType, source string
 	ids                        strings.Builder
 	// Used again for each batch.
-	bodies  [][]byte
 	numbers []numbers
 }
 
@@ -78,54 +86,64 @@ const idBlockBytes = 8192
 
 // batch decodes a MessageBatch. The numbers are valid until the next call.
 func (d *decoder) batch(data []byte) ([]Delivery, []numbers, error) {
-	d.bodies = d.bodies[:0]
-	f := fields{rest: data}
+	count := 0
+	f := fields{data: data}
 	for f.next() {
 		if f.number == 1 {
-			d.bodies = append(d.bodies, f.bytes)
+			count++
 		}
 	}
 	if f.isMalformed {
 		return nil, nil, errMalformed
 	}
-	defer clear(d.bodies)
-	return d.messages(d.bodies...)
-}
-
-func (d *decoder) messages(bodies ...[]byte) ([]Delivery, []numbers, error) {
-	deliveries := make([]Delivery, len(bodies))
-	d.numbers = append(d.numbers[:0], make([]numbers, len(bodies))...)
-	for i, body := range bodies {
-		if !d.message(body, &deliveries[i], &d.numbers[i]) {
-			return nil, nil, errMalformed
+	deliveries := d.begin(count)
+	for i, f := 0, (&fields{data: data}); f.next(); {
+		if f.number == 1 {
+			if !d.message(f.bytes(), &deliveries[i], &d.numbers[i]) {
+				return nil, nil, errMalformed
+			}
+			i++
 		}
 	}
 	return deliveries, d.numbers, nil
 }
 
+// single decodes a Message as a batch of one.
+func (d *decoder) single(body []byte) ([]Delivery, []numbers, error) {
+	deliveries := d.begin(1)
+	if !d.message(body, &deliveries[0], &d.numbers[0]) {
+		return nil, nil, errMalformed
+	}
+	return deliveries, d.numbers, nil
+}
+
+func (d *decoder) begin(count int) []Delivery {
+	d.numbers = append(d.numbers[:0], make([]numbers, count)...)
+	return make([]Delivery, count)
+}
+
 func (d *decoder) message(body []byte, into *Delivery, n *numbers) bool {
-	f := fields{rest: body}
+	f := fields{data: body}
 	for f.next() {
 		switch f.number {
 		case 1:
-			into.ID = d.id(f.bytes)
+			into.ID = d.id(f.bytes())
 		case 2:
-			into.Topic = reuse(&d.topic, f.bytes)
+			into.Topic = reuse(&d.topic, f.bytes())
 		case 3:
-			// An append of the application must not reach the next message.
-			into.Payload = f.bytes[:len(f.bytes):len(f.bytes)]
+			into.Payload = f.bytes()
 		case 4:
-			into.ContentType = reuse(&d.contentType, f.bytes)
+			into.ContentType = reuse(&d.contentType, f.bytes())
 		case 5:
 			into.timestampMs = int64(f.integer)
 		case 6:
-			n.source = reuse(&d.source, f.bytes)
+			n.source = reuse(&d.source, f.bytes())
 		case 7:
-			into.CorrelationID = string(f.bytes)
+			into.CorrelationID = string(f.bytes())
 		case 8:
 			n.topicSequence = int64(f.integer)
 		case 9:
-			if !addHeader(&into.Message, f.bytes) {
+			if !addHeader(&into.Message, f.bytes()) {
 				return false
 			}
 		case 10:
@@ -162,13 +180,13 @@ func reuse(last *string, text []byte) string {
 
 func addHeader(m *Message, entry []byte) bool {
 	var name, value string
-	f := fields{rest: entry}
+	f := fields{data: entry}
 	for f.next() {
 		switch f.number {
 		case 1:
-			name = string(f.bytes)
+			name = string(f.bytes())
 		case 2:
-			value = string(f.bytes)
+			value = string(f.bytes())
 		}
 	}
 	if m.Headers == nil {

@@ -165,7 +165,7 @@ func (f *feed) readStream(ctx context.Context, l *link, abort context.CancelCaus
 		if err = stream.RecvMsg(&event); err != nil {
 			break
 		}
-		first := fields{rest: event}
+		first := fields{data: event}
 		first.next()
 		switch first.number {
 		case liveField, retainedField, replayedField, batchField:
@@ -182,9 +182,9 @@ func (f *feed) onMessages(ctx context.Context, event *fields) error {
 	var all []numbers
 	var err error
 	if event.number == batchField {
-		messages, all, err = f.decoder.batch(event.bytes)
+		messages, all, err = f.decoder.batch(event.bytes())
 	} else {
-		messages, all, err = f.decoder.messages(event.bytes)
+		messages, all, err = f.decoder.single(event.bytes())
 	}
 	if err != nil || event.isMalformed {
 		return errMalformed
@@ -205,7 +205,7 @@ func (f *feed) onMessages(ctx context.Context, event *fields) error {
 	default:
 		f.position.pass(messages, all, isLive)
 	}
-	f.inbox.add(ctx, chunk{messages: messages, bytes: len(event.bytes)})
+	f.inbox.add(ctx, chunk{messages: messages, bytes: len(event.bytes())})
 	return nil
 }
 
