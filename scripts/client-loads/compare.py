@@ -81,7 +81,7 @@ def main() -> None:
     parser.add_argument("--settle", type=float, default=15, help="seconds of load for the daemon's compiler")
     options = parser.parse_args()
     daemon_command = (
-        "java -Xmx512m -jar target/nexusd.jar --bind 127.0.0.1 --advertise 127.0.0.1 --multicast false --admin-port 0"
+        "bin/nexusd --bind 127.0.0.1 --advertise 127.0.0.1 --multicast false --admin-port 0"
         f" --cluster bench-{os.getpid()} --log-level WARN --mesh-port {free_port()} --app-port {{port}}"
     )
     with server(daemon_command) as daemon, server("nats-server -l /dev/null -a 127.0.0.1 -p {port}") as nats:
