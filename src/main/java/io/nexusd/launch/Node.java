@@ -278,7 +278,7 @@ public final class Node implements ProcessSignals.Running {
                 new ConfigVerticle(bus, meters, config)));
         // On a shared event loop, a message is usually read, routed and written without a change of thread.
         // Links get loops of their own only where there are processors for them.
-        Set<Deployable> onMessageLoop = Runtime.getRuntime().availableProcessors() <= 2
+        Set<Deployable> onMessageLoop = Runtime.getRuntime().availableProcessors() == 1
                 ? Set.of(router, sidecar, dialer, links)
                 : Set.of(router, sidecar);
         SharedLoop messageLoop = new SharedLoop();
