@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.nexusd.client.ForeignSubscription;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.testkit.Baseline;
+import io.nexusd.testkit.CliRun;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
@@ -92,6 +93,25 @@ class SparseMembershipIT {
             DAEMONS.subList(1, NODES).forEach(daemon -> MeshState.awaitInterest(daemon, "known/everywhere", 1, LIMIT));
         }
         DAEMONS.forEach(daemon -> MeshState.awaitInterest(daemon, "known/everywhere", 0, LIMIT));
+    }
+
+    @Test
+    @Order(1)
+    void shouldExplainReceiversThatAreNoNeighbours() {
+        List<ForeignSubscription> subscriptions = DAEMONS.subList(1, NODES).stream()
+                .map(daemon -> daemon.client().subscribe("explained/+"))
+                .toList();
+        try {
+            MeshState.awaitInterest(DAEMONS.get(0), "explained/+", NODES - 1, LIMIT);
+            CliRun explained = CliRun.start("127.0.0.1", DAEMONS.get(0).appPort(), "", "EXPLAIN", "explained/a")
+                    .ends(0);
+            assertThat(explained.text())
+                    .contains("ring-1", "ring-2", "ring-3", "ring-4")
+                    .doesNotContain("no link");
+            assertThat(explained.err()).contains("4 receivers");
+        } finally {
+            subscriptions.forEach(ForeignSubscription::close);
+        }
     }
 
     @Test
