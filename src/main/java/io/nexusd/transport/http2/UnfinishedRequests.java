@@ -130,9 +130,12 @@ public final class UnfinishedRequests {
         memory.change(0, -bytes);
     }
 
-    /** Whether there is memory for messages that can wait. They get half of it, so that no call is refused because others wait. */
+    /**
+     * Whether there is memory for messages that can wait. They get a third of it, so that no call is refused because others wait: the client
+     * of a call that is no longer read still fills its window.
+     */
     public boolean hasRoom() {
-        return reserved <= memory.limit() / 2 - memory.held();
+        return reserved <= memory.limit() / 3 - memory.held();
     }
 
     /** The refusal of a call for which there is no memory. */
