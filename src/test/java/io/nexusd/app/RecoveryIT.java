@@ -42,11 +42,15 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Recovery as a plain gRPC client and a reader of Server-Sent Events see it, in a mesh with default settings and the heap of a pod. */
 @ExtendWith(ShowLogs.class)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @LongRun
 class RecoveryIT {
     private static LoopbackMesh mesh;
@@ -178,6 +182,7 @@ class RecoveryIT {
 
     /** The live messages fill the queue of the subscriber, which holds the link. The pages of the log need the same link. */
     @Test
+    @Order(Integer.MAX_VALUE) // It fills the log of its origin.
     void shouldCatchUpWithAPublisherAtFullSpeed() {
         int missed = 100_000;
         int all = 300_000;

@@ -105,9 +105,9 @@ class SparseMembershipIT {
             MeshState.awaitInterest(DAEMONS.get(0), "explained/+", NODES - 1, LIMIT);
             CliRun explained = CliRun.start("127.0.0.1", DAEMONS.get(0).appPort(), "", "EXPLAIN", "explained/a")
                     .ends(0);
-            assertThat(explained.text())
-                    .contains("ring-1", "ring-2", "ring-3", "ring-4")
-                    .doesNotContain("no link");
+            assertThat(explained.text().lines().skip(1))
+                    .hasSize(NODES - 1)
+                    .allMatch(line -> line.matches("peer .* subscribed there +explained/\\+"));
             assertThat(explained.err()).contains("4 receivers");
         } finally {
             subscriptions.forEach(ForeignSubscription::close);
