@@ -161,12 +161,7 @@ class RecoveryIT {
         ResumeSubscribeRequest.Builder resume = away("many");
         publishAtFullSpeed("many", 0, 150_000);
         mesh.stop(1);
-        Iterator<MessageEvent> events = ClientCalls.blockingServerStreamingCall(
-                client(2).calls(),
-                ForeignClient.RESUME,
-                CallOptions.DEFAULT.withDeadlineAfter(2, TimeUnit.MINUTES),
-                resume.build());
-        assertThat(events.next().getSubscriptionInfo().getGapDetected()).isFalse();
+        Iterator<MessageEvent> events = resumeWithoutAGap(resume);
         int received = 0;
         for (MessageEvent event = events.next(); !event.hasReplayComplete(); event = events.next()) {
             if (!event.hasHeartbeat()) {
@@ -188,12 +183,7 @@ class RecoveryIT {
         int all = 300_000;
         ResumeSubscribeRequest.Builder resume = away("busy");
         publishAtFullSpeed("busy", 0, missed);
-        Iterator<MessageEvent> events = ClientCalls.blockingServerStreamingCall(
-                client(2).calls(),
-                ForeignClient.RESUME,
-                CallOptions.DEFAULT.withDeadlineAfter(2, TimeUnit.MINUTES),
-                resume.build());
-        assertThat(events.next().getSubscriptionInfo().getGapDetected()).isFalse();
+        Iterator<MessageEvent> events = resumeWithoutAGap(resume);
         CompletableFuture<Void> publisher = CompletableFuture.runAsync(() -> publishAtFullSpeed("busy", missed, all));
         for (int received = 0; received < all; ) {
             MessageEvent event = events.next();
@@ -204,6 +194,17 @@ class RecoveryIT {
             }
         }
         publisher.join();
+    }
+
+    /** Resumes on the third node, and returns the events after the first. */
+    private static Iterator<MessageEvent> resumeWithoutAGap(ResumeSubscribeRequest.Builder resume) {
+        Iterator<MessageEvent> events = ClientCalls.blockingServerStreamingCall(
+                client(2).calls(),
+                ForeignClient.RESUME,
+                CallOptions.DEFAULT.withDeadlineAfter(2, TimeUnit.MINUTES),
+                resume.build());
+        assertThat(events.next().getSubscriptionInfo().getGapDetected()).isFalse();
+        return events;
     }
 
     private static void publishAtFullSpeed(String topic, int from, int to) {
