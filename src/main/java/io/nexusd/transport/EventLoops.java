@@ -5,6 +5,7 @@ import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
@@ -37,6 +38,12 @@ public final class EventLoops {
     /** An executor that runs actions on the event loop of a context, in order. */
     public static Executor on(Context context) {
         return action -> context.runOnContext(v -> action.run());
+    }
+
+    /** Returns a handler that calls another at once, in the present context. It must be called on the event loop of that context. */
+    public static <T> Handler<T> inPresentContext(Handler<T> handler) {
+        ContextInternal context = ContextInternal.current();
+        return event -> context.dispatch(event, handler);
     }
 
     /** Returns a context on the next event loop, also if the calling thread belongs to another Vert.x instance. */

@@ -8,18 +8,18 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Stream;
+import io.nexusd.transport.EventLoops;
 import io.nexusd.transport.NettyChannels;
+import io.vertx.core.Handler;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.internal.ContextInternal;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /**
  * Passes the data of requests from the buffers of Netty to their readers. Vert.x would copy each frame into a new array first. Frames that
  * a reader is not ready for, and the last one, take the way through Vert.x. Runs on the event loop of the connection.
  */
 public final class DirectReads extends Http2FrameListenerDecorator {
-    private record Reader(ContextInternal context, BooleanSupplier isReady, Consumer<ByteBuf> onData) {}
+    private record Reader(BooleanSupplier isReady, Handler<ByteBuf> onData) {}
 
     private final Http2Connection connection;
     private final Http2Connection.PropertyKey key;
@@ -36,7 +36,7 @@ public final class DirectReads extends Http2FrameListenerDecorator {
      * @param isReady whether the reader takes data now, and has taken all that Vert.x has received
      * @param onData gets bytes that are valid until it returns
      */
-    public static void apply(HttpServerRequest request, BooleanSupplier isReady, Consumer<ByteBuf> onData) {
+    public static void apply(HttpServerRequest request, BooleanSupplier isReady, Handler<ByteBuf> onData) {
         Channel channel = NettyChannels.of(request.connection());
         Http2ConnectionHandler frames =
                 channel == null ? null : channel.pipeline().get(Http2ConnectionHandler.class);
@@ -45,7 +45,7 @@ public final class DirectReads extends Http2FrameListenerDecorator {
             DirectReads reads =
                     frames.decoder().frameListener() instanceof DirectReads present ? present : new DirectReads(frames);
             frames.decoder().frameListener(reads);
-            stream.setProperty(reads.key, new Reader(ContextInternal.current(), isReady, onData));
+            stream.setProperty(reads.key, new Reader(isReady, EventLoops.inPresentContext(onData)));
         }
     }
 
@@ -58,7 +58,7 @@ public final class DirectReads extends Http2FrameListenerDecorator {
             return super.onDataRead(context, streamId, data, padding, isLast);
         }
         int consumed = data.readableBytes() + padding;
-        reader.context().dispatch(data, reader.onData()::accept);
+        reader.onData().handle(data);
         return consumed;
     }
 }
