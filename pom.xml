@@ -482,8 +482,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <!-- Many classes that run shortly: the better compiler would never earn back what it takes. -->
-          <argLine>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dnexusd.fork=${surefire.forkNumber}</argLine>
+          <!-- Many classes that run shortly: the better compiler would never earn back what it takes. ArchUnit needs 300 MB. -->
+          <argLine>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dnexusd.fork=${surefire.forkNumber}</argLine>
           <forkCount>2</forkCount>
           <trimStackTrace>false</trimStackTrace>
         </configuration>

@@ -28,6 +28,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +44,12 @@ class KeysTouchTest {
         production = new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())
                 .importPackages("io.nexusd");
+    }
+
+    /** The heap has no room for this model beside that of a later test. */
+    @AfterAll
+    static void release() {
+        production = null;
     }
 
     @Test
