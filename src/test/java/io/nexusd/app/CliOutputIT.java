@@ -1,6 +1,7 @@
 package io.nexusd.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.nexusd.client.ForeignClient;
 import io.nexusd.client.ForeignSubscription;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -56,16 +58,12 @@ class CliOutputIT {
             ForeignClient client = daemon.client();
             try (BufferedReader reader =
                     new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-                while (!reader.ready() && process.isAlive()) {
-                    client.publish("out/a", "x");
-                }
+                publishUntil(client, () -> reader.ready() || !process.isAlive());
                 assertThat(reader.readLine())
                         .as("the first line; see cli-output.err")
                         .isNotNull();
             }
-            while (process.isAlive()) {
-                client.publish("out/a", "x");
-            }
+            publishUntil(client, () -> !process.isAlive());
             assertThat(process.exitValue()).isEqualTo(141);
             assertThat(errors().file()).content().doesNotContain("nexusd", "Exception");
         } finally {
@@ -132,6 +130,13 @@ class CliOutputIT {
         } finally {
             process.destroyForcibly();
         }
+    }
+
+    private static void publishUntil(ForeignClient client, Callable<Boolean> condition) {
+        await().atMost(LIMIT).pollInterval(Duration.ofMillis(10)).until(() -> {
+            client.publish("out/a", "x");
+            return condition.call();
+        });
     }
 
     private static List<String> cli(String line) {
