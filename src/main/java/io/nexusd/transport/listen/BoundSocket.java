@@ -7,8 +7,8 @@ interface BoundSocket {
     /** The port that it listens on. */
     int port();
 
-    /** Distributes new connections over all loops, or assigns them to the first loop only. */
-    default void balance(boolean wanted) {}
+    /** Lets all loops serve new connections. */
+    default void useAllLoops() {}
 
     /** Closes the socket at once; its connections stay open. */
     void retire();

@@ -1,5 +1,6 @@
 package io.nexusd.transport.listen;
 
+import io.netty.bootstrap.ServerBootstrapConfig;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -33,6 +34,7 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
     private final GuardedTransport shared;
     private final ListenerRole role;
     private final String section;
+    private final FirstLoop firstLoop;
     private final AtomicInteger open = new AtomicInteger();
     private final AtomicInteger encrypted = new AtomicInteger();
     private final AtomicLong accepted = new AtomicLong();
@@ -42,7 +44,8 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
     /** The last connection that was checked for use. */
     private long lastChecked;
 
-    ConnectionAcceptor(GuardedTransport shared, ListenerRole role) {
+    ConnectionAcceptor(GuardedTransport shared, ListenerRole role, ServerBootstrapConfig socket) {
+        this.firstLoop = new FirstLoop(socket);
         this.shared = shared;
         this.role = role;
         this.section = role.name().toLowerCase(Locale.ROOT);
@@ -88,7 +91,12 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
         });
         shared.probeWhenIdle(channel);
         addHandlers(channel, number);
-        ctx.fireChannelRead(message);
+        if (firstLoop.takes(now)) {
+            firstLoop.serve(channel);
+        } else {
+            ctx.fireChannelRead(message);
+            firstLoop.onAssigned(channel);
+        }
     }
 
     private void addHandlers(Channel channel, long number) {

@@ -120,7 +120,7 @@ public final class GuardedTransport implements io.vertx.core.transport.Transport
 
     /** Applies the limits and the TLS of a listener to the connections of a socket that is about to be opened. */
     void guard(ServerBootstrap bootstrap, ListenerRole role) {
-        ConnectionAcceptor acceptor = new ConnectionAcceptor(this, role);
+        ConnectionAcceptor acceptor = new ConnectionAcceptor(this, role, bootstrap.config());
         acceptors.add(acceptor);
         bootstrap.handler(acceptor);
     }

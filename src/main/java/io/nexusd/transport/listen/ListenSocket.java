@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One listening socket and the event loops that serve its connections: the first loop alone, or all loops in turn. Owns a server on each
- * of these loops. In: whether to balance. Out: each accepted connection, on its loop. Runs on the first loop.
+ * One listening socket and the event loops that serve its connections: at first one loop, later all of them. Owns a server on each
+ * of these loops. Out: each accepted connection, on its loop. Runs on the first loop.
  */
 final class ListenSocket implements BoundSocket {
     private static final Logger LOG = LoggerFactory.getLogger(ListenSocket.class);
@@ -30,7 +30,7 @@ final class ListenSocket implements BoundSocket {
 
     /** Receives accepted connections, on the event loop that serves them. */
     interface ConnectionHandler {
-        void onConnection(HttpConnection connection, ServerLoop loop, ListenSocket socket);
+        void onConnection(HttpConnection connection, ListenSocket socket);
     }
 
     private final Service service;
@@ -39,11 +39,11 @@ final class ListenSocket implements BoundSocket {
 
     private final String host;
     private final int port;
-    /** The servers on the other loops, while connections are balanced. */
+    /** The servers on the other loops. They last as long as the socket: shutting one down drops the connections that it is opening. */
     private final List<HttpServer> others = new ArrayList<>();
 
     private HttpServer first;
-    private boolean balanced;
+    private boolean usesAllLoops;
     private boolean retired;
 
     private ListenSocket(Service service, String host, int port) {
@@ -73,20 +73,15 @@ final class ListenSocket implements BoundSocket {
     }
 
     @Override
-    public void balance(boolean wanted) {
-        if (retired || balanced == wanted) {
+    public void useAllLoops() {
+        if (retired || usesAllLoops) {
             return;
         }
-        balanced = wanted;
-        if (!wanted) {
-            others.forEach(ListenSocket::retire);
-            others.clear();
-            return;
-        }
+        usesAllLoops = true;
         for (ServerLoop loop : service.loops().subList(1, service.loops().size())) {
             serve(loop)
                     .onSuccess(server -> {
-                        if (balanced && !retired) {
+                        if (!retired) {
                             others.add(server);
                         } else {
                             retire(server);
@@ -122,7 +117,7 @@ final class ListenSocket implements BoundSocket {
             HttpServer server = HttpServers.create(service.vertx(), service.listener(), loop.requests());
             server.connectionHandler(connection -> {
                 ZonedAuthorities.accept(connection);
-                service.connections().onConnection(connection, loop, this);
+                service.connections().onConnection(connection, this);
             });
             server.listen(port, host).onComplete(result -> home.execute(() -> listening.handle(result)));
         });

@@ -36,9 +36,6 @@ import org.slf4j.LoggerFactory;
 public final class RebindableListener {
     private static final Logger LOG = LoggerFactory.getLogger(RebindableListener.class);
 
-    /** The number of connections from which new ones are distributed over all event loops. */
-    private static final int BALANCED_FROM = 2;
-
     private static final long RETRY_MS = 5_000;
     /** The maximum number of polls until the kernel has freed the port of a closed socket. */
     private static final int PORT_FREE_TRIES = 50;
@@ -54,9 +51,6 @@ public final class RebindableListener {
         }
     }
 
-    /** An accepted connection: the loop that serves it, and the socket that accepted it. */
-    private record Accepted(ServerLoop loop, BoundSocket socket) {}
-
     private final Vertx vertx;
     private final Bus bus;
     private final ListenerRole listener;
@@ -67,8 +61,8 @@ public final class RebindableListener {
     private final String remedy;
     private final List<ServerLoop> loops;
     private final Executor home;
-    /** The open connections, over the sockets of this and earlier addresses. */
-    private final Map<HttpConnection, Accepted> connections = new HashMap<>();
+    /** The open connections, each with the socket of this or an earlier address that accepted it. */
+    private final Map<HttpConnection, BoundSocket> connections = new HashMap<>();
 
     private BiFunction<String, Integer, Future<BoundSocket>> binder;
     private long noticeMs;
@@ -168,8 +162,8 @@ public final class RebindableListener {
 
     /** Whether the connection came over an address from before the last move. */
     public boolean isOverOldAddress(HttpConnection connection) {
-        Accepted accepted = connections.get(connection);
-        return accepted != null && accepted.socket() != socket;
+        BoundSocket acceptedBy = connections.get(connection);
+        return acceptedBy != null && acceptedBy != socket;
     }
 
     /** Closes the socket and all connections. */
@@ -286,25 +280,15 @@ public final class RebindableListener {
     }
 
     /** Called on the event loop of the connection. */
-    private void onConnection(HttpConnection connection, ServerLoop loop, ListenSocket acceptedBy) {
+    private void onConnection(HttpConnection connection, ListenSocket acceptedBy) {
         ConnectionWrites.apply(connection);
-        connection.closeHandler(closed -> home.execute(() -> {
-            connections.remove(connection);
-            balance();
-        }));
+        connection.closeHandler(closed -> home.execute(() -> connections.remove(connection)));
         home.execute(() -> {
-            connections.put(connection, new Accepted(loop, acceptedBy));
-            balance();
+            connections.put(connection, acceptedBy);
+            if (connections.size() >= FirstLoop.CONNECTIONS) {
+                acceptedBy.useAllLoops();
+            }
         });
-    }
-
-    /** One loop serves a few connections that exchange messages better than two loops do. */
-    private void balance() {
-        if (socket != null) {
-            ServerLoop first = loops.get(0);
-            socket.balance(connections.size() >= BALANCED_FROM
-                    || connections.values().stream().anyMatch(accepted -> accepted.loop() != first));
-        }
     }
 
     private void use(BindAddress address, BoundSocket fresh) {

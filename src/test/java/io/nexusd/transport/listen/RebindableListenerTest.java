@@ -3,6 +3,7 @@ package io.nexusd.transport.listen;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Configuration;
 import io.nexusd.bus.Configuration.NotApplied;
@@ -10,6 +11,7 @@ import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Lifecycle.ListenerBound;
 import io.nexusd.bus.Lifecycle.ListenerRole;
 import io.nexusd.model.Endpoint;
+import io.nexusd.telemetry.Meters;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.transport.EventLoops;
 import io.nexusd.transport.connect.ClientOptions;
@@ -22,6 +24,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.RequestOptions;
+import io.vertx.core.transport.Transport;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -39,6 +42,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -46,7 +50,13 @@ import org.junit.jupiter.api.Test;
 class RebindableListenerTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    private final Vertx vertx = Vertx.vertx();
+    private static final ConnectionLimits.Port PORT = new ConnectionLimits.Port(LIMIT.toNanos(), 1000, 1000);
+    private static final ConnectionLimits LIMITS = new ConnectionLimits(
+            LIMIT.toNanos(), LIMIT.toNanos(), LIMIT.toNanos(), LIMIT.toNanos(), 1000, 1000, 1 << 24, PORT, PORT, PORT);
+
+    private final Vertx vertx = Vertx.builder()
+            .withTransport(new GuardedTransport(Transport.NIO, LIMITS, new Meters(new SimpleMeterRegistry())))
+            .build();
     private final Bus bus = new Bus(vertx);
     private final Context context = vertx.getOrCreateContext();
     private final List<ListenerBound> bound = new CopyOnWriteArrayList<>();
@@ -172,6 +182,42 @@ class RebindableListenerTest {
 
     @Test
     void shouldKeepTwoConnectionsTogetherAndSpreadMoreOverAllLoops() throws Exception {
+        serveOnTwoLoops();
+        spreadsAt(open());
+        spreadsAt(moved(FreePort.tcp()));
+        spreadsAt(moved(0));
+        assertThat(notApplied).isEmpty();
+    }
+
+    @Test
+    void shouldKeepConnectionsThatAreOpeningWhileAllOthersClose() throws Exception {
+        serveOnTwoLoops();
+        int port = open();
+        List<Socket> used = new ArrayList<>();
+        List<Socket> opening = new ArrayList<>();
+        try {
+            String first = loopOf(connect(port, used));
+            await().atMost(LIMIT).until(() -> !loopOf(connect(port, used)).equals(first));
+            connect(port, opening);
+            connect(port, opening);
+            // Connections are accepted in order.
+            loopOf(connect(port, used));
+            for (Socket socket : used) {
+                socket.shutdownOutput();
+                socket.getInputStream().readAllBytes();
+            }
+            for (int i = 0; i < 20; i++) {
+                assertThat(loopOfNew(port)).matches(".*thread-\\d+");
+            }
+            assertThat(loopOf(opening.get(0))).isNotEqualTo(loopOf(opening.get(1)));
+        } finally {
+            for (Socket socket : Stream.concat(used.stream(), opening.stream()).toList()) {
+                socket.close();
+            }
+        }
+    }
+
+    private void serveOnTwoLoops() throws Exception {
         List<ServerLoop> loops = EventLoops.beginningWith(context, 2).stream()
                 .map(loop -> new ServerLoop(
                         loop,
@@ -180,10 +226,6 @@ class RebindableListenerTest {
         CompletableFuture<RebindableListener> made = new CompletableFuture<>();
         context.runOnContext(v -> made.complete(new RebindableListener(vertx, bus, ListenerRole.APP, loops)));
         listener = made.get(60, TimeUnit.SECONDS);
-        spreadsAt(open());
-        spreadsAt(moved(FreePort.tcp()));
-        spreadsAt(moved(0));
-        assertThat(notApplied).isEmpty();
     }
 
     private static void spreadsAt(int port) throws IOException {
