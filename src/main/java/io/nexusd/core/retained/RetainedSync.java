@@ -73,13 +73,13 @@ final class RetainedSync {
             return;
         }
         if (last == null) {
-            new Transfer(peer, nowNs).begin();
+            new Transfer(peer, ownHash, nowNs).begin();
             return;
         }
         boolean fetchedAlready = last.fetchedPeerHash == peer.hash() && last.fetchedOwnHash == ownHash;
         boolean atRest = last.peerHash == peer.hash() && last.ownHash == ownHash;
         if (!fetchedAlready && (atRest || nowNs - last.fetchedNs > MAX_DEFER_NS)) {
-            new Transfer(peer, nowNs).begin();
+            new Transfer(peer, ownHash, nowNs).begin();
         } else {
             comparisons.put(
                     peer.id(),
@@ -132,6 +132,9 @@ final class RetainedSync {
     /** One synchronization with a peer. */
     private final class Transfer {
         private final PeerRetained peer;
+        /** The hash of this node at the start. What it stores later was not compared. */
+        private final long ownHash;
+
         private final long startedNs;
         /** Topics of the current page whose messages are to be fetched. */
         private final Set<String> wanted = new LinkedHashSet<>();
@@ -139,8 +142,9 @@ final class RetainedSync {
         private int nextBucket;
         private int fetched;
 
-        Transfer(PeerRetained peer, long startedNs) {
+        Transfer(PeerRetained peer, long ownHash, long startedNs) {
             this.peer = peer;
+            this.ownHash = ownHash;
             this.startedNs = startedNs;
         }
 
@@ -221,9 +225,8 @@ final class RetainedSync {
 
         private void done() {
             busy = false;
-            long own = store.hash();
             if (peer.id().equals(current)) {
-                comparisons.put(peer.id(), new Comparison(peer.hash(), own, peer.hash(), own, startedNs));
+                comparisons.put(peer.id(), new Comparison(peer.hash(), ownHash, peer.hash(), ownHash, startedNs));
             }
             if (fetched > 0) {
                 LOG.info("retained messages fetched peer={} messages={}", peer.id(), fetched);

@@ -121,6 +121,37 @@ class RetainedSyncTest {
         });
     }
 
+    @Test
+    void shouldCompareAMessageThatWasStoredDuringATransfer(Vertx vertx, VertxTestContext context) {
+        theirs.offer(Envelopes.of("kept", "a", "x", 1, Envelope.NEVER), 0);
+        theirs.offer(Envelopes.of("clearing", "b", "", 2, Envelope.NEVER), 0);
+        vertx.runOnContext(start -> {
+            Bus bus = new Bus(vertx);
+            bus.answer(
+                    Retention.FETCH_DIGEST,
+                    fetch -> Future.succeededFuture(theirs.digest(fetch.bucketHashes(), fetch.fromBucket(), 100)));
+            bus.answer(Retention.FETCH_MESSAGES, fetch -> {
+                ours.offer(Envelopes.of("outdated", "b", "x", 1, Envelope.NEVER), 0);
+                return Future.succeededFuture(new Messages(theirs.some(fetch.topics(), 0)));
+            });
+            RetainedSync sync = new RetainedSync(
+                    bus, ours, new FetchLog(new Meters(registry)), envelope -> ours.offer(envelope, 0));
+            int[] heartbeats = {0};
+            vertx.setPeriodic(
+                    5,
+                    heartbeat -> context.verify(() -> {
+                        sync.onPeerDiffers(new PeerRetained(PEER, theirs.hash()), ours.hash(), System.nanoTime());
+                        if (ours.hash() == theirs.hash() || heartbeats[0]++ == 500) {
+                            vertx.cancelTimer(heartbeat);
+                            assertThat(ours.all(0))
+                                    .extracting(Envelope::messageId)
+                                    .containsExactly("kept");
+                            context.completeNow();
+                        }
+                    }));
+        });
+    }
+
     private double counted(String result) {
         return registry.get("nexusd.mesh.fetches")
                 .tag("what", "retained")
