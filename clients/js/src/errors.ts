@@ -58,6 +58,11 @@ export function isDraining(ended: Pick<StatusObject, 'code' | 'details'>): boole
   return ended.code === status.UNAVAILABLE && ended.details.includes('draining');
 }
 
+/** Whether gRPC has ended a call that no daemon has processed: it had no connection, or HTTP/2 refused its stream. @internal */
+export function isUnprocessed(ended: Pick<StatusObject, 'code' | 'details'>): boolean {
+  return ended.code === status.UNAVAILABLE && /^(No connection established|Stream refused by server)/.test(ended.details);
+}
+
 /** Whether the daemon cannot resume a subscription from the position that it was given. @internal */
 export function isPositionRefused(ended: Pick<StatusObject, 'code' | 'details'>): boolean {
   return ended.code === status.INVALID_ARGUMENT && ended.details.startsWith('position');

@@ -2,7 +2,7 @@ import type { StatusObject } from '@grpc/grpc-js';
 import * as checks from './checks.js';
 import type { Connector } from './connector.js';
 import { type Element, Encoder, joined } from './encoder.js';
-import { NexusdError, isDraining, isPassing, textOf } from './errors.js';
+import { NexusdError, isDraining, isPassing, isUnprocessed, textOf } from './errors.js';
 import type { Link } from './link.js';
 import { Outbox, type OutboxLimits, type PendingPublish, isLarge } from './outbox.js';
 import { type Payload, type PublishReceipt, type PublishStatistics, checkPayload, toReceipt } from './publish.js';
@@ -264,7 +264,7 @@ export class Publisher {
     const reason = NexusdError.ofStatus(ended);
     if (isRefused) {
       this.#giveUp(unanswered, reason);
-    } else if (isDraining(ended)) {
+    } else if (isDraining(ended) || isUnprocessed(ended)) {
       // The daemon has answered what it accepted.
       this.#outbox.putBack(unanswered);
     } else {

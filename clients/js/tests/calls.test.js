@@ -4,6 +4,7 @@
 const assert = require('node:assert/strict');
 const { execFile, execFileSync } = require('node:child_process');
 const { getEventListeners, once } = require('node:events');
+const http2 = require('node:http2');
 const { after, before, test } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { promisify } = require('node:util');
@@ -31,6 +32,21 @@ async function run(program) {
   const args = ['--input-type=module', '--eval', `import { NexusdClient } from 'nexusd-client'; ${program}`];
   return (await promisify(execFile)(process.execPath, args, { cwd: __dirname, timeout: 120_000 })).stdout.trim();
 }
+
+test('should send again what HTTP/2 has refused', async (t) => {
+  const closing = http2.createServer().on('stream', (stream) => {
+    stream.on('error', () => {}).once('data', () => stream.close(http2.constants.NGHTTP2_REFUSED_STREAM));
+  });
+  await once(closing.listen(0, '127.0.0.1'), 'listening');
+  const moving = new NexusdClient({ addresses: [`127.0.0.1:${closing.address().port}`, daemon.address] });
+  t.after(() => Promise.all([moving.close(), closing.close()]));
+  const subscription = await client.subscribe('refused');
+  await moving.publish('refused', 'once');
+  for await (const message of subscription) {
+    assert.equal(message.text(), 'once');
+    break;
+  }
+});
 
 test('should refuse a wrong message alone', async () => {
   const cycle = {};

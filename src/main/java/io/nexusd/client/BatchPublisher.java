@@ -223,7 +223,7 @@ final class BatchPublisher implements Link.CallHandler {
     private void settle(List<OutgoingBatch> sent, GrpcStatus status, String text) {
         if (status == GrpcStatus.UNAVAILABLE) {
             // A stopping daemon answers everything that it has accepted before it ends the call.
-            boolean refused = text.equals(StatusTexts.DRAINING);
+            boolean refused = text.equals(StatusTexts.DRAINING) || text.equals(Link.UNPROCESSED);
             if (refused || resends) {
                 outbox.putBack(sent);
             } else {

@@ -20,6 +20,9 @@ import java.util.function.Consumer;
 final class Link {
     static final long MIN_USEFUL_MS = 1000;
 
+    /** The text of a call that can be repeated, because HTTP/2 has stated that it had no effect. */
+    static final String UNPROCESSED = "the daemon has closed the connection without processing the call";
+
     private static final int MAX_MESSAGE_BYTES = 512 * 1024 * 1024;
     private static final Buffer PING = Buffer.buffer(new byte[Long.BYTES]);
 
@@ -62,6 +65,9 @@ final class Link {
     /** Why the daemon closes the connection; empty if it has not stated it. */
     private String refusal = "";
 
+    /** The last stream that the daemon processes, according to its GOAWAY. */
+    private long lastStreamId = Long.MAX_VALUE;
+
     Link(Owner owner, Connector connector, HttpClientConnection connection, Endpoint daemon) {
         this.owner = owner;
         this.connector = connector;
@@ -74,6 +80,7 @@ final class Link {
                 reason = refusal;
             }
             leaving = true;
+            lastStreamId = goAway.getLastStreamId();
             owner.onGoAway(this, refusal.isEmpty() ? "the daemon takes no more calls over this connection" : refusal);
         });
         connection.closeHandler(v -> close(reason));
@@ -187,7 +194,10 @@ final class Link {
             heard = true;
             handler.onMessages(messages);
         });
-        call.onEnd((status, text) -> ended(handler, status, text));
+        call.onEnd((status, text) -> ended(
+                handler,
+                status,
+                status == GrpcStatus.UNAVAILABLE && call.streamId() > lastStreamId ? UNPROCESSED : text));
         if (!call.isOver()) {
             handler.onOpen(call);
         }

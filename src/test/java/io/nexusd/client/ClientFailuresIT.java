@@ -12,6 +12,9 @@ import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TcpProxy;
 import io.nexusd.testkit.TestDaemon;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -186,6 +189,26 @@ class ClientFailuresIT {
             pair.awaitAllConfirmed();
             assertThat(pair.received.numbers()).doesNotHaveDuplicates();
             assertThat(pair.publisher.connection().daemon()).endsWith(":" + pair.second.appPort());
+        }
+    }
+
+    @Test
+    void shouldSendAgainWhatAGoAwayExcludes() throws Exception {
+        try (ServerSocket closing = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                TestDaemon next = TestDaemon.onLoopback("after-goaway").start().awaitReady();
+                NexusdClient client =
+                        NexusdClient.connect("127.0.0.1:" + closing.getLocalPort(), "127.0.0.1:" + next.appPort());
+                Socket accepted = closing.accept();
+                RawHttp2 server = new RawHttp2(accepted)) {
+            CompletableFuture<Receipt> receipt =
+                    client.publishAsync(Message.of("excluded", "x")).toCompletableFuture();
+            accepted.getInputStream().readNBytes(RawHttp2.PREFACE.length);
+            server.write(RawHttp2.frame(RawHttp2.SETTINGS, 0, 0, new byte[0]));
+            server.read(RawHttp2.DATA);
+            // Stream 0 is the last one that was processed, and there is no error.
+            server.write(RawHttp2.frame(RawHttp2.GOAWAY, 0, 0, new byte[8]));
+            assertThat(receipt).succeedsWithin(LIMIT);
+            assertThat(next.metric("nexusd_messages_published_total")).isEqualTo(1);
         }
     }
 

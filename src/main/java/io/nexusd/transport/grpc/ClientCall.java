@@ -132,6 +132,11 @@ public final class ClientCall {
         }
     }
 
+    /** The id of its HTTP/2 stream. */
+    public long streamId() {
+        return request.streamId();
+    }
+
     /** Whether the call has ended. */
     public boolean isOver() {
         return over;
