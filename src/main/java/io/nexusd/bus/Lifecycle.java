@@ -81,10 +81,10 @@ public final class Lifecycle {
     @Flow(from = LAUNCH, to = CORE_ROUTING)
     public static final Query<Flush, Flushed> HAND_OVER = Query.patient("lifecycle.hand-over");
 
-    /** Follows HAND_OVER: gossip announces that the node leaves, and dialer stops dialing. Sent at most once. */
+    /** Follows HAND_OVER: gossip announces that the node leaves, dialer stops dialing, and the application port closes. Sent at most once. */
     @Flow(
             from = LAUNCH,
-            to = {MESH_DIALER, MESH_GOSSIP})
+            to = {MESH_DIALER, MESH_GOSSIP, LAUNCH})
     public static final Address<Void> LEAVING = new Address<>("lifecycle.leaving");
 
     /** Waits until every accepted publish is routed or the time has passed. */

@@ -257,6 +257,8 @@ public final class Node implements ProcessSignals.Running {
             levelOverride = sameLevel ? levelOverride : Optional.empty();
             levelOverride.ifPresent(onLevel);
         });
+        // Clients that keep reconnecting get a refusal for their last call, and not a connection that closes under it.
+        bus.on(Lifecycle.LEAVING, () -> connections.stopAccepting(ListenerRole.APP));
         bus.answer(LogControl.LEVEL, this::onLogLevel);
         RouterVerticle router = new RouterVerticle(bus, settings, id, startedAtMs, meters);
         SidecarVerticle sidecar = new SidecarVerticle(bus, settings, security, id, meters);

@@ -44,11 +44,26 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
     /** The last connection that was checked for use. */
     private long lastChecked;
 
-    ConnectionAcceptor(GuardedTransport shared, ListenerRole role, ServerBootstrapConfig socket) {
-        this.firstLoop = new FirstLoop(socket);
+    /** Null until the socket is made. */
+    private volatile Channel socket;
+
+    ConnectionAcceptor(GuardedTransport shared, ListenerRole role, ServerBootstrapConfig config) {
+        this.firstLoop = new FirstLoop(config);
         this.shared = shared;
         this.role = role;
         this.section = role.name().toLowerCase(Locale.ROOT);
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        socket = ctx.channel();
+    }
+
+    /** Closes the socket, and none of its connections. May be called on any thread. */
+    void stopAccepting() {
+        if (socket != null) {
+            socket.close();
+        }
     }
 
     @Override

@@ -90,6 +90,11 @@ public final class GuardedTransport implements io.vertx.core.transport.Transport
         acceptors.forEach(acceptor -> acceptor.onTlsChanged(changed));
     }
 
+    /** Closes the sockets of a listener. Their connections remain as they are, unlike in a shutdown of Vert.x. */
+    public void stopAccepting(ListenerRole role) {
+        acceptors.stream().filter(acceptor -> acceptor.role() == role).forEach(ConnectionAcceptor::stopAccepting);
+    }
+
     private int connections(ListenerRole role, boolean encrypted) {
         return acceptors.stream()
                 .filter(acceptor -> acceptor.role() == role)

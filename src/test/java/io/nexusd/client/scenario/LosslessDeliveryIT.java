@@ -91,6 +91,20 @@ class LosslessDeliveryIT {
         assertThat(command.err()).contains("resumed").doesNotContain("gap");
     }
 
+    /** They connect to the draining node again and again. */
+    @Test
+    void shouldConfirmEverythingWhenTheOnlyNodeOfPublishersRestarts() {
+        numbers.listen(mesh.at(1));
+        numbers.publish(mesh.at(0));
+        for (int round = 0; round < 5; round++) {
+            numbers.awaitSubscribers();
+            mesh.stop(0);
+            mesh.restart();
+            numbers.awaitMore(100);
+        }
+        numbers.assertComplete();
+    }
+
     @Test
     void shouldLoseNothingWhenTheNodeOfASubscriberIsKilled() {
         numbers.listen(mesh.at(0, 2));
