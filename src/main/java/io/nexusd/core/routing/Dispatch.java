@@ -23,6 +23,9 @@ final class Dispatch {
     /** Message ids remembered from protocol-1 peers: minutes of their traffic, about 10 MB at most. */
     private static final int RECENT_IDS = 65_536;
 
+    /** The header of a request. */
+    private static final String REPLY_TO = "reply-to";
+
     /** Receives each message after it was routed. */
     interface Listener {
         /**
@@ -127,7 +130,13 @@ final class Dispatch {
         int jobs = jobGroups.isEmpty()
                 ? 0
                 : backlogs.add(jobGroups, envelope, subscriptions + interestedPeers > 0, index, batch);
-        batch.countReceivers(subscriptions + interestedPeers + jobs);
+        int known = subscriptions + interestedPeers + jobs;
+        if (known == 0 && envelope.headers().containsKey(REPLY_TO) && startupReplay.mayFindReceivers(nowNs)) {
+            // Its client would report that there is no responder, although one may still get the request.
+            batch.countUnknownReceiver(index);
+        } else {
+            batch.countReceivers(known);
+        }
         if (subscriptions > 0) {
             batch.deliver(
                     index, new Delivery(envelope, history.record(envelope), route.subscriptions(), assignments, false));

@@ -115,6 +115,12 @@ final class DispatchBatch {
         receivers.add(count);
     }
 
+    /** Counts one waiting receiver for a publish. */
+    void countUnknownReceiver(int index) {
+        receivers.add(1);
+        atBacklogs.add(new OverflowCount(index, 0, 0, 1));
+    }
+
     /** Requests the outcomes of all messages under this number. */
     void confirmAs(long receipt) {
         this.receipt = receipt;

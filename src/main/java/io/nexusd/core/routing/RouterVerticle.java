@@ -81,6 +81,7 @@ public final class RouterVerticle extends VerticleBase {
         topicMeters = new TopicMeters(meters.registry(), settings.metrics().topics());
         startupReplay = new StartupReplay(
                 startedAtMs,
+                () -> notes.peers().isSettled(false),
                 settings.mesh().outboundQueueLimit(),
                 settings.mesh().outboundQueueBytes());
     }

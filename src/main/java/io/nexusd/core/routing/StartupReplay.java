@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
  * The publishes of the first seconds, replayed to nodes that started before this one. This node accepts publishes before it knows the
@@ -56,6 +57,7 @@ final class StartupReplay {
     }
 
     private final long startedAtMs;
+    private final BooleanSupplier knowsMembers;
     private final Deque<Kept> kept = new ArrayDeque<>();
     /** Older nodes whose interest is not known yet. */
     private final Map<NodeId, NodeIdentity> awaited = new HashMap<>();
@@ -73,8 +75,10 @@ final class StartupReplay {
      * Creates an empty replay; {@link #start} starts its time limit.
      *
      * @param startedAtMs start of this node, wall clock
+     * @param knowsMembers whether this node has met the members that it found at its start
      */
-    StartupReplay(long startedAtMs, int maxMessages, long maxBytes) {
+    StartupReplay(long startedAtMs, BooleanSupplier knowsMembers, int maxMessages, long maxBytes) {
+        this.knowsMembers = knowsMembers;
         this.startedAtMs = startedAtMs;
         setLimits(maxMessages, maxBytes);
     }
@@ -99,6 +103,11 @@ final class StartupReplay {
         if (!ended && met.add(peer.id()) && older) {
             awaited.put(peer.id(), peer);
         }
+    }
+
+    /** Whether a publish may have receivers of which this node has yet to learn. */
+    boolean mayFindReceivers(long nowNs) {
+        return !knowsMembers.getAsBoolean() || (!hasEnded(nowNs) && !awaited.isEmpty());
     }
 
     /**

@@ -52,7 +52,7 @@ class DispatchTest {
                     throw new AssertionError("no message is a job");
                 }
             },
-            new StartupReplay(0, 10, 1_000_000),
+            new StartupReplay(0, () -> true, 10, 1_000_000),
             new RetainedPublishes() {
                 @Override
                 public Envelope onPublish(Envelope envelope) {

@@ -19,7 +19,7 @@ class StartupReplayTest {
     private static final NodeId OLDER = new NodeId("older");
     private static final NodeId OTHER = new NodeId("other");
 
-    private final StartupReplay replay = new StartupReplay(START_MS, 3, 1_000_000);
+    private final StartupReplay replay = new StartupReplay(START_MS, () -> true, 3, 1_000_000);
 
     @Test
     void shouldReplayMatchingPublishesOnceAndInOrder() {
