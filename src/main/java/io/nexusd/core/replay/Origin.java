@@ -35,6 +35,12 @@ final class Origin {
     /** Until then, another fetched retained message of it is no news. */
     long checkedUntilNs;
 
+    /** Until then it may route by the interest that this node had when it removed it. */
+    long outdatedUntilNs;
+
+    /** Whether this node has removed it as failed, and it has not become a member again. */
+    boolean isRemoved;
+
     boolean isOlder;
     /** Whether it fell silent on an open connection, so that it may have published on topics that it could not announce. */
     boolean isSilent;
@@ -50,6 +56,7 @@ final class Origin {
         changedNs = nowNs;
         expectedUntilNs = nowNs;
         checkedUntilNs = nowNs;
+        outdatedUntilNs = nowNs;
     }
 
     /** A number that its messages are taken not to exceed; the largest one while it runs. */

@@ -262,6 +262,8 @@ final class Origins {
         List<String> newTopics = isOfSender ? fact.topics() : added;
         if (isInterrupted) {
             interrupt(origin);
+        } else if (!newTopics.isEmpty() && (origin.isRemoved || origin.outdatedUntilNs - clock.nowNs() > 0)) {
+            interruptions.accept(new Interrupted(origin.id, newTopics, origin.received, origin.absentSince));
         } else if (!newTopics.isEmpty() && isPassedOver(origin)) {
             interruptions.accept(new Interrupted(origin.id, newTopics, origin.received, origin.absentSince, true));
         }
@@ -335,6 +337,14 @@ final class Origins {
         if (origin.sealedAt > 0) {
             peers.onDraining(peer.id());
         }
+        if (origin.isRemoved) {
+            // It does not know the subscriptions that began meanwhile, and they did not await it.
+            origin.isRemoved = false;
+            origin.outdatedUntilNs = clock.nowNs() + 2 * NotePeers.PATIENCE_NS;
+            if (peers.isOnDemand(peer.id())) {
+                interrupt(origin);
+            }
+        }
         if (peers.isOnDemand(peer.id())) {
             // No greeting will name the logs that it has inherited.
             for (Origin inherited : origins.values()) {
@@ -349,6 +359,7 @@ final class Origins {
     void onDown(NodeId id, RemovalReason reason) {
         boolean hasFailed = reason == RemovalReason.DEAD || reason == RemovalReason.REPLACED;
         Origin member = obtain(id.value());
+        member.isRemoved = hasFailed;
         bulletins.forget(id);
         if (peers.isSparse() && hasFailed && (member.isSilent || member.isRefused)) {
             bulletins.relay(member, List.of());

@@ -95,6 +95,25 @@ class RecoverySimulationTest {
         }
     }
 
+    /** The returning node routes by the interest from before its freeze, and its greeting cannot name the topic yet. */
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("io.nexusd.core.peers.SimulatedMesh#seeds")
+    void shouldDeliverANewTopicOfAReturningNodeToASubscriberThatBeganMeanwhile(long seed) {
+        begin(seed);
+        for (int round = 0; round < 15; round++) {
+            String topic = "new/" + round;
+            SimulatedDaemon frozen = ready().orElseThrow();
+            mesh.freeze(frozen, 8 * SECOND);
+            mesh.run(7 * SECOND, this::subscribe);
+            SimulatedSubscriber late = new SimulatedSubscriber(mesh, topic);
+            subscribers = List.of(late);
+            mesh.run(SECOND + mesh.random.nextLong(SECOND / 3), this::subscribe);
+            frozen.publish(topic, topic);
+            mesh.run(15 * SECOND, this::subscribe);
+            assertThat(late.received).as(() -> story(late)).hasSize(1);
+        }
+    }
+
     /** Each topic has two publishers and two subscribers, on random nodes. {@code -Dnexusd.nodes} sets the size of the mesh. */
     @Test
     void shouldLoseNothingAndOpenFewLinksWhileAQuarterOfALargeMeshIsReplacedAtATime() {
