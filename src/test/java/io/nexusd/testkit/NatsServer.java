@@ -22,11 +22,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** A NATS server with JetStream on a free port of the loopback interface. Its streams survive {@link #kill} and {@link #start}. */
 public final class NatsServer implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
     private static final Duration READ_LIMIT = Duration.ofSeconds(20);
+    private static final int CLUSTER_ATTEMPTS = 3;
 
     private final String program;
     private final Path directory;
@@ -55,6 +57,38 @@ public final class NatsServer implements AutoCloseable {
 
     /** Starts a single server or a cluster with the program that {@code -Dnexusd.nats} names, so that a second version is tested. */
     public static List<NatsServer> ofOtherVersion(Path directory, int size) {
+        // On a busy machine, JetStream sometimes forms a cluster that never places a stream on all servers.
+        for (int attempt = 1; ; attempt++) {
+            List<NatsServer> servers =
+                    launchOtherVersion(attempt == 1 ? directory : directory.resolve("attempt-" + attempt), size);
+            try {
+                if (size > 1) {
+                    servers.get(0).awaitPlacement(size);
+                }
+                return servers;
+            } catch (ConditionTimeoutException e) {
+                servers.forEach(NatsServer::close);
+                if (attempt == CLUSTER_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private void awaitPlacement(int replicas) {
+        StreamConfiguration probe = StreamConfiguration.builder()
+                .name("placement")
+                .replicas(replicas)
+                .build();
+        await().atMost(START_LIMIT).ignoreExceptions().until(() -> {
+            try (Connection connection = connect()) {
+                connection.jetStreamManagement().addStream(probe);
+                return connection.jetStreamManagement().deleteStream(probe.getName());
+            }
+        });
+    }
+
+    private static List<NatsServer> launchOtherVersion(Path directory, int size) {
         List<String> routes = Stream.generate(() -> "nats://127.0.0.1:" + FreePort.tcp())
                 .limit(size)
                 .toList();
