@@ -13,11 +13,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** All clients get each confirmed message once and in order while nodes are stopped, killed and frozen under 1,000 messages a second. */
+@Tag("load")
 @LongRun
 @ExtendWith(ShowLogs.class)
 class LosslessDeliveryIT {
