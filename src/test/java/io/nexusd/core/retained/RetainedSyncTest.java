@@ -42,10 +42,7 @@ class RetainedSyncTest {
             theirs.offer(Envelopes.of("id" + i, "t/" + i, "x".repeat(4096), 1, Envelope.NEVER), 0);
         }
         vertx.runOnContext(start -> {
-            Bus bus = new Bus(vertx);
-            bus.answer(
-                    Retention.FETCH_DIGEST,
-                    fetch -> Future.succeededFuture(theirs.digest(fetch.bucketHashes(), fetch.fromBucket(), 100)));
+            Bus bus = busWithTheirDigest(vertx);
             bus.answer(Retention.FETCH_MESSAGES, fetch -> {
                 asked.add(fetch.topics().size());
                 if (answersUntilBroken-- == 0) {
@@ -85,10 +82,7 @@ class RetainedSyncTest {
     void shouldFetchRejectedMessagesAgainAfterTheLimitIsRaised(Vertx vertx, VertxTestContext context) {
         theirs.offer(Envelopes.of("id", "t", "large", 1, Envelope.NEVER), 0);
         vertx.runOnContext(start -> {
-            Bus bus = new Bus(vertx);
-            bus.answer(
-                    Retention.FETCH_DIGEST,
-                    fetch -> Future.succeededFuture(theirs.digest(fetch.bucketHashes(), fetch.fromBucket(), 100)));
+            Bus bus = busWithTheirDigest(vertx);
             bus.answer(Retention.FETCH_MESSAGES, fetch -> {
                 asked.add(fetch.topics().size());
                 return Future.succeededFuture(new Messages(theirs.some(fetch.topics(), 0)));
@@ -126,10 +120,7 @@ class RetainedSyncTest {
         theirs.offer(Envelopes.of("kept", "a", "x", 1, Envelope.NEVER), 0);
         theirs.offer(Envelopes.of("clearing", "b", "", 2, Envelope.NEVER), 0);
         vertx.runOnContext(start -> {
-            Bus bus = new Bus(vertx);
-            bus.answer(
-                    Retention.FETCH_DIGEST,
-                    fetch -> Future.succeededFuture(theirs.digest(fetch.bucketHashes(), fetch.fromBucket(), 100)));
+            Bus bus = busWithTheirDigest(vertx);
             bus.answer(Retention.FETCH_MESSAGES, fetch -> {
                 ours.offer(Envelopes.of("outdated", "b", "x", 1, Envelope.NEVER), 0);
                 return Future.succeededFuture(new Messages(theirs.some(fetch.topics(), 0)));
@@ -150,6 +141,14 @@ class RetainedSyncTest {
                         }
                     }));
         });
+    }
+
+    private Bus busWithTheirDigest(Vertx vertx) {
+        Bus bus = new Bus(vertx);
+        bus.answer(
+                Retention.FETCH_DIGEST,
+                fetch -> Future.succeededFuture(theirs.digest(fetch.bucketHashes(), fetch.fromBucket(), 100)));
+        return bus;
     }
 
     private double counted(String result) {
