@@ -512,6 +512,17 @@
              others wait more than they work. -->
         <executions>
           <execution>
+            <!-- Chromium aborts requests when an address of the machine changes, and each network lab adds one. So it runs first. -->
+            <id>browser</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+            <configuration>
+              <forkCount>2</forkCount>
+              <groups>browser</groups>
+            </configuration>
+          </execution>
+          <execution>
             <id>load</id>
             <goals>
               <goal>integration-test</goal>
@@ -529,7 +540,7 @@
             </goals>
             <configuration>
               <forkCount>4</forkCount>
-              <excludedGroups>load</excludedGroups>
+              <excludedGroups>browser,load</excludedGroups>
             </configuration>
           </execution>
         </executions>

@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The web console in {@code src/main/console}: its own tests, and every screen in Chromium with a mesh of three daemons. */
 @ExtendWith(ShowLogs.class)
 @LongRun
+@Tag("browser")
 class ConsoleIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 

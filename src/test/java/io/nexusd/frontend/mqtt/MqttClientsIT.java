@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,6 +78,7 @@ class MqttClientsIT {
     }
 
     @Test
+    @Tag("browser")
     void shouldServeMqttJsInChromium() throws IOException {
         Needs.NODE.require();
         Needs.CHROMIUM.require();
