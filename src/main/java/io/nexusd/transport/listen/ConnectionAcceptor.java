@@ -9,6 +9,7 @@ import io.nexusd.model.Settings.TlsMode;
 import io.nexusd.telemetry.Meters.Closed;
 import io.nexusd.transport.http2.CancelledCalls;
 import io.nexusd.transport.http2.ConnectionGuard;
+import io.nexusd.transport.http2.SingleReads;
 import io.nexusd.transport.http2.UnauthenticatedLimits;
 import io.nexusd.transport.tls.PeerCertificates;
 import io.nexusd.transport.tls.TlsContexts;
@@ -105,6 +106,7 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
             }
         });
         shared.probeWhenIdle(channel);
+        SingleReads.apply(channel);
         addHandlers(channel, number);
         if (firstLoop.takes(now)) {
             firstLoop.serve(channel);

@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -96,6 +97,30 @@ class RebindableListenerTest {
         await().atMost(LIMIT).until(() -> bound.size() == 2);
         assertThat(bound.get(1)).isEqualTo(new ListenerBound(ListenerRole.APP, "127.0.0.1", second));
         assertThat(notApplied).isEmpty();
+    }
+
+    @Test
+    void shouldRunTasksBetweenTheReadsOfABusyConnection() throws Exception {
+        AtomicInteger sinceTask = new AtomicInteger();
+        AtomicInteger most = new AtomicInteger();
+        listener = new RebindableListener(
+                vertx,
+                bus,
+                ListenerRole.APP,
+                request -> request.handler(chunk -> {
+                            most.accumulateAndGet(sinceTask.addAndGet(chunk.length()), Math::max);
+                            Vertx.currentContext().runOnContext(v -> sinceTask.set(0));
+                        })
+                        .endHandler(v -> request.response().end()));
+        int bytes = 32 << 20;
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), open())) {
+            socket.setSoTimeout((int) LIMIT.toMillis());
+            String head = "POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + bytes + "\r\n\r\n";
+            socket.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
+            socket.getOutputStream().write(new byte[bytes]);
+            assertThat(socket.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
+        }
+        assertThat(most.get()).isBetween(1, 64 * 1024);
     }
 
     @Test
