@@ -92,12 +92,15 @@ groups:
           summary: "The mesh {{ $labels.job }} has lost a node"
           description: "The logs of the other nodes name it. It crashed, hangs, or is disconnected. NexusdGaps fires if subscribers cannot recover what they have missed."
       - alert: NexusdMeshSplit
-        expr: max by (job) (nexusd_mesh_peers{state="alive"}) - on (job) min by (job) (nexusd_mesh_peers{state="alive"}) > 0
+        # In parts of equal size all nodes have as many peers, but none knows more than half of the nodes.
+        expr: >-
+          max by (job) (nexusd_mesh_peers{state="alive"}) - on (job) min by (job) (nexusd_mesh_peers{state="alive"}) > 0
+          or count by (job) (nexusd_mesh_peers{state="alive"}) >= 2 * (1 + max by (job) (nexusd_mesh_peers{state="alive"}))
         for: 2m
         labels:
           severity: critical
         annotations:
-          summary: "The nodes of {{ $labels.job }} have different numbers of peers"
+          summary: "The nodes of {{ $labels.job }} do not all know each other"
           description: "nexusd-cli MESH STATUS lists the differences: connections may fail in one direction, or a name may not resolve."
       - alert: NexusdLinksFlap
         expr: rate(nexusd_mesh_reconnects_total[10m]) * 60 > 1

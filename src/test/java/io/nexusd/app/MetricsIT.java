@@ -206,6 +206,12 @@ class MetricsIT {
     }
 
     @Test
+    void shouldAlertOnEverySplitOfTheMesh() {
+        assertThat(PrometheusServer.check("", "test", "rules", "src/test/resources/alerts/mesh.yaml"))
+                .isEmpty();
+    }
+
+    @Test
     void shouldDocumentAllOwnMetrics() throws IOException {
         await().atMost(LIMIT).until(() -> publishing.body("/metrics").contains("nexusd_messages_forwarded_total"));
         assertThat(documented(DOCUMENTATION)).isEqualTo(types(publishing, "nexusd_"));

@@ -1,0 +1,55 @@
+# For `promtool test rules`.
+rule_files: [../../../../deploy/prometheus/nexusd-alerts.yaml]
+tests:
+  - name: a lone node
+    interval: 1m
+    input_series:
+      - {series: 'nexusd_mesh_peers{job="nexusd",instance="n0",state="alive"}', values: 0x8}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples: []
+  - name: a whole mesh
+    interval: 1m
+    input_series:
+      - {series: 'nexusd_mesh_peers{job="nexusd",instance="n0",state="alive"}', values: 2x8}
+      - {series: 'nexusd_mesh_peers{job="nexusd",instance="n1",state="alive"}', values: 2x8}
+      - {series: 'nexusd_mesh_peers{job="nexusd",instance="n2",state="alive"}', values: 2x8}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples: []
+  - name: one node apart
+    interval: 1m
+    input_series:
+      - {series: 'nexusd_mesh_peers{job="nexusd",instance="n0",state="alive"}', values: 1x8}
+      - {series: 'nexusd_mesh_peers{job="nexusd",instance="n1",state="alive"}', values: 1x8}
+      - {series: 'nexusd_mesh_peers{job="nexusd",instance="n2",state="alive"}', values: 0x8}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="NexusdMeshSplit"}', value: 1}
+  - name: equal halves
+    interval: 1m
+    input_series:
+      - {series: 'nexusd_mesh_peers{job="nexusd",instance="n0",state="alive"}', values: 1x8}
+      - {series: 'nexusd_mesh_peers{job="nexusd",instance="n1",state="alive"}', values: 1x8}
+      - {series: 'nexusd_mesh_peers{job="nexusd",instance="n2",state="alive"}', values: 1x8}
+      - {series: 'nexusd_mesh_peers{job="nexusd",instance="n3",state="alive"}', values: 1x8}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="NexusdMeshSplit"}', value: 1}
+  - name: every node alone
+    interval: 1m
+    input_series:
+      - {series: 'nexusd_mesh_peers{job="nexusd",instance="n0",state="alive"}', values: 0x8}
+      - {series: 'nexusd_mesh_peers{job="nexusd",instance="n1",state="alive"}', values: 0x8}
+      - {series: 'nexusd_mesh_peers{job="nexusd",instance="n2",state="alive"}', values: 0x8}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="NexusdMeshSplit"}', value: 1}
