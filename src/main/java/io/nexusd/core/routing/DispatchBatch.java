@@ -30,7 +30,7 @@ final class DispatchBatch {
 
     private List<Redelivery> unassigned = List.of();
     private final List<JobNote.JobId> jobs = new ArrayList<>(0);
-    private final List<OverflowCount> atBacklogs = new ArrayList<>(0);
+    private final List<OverflowCount> ofDispatch = new ArrayList<>(0);
     private final List<Routing.Refused> refused = new ArrayList<>(0);
     private long receipt;
     private long targets;
@@ -76,7 +76,7 @@ final class DispatchBatch {
     void addJob(int index, JobNote.JobId job, boolean hasDropped, boolean isUnattended) {
         jobs.add(job);
         if (hasDropped || isUnattended) {
-            atBacklogs.add(new OverflowCount(index, hasDropped ? 1 : 0, 0, isUnattended ? 1 : 0));
+            ofDispatch.add(new OverflowCount(index, hasDropped ? 1 : 0, 0, isUnattended ? 1 : 0));
         }
     }
 
@@ -100,12 +100,12 @@ final class DispatchBatch {
 
     /** The outcome of the publishes, with the counts of the subscribers and the links by message. */
     Routing.Published published(List<OverflowCount> here, List<OverflowCount> there) {
-        boolean isOnlyHere = there.isEmpty() && atBacklogs.isEmpty();
+        boolean isOnlyHere = there.isEmpty() && ofDispatch.isEmpty();
         return new Routing.Published(
                 receivers,
                 isOnlyHere
                         ? here
-                        : Stream.of(here, there, atBacklogs)
+                        : Stream.of(here, there, ofDispatch)
                                 .flatMap(List::stream)
                                 .toList(),
                 refused);
@@ -118,7 +118,7 @@ final class DispatchBatch {
     /** Counts one waiting receiver for a publish. */
     void countUnknownReceiver(int index) {
         receivers.add(1);
-        atBacklogs.add(new OverflowCount(index, 0, 0, 1));
+        ofDispatch.add(new OverflowCount(index, 0, 0, 1));
     }
 
     /** Requests the outcomes of all messages under this number. */
