@@ -1,6 +1,7 @@
 package io.nexusd.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
@@ -28,6 +29,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -96,6 +98,7 @@ class AppApiEdgesIT {
                     .build());
         }
         requests.onCompleted();
+        await().atMost(Duration.ofSeconds(50)).until(() -> daemon.metric("nexusd_subscriber_queue_depth_max", "") > 10);
         slow.resume();
         assertThat(responses.awaitEnd()).isNull();
         slow.awaitMessages(count);
