@@ -34,6 +34,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -200,10 +201,11 @@ class FakeNetworkTest {
     void shouldAllowOneListenerForEachPort() {
         listen(socket -> {});
         Vertx other = Vertx.builder().withTransport(there.transport()).build();
-        NetServer second = other.createNetServer().connectHandler(socket -> {});
-        assertThatThrownBy(() -> get(second.listen(PORT, "127.0.0.1"))).hasCauseInstanceOf(BindException.class);
-        assertThatThrownBy(() -> get(second.listen(PORT, here.ip()))).hasCauseInstanceOf(BindException.class);
-        assertThat(get(second.listen(0, "0.0.0.0")).actualPort()).isPositive();
+        // A server that has just failed to listen may refuse another attempt.
+        Supplier<NetServer> second = () -> other.createNetServer().connectHandler(socket -> {});
+        assertThatThrownBy(() -> get(second.get().listen(PORT, "127.0.0.1"))).hasCauseInstanceOf(BindException.class);
+        assertThatThrownBy(() -> get(second.get().listen(PORT, here.ip()))).hasCauseInstanceOf(BindException.class);
+        assertThat(get(second.get().listen(0, "0.0.0.0")).actualPort()).isPositive();
         get(other.close());
     }
 
