@@ -24,6 +24,8 @@ final class ClientLoop {
     /** Set by the first action on the event loop. */
     private volatile Thread thread;
 
+    private volatile boolean isClosed;
+
     ClientLoop() {
         vertx = Vertx.currentContext() == null ? create() : createOnAnotherThread();
         context = EventLoops.newContext(vertx);
@@ -67,9 +69,16 @@ final class ClientLoop {
         }
     }
 
-    /** Runs an action after a delay, on the event loop. To be called on the event loop. */
+    /**
+     * Runs an action after a delay, on the event loop, unless that is being closed: it outlives the workers of Vert.x. To be called on the
+     * event loop.
+     */
     void runAfter(long delayMs, Runnable action) {
-        vertx.setTimer(Math.max(1, delayMs), timer -> action.run());
+        vertx.setTimer(Math.max(1, delayMs), timer -> {
+            if (!isClosed) {
+                action.run();
+            }
+        });
     }
 
     /** As {@link #runAfter}, unless a result is complete by then. The timer ends with the result, so that it keeps nothing in memory. */
@@ -109,6 +118,7 @@ final class ClientLoop {
     }
 
     Future<Void> close() {
+        isClosed = true;
         return vertx.close();
     }
 
