@@ -147,6 +147,7 @@ public final class ConnectionGuard extends ChannelDuplexHandler {
         }
         int identifiedBy = frames.read(bytes);
         int cost = frames.takeCost();
+        SingleReads.onRead(context.channel(), cost);
         if (cost > 0 && (!covers(cost) || frames.pings() - pingsAnswered > MAX_UNANSWERED_PINGS)) {
             bytes.release();
             floodedByFrames();

@@ -8,12 +8,29 @@ import io.netty.channel.MaxMessagesRecvByteBufAllocator;
  * are then routed and written while they are in the processor's cache, and their receivers work while the next ones are read.
  */
 public final class SingleReads {
+    private static final int NETTYS_READS = 16;
+
+    /** The cost of control frames from which a read may be part of a flood. */
+    private static final int SUSPECT_COST = 32;
+
     private SingleReads() {}
 
     /** Applies to all further reads of a connection. */
     public static void apply(Channel channel) {
+        limit(channel, 1);
+    }
+
+    /**
+     * Reads on at Netty's pace while reads have many control frames. A slow daemon would otherwise take a flood below the permitted rate, and
+     * never notice it.
+     */
+    static void onRead(Channel channel, int controlCost) {
+        limit(channel, controlCost < SUSPECT_COST ? 1 : NETTYS_READS);
+    }
+
+    private static void limit(Channel channel, int readsInTurn) {
         if (channel.config().getRecvByteBufAllocator() instanceof MaxMessagesRecvByteBufAllocator reads) {
-            reads.maxMessagesPerRead(1);
+            reads.maxMessagesPerRead(readsInTurn);
         }
     }
 }
