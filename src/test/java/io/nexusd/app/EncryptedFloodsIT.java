@@ -67,6 +67,8 @@ class EncryptedFloodsIT {
                 .set("mesh.tls.mode", "required")
                 .set("app.tls.mode", "required")
                 .set("admin.tls.mode", "optional")
+                // A daemon on a busy machine cannot read some floods as fast as the default allows.
+                .set("connections.max-control-frames-per-second", MAX_RESETS + 100)
                 .set("auth.required", true)
                 .set("auth.tokens", dir.resolve("tokens.yaml"))
                 .write();

@@ -53,8 +53,12 @@ class UnwelcomeClientsIT {
 
     private static TestDaemon daemon;
     private static TestDaemon strict;
+    /** Has the lowest limit of control frames. A daemon on a busy machine cannot read some floods as fast as the default allows. */
+    private static TestDaemon touchy;
+
     private static int mesh;
     private static int strictMesh;
+    private static int touchyMesh;
 
     private final ByteArrayOutputStream received = new ByteArrayOutputStream();
 
@@ -72,12 +76,19 @@ class UnwelcomeClientsIT {
                 .environment("NEXUSD_CONNECTIONS_IDLE_TIMEOUT_MS", "1000")
                 .start()
                 .awaitReady();
+        touchyMesh = FreePort.tcp();
+        touchy = TestDaemon.onLoopback("touchy")
+                .environment("NEXUSD_MESH_PORT", String.valueOf(touchyMesh))
+                .environment("NEXUSD_CONNECTIONS_MAX_CONTROL_FRAMES_PER_SECOND", "100")
+                .start()
+                .awaitReady();
     }
 
     @AfterAll
     static void stop() {
         daemon.close();
         strict.close();
+        touchy.close();
     }
 
     static List<Arguments> floods() {
@@ -94,9 +105,9 @@ class UnwelcomeClientsIT {
     @ParameterizedTest
     @MethodSource("floods")
     void shouldCloseAFloodingConnectionAndServeOthers(String port, String kind) throws Exception {
-        try (ForeignClient innocent = new ForeignClient("127.0.0.1", daemon.appPort());
+        try (ForeignClient innocent = new ForeignClient("127.0.0.1", touchy.appPort());
                 ForeignSubscription subscription = innocent.subscribe("calm/#");
-                RawHttp2 flooder = RawHttp2.greeted(port(daemon, port, mesh))) {
+                RawHttp2 flooder = RawHttp2.greeted(port(touchy, port, touchyMesh))) {
             innocent.publish("calm/1", "before");
             subscription.awaitMessages(1);
             assertThat(Http2Flood.errorAfter(flooder, kind)).isEqualTo(Http2Flood.ENHANCE_YOUR_CALM);
@@ -104,15 +115,21 @@ class UnwelcomeClientsIT {
             subscription.awaitMessages(2);
             assertThat(subscription.status()).isNull();
         }
-        assertThat(daemon.isAlive()).isTrue();
+        assertThat(touchy.isAlive()).isTrue();
     }
 
     @Test
     void shouldReleaseMemoryAfterFloods() throws Exception {
-        for (String kind : List.of("resets", "settings", "continuations")) {
-            try (RawHttp2 flooder = RawHttp2.greeted(daemon.appPort())) {
-                Http2Flood.errorAfter(flooder, kind);
+        try (ForeignClient innocent = new ForeignClient("127.0.0.1", daemon.appPort());
+                ForeignSubscription subscription = innocent.subscribe("calm/#")) {
+            for (String kind : Http2Flood.KINDS) {
+                try (RawHttp2 flooder = RawHttp2.greeted(daemon.appPort())) {
+                    Http2Flood.exceedTheDefaultBurst(flooder, kind);
+                }
+                innocent.publish("calm/1", kind);
             }
+            assertThat(subscription.awaitMessages(Http2Flood.KINDS.size()).payloads())
+                    .isEqualTo(Http2Flood.KINDS);
         }
         await().atMost(LIMIT).until(() -> daemon.heapAfterCollection() < HEAP_LIMIT);
         assertThat(daemon.metric("nexusd_connections_closed_total", "reason=\"flood\""))

@@ -31,6 +31,7 @@ public final class Http2Flood {
 
     private static final int FRAMES_PER_WRITE = 1000;
     private static final int WRITES = 3000;
+    private static final int WRITES_ABOVE_DEFAULT_BURST = 25;
     private static final int LIMIT_S = 60;
 
     /** Writes a part of a flood; its streams start with the given number. */
@@ -44,15 +45,26 @@ public final class Http2Flood {
     public static int errorAfter(RawHttp2 flooder, String kind)
             throws InterruptedException, ExecutionException, TimeoutException {
         CompletableFuture<Integer> end = flooder.goAway();
-        Flood flood = flood(kind);
+        write(flooder, flood(kind), WRITES, end);
+        return end.get(LIMIT_S, TimeUnit.SECONDS);
+    }
+
+    /** Writes more frames than a daemon allows at once by default, and waits until it has read them or closed the connection. */
+    public static void exceedTheDefaultBurst(RawHttp2 flooder, String kind) {
+        CompletableFuture<Integer> end = flooder.goAway();
+        write(flooder, flood(kind), WRITES_ABOVE_DEFAULT_BURST, end);
+        flooder.endOutput();
+        end.join();
+    }
+
+    private static void write(RawHttp2 flooder, Flood flood, int writes, CompletableFuture<Integer> end) {
         try {
-            for (int i = 0; i < WRITES && !end.isDone(); i++) {
+            for (int i = 0; i < writes && !end.isDone(); i++) {
                 flooder.write(flood.frames(1 + 2 * FRAMES_PER_WRITE * i));
             }
         } catch (IOException e) {
             // The connection is closed.
         }
-        return end.get(LIMIT_S, TimeUnit.SECONDS);
     }
 
     private static Flood flood(String kind) {

@@ -271,6 +271,15 @@ public final class RawHttp2 implements AutoCloseable {
         }
     }
 
+    /** Tells the other side that nothing more follows, unless it has closed the connection. */
+    public void endOutput() {
+        try {
+            socket.shutdownOutput();
+        } catch (IOException e) {
+            // The connection is closed.
+        }
+    }
+
     @Override
     public void close() throws IOException {
         socket.close();
