@@ -2,10 +2,12 @@ package io.nexusd.k8s;
 
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.Probe;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
@@ -17,9 +19,6 @@ final class ProbeState {
         SUCCESS,
         FAILURE
     }
-
-    private static final HttpClient HTTP =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     private final Probe probe;
     private final String address;
@@ -65,15 +64,35 @@ final class ProbeState {
     }
 
     private CompletableFuture<Boolean> ask(Duration timeout) {
-        if (probe.getHttpGet() != null) {
-            URI uri = URI.create("http://" + address + ":"
-                    + portOf.applyAsInt(probe.getHttpGet().getPort())
-                    + probe.getHttpGet().getPath());
-            HttpRequest request = HttpRequest.newBuilder(uri).timeout(timeout).build();
-            return HTTP.sendAsync(request, HttpResponse.BodyHandlers.discarding())
-                    .thenApply(response -> response.statusCode() >= 200 && response.statusCode() < 400);
+        if (probe.getHttpGet() == null) {
+            throw new IllegalArgumentException("not httpGet: " + probe);
         }
-        throw new IllegalArgumentException("not httpGet: " + probe);
+        int port = portOf.applyAsInt(probe.getHttpGet().getPort());
+        return CompletableFuture.supplyAsync(() -> succeeds(port, (int) timeout.toMillis()), task -> {
+            Thread thread = new Thread(task, "probe of " + address);
+            thread.setDaemon(true);
+            thread.start();
+        });
+    }
+
+    /**
+     * A blocking socket returns an answer that has arrived, however late this process reads it. The timer of an HTTP client would fail a
+     * healthy pod when the machine starves the test.
+     */
+    private boolean succeeds(int port, int timeoutMs) {
+        String request = "GET " + probe.getHttpGet().getPath() + " HTTP/1.1\r\nHost: " + address + ":" + port
+                + "\r\nConnection: close\r\n\r\n";
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(address, port), timeoutMs);
+            socket.setSoTimeout(timeoutMs);
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            String status = new BufferedReader(
+                            new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII))
+                    .readLine();
+            return status != null && status.matches("HTTP/1\\.1 [23]\\d\\d.*");
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private static int seconds(Integer value, int otherwise) {
