@@ -1,0 +1,26 @@
+package io.nexusd.transport.http2;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
+import io.netty.channel.embedded.EmbeddedChannel;
+import org.junit.jupiter.api.Test;
+
+class SingleReadsTest {
+    private final EmbeddedChannel channel = new EmbeddedChannel();
+
+    @Test
+    void shouldReadMoreThanOnceOnlyWhileReadsHaveManyControlFrames() {
+        SingleReads.apply(channel);
+        assertThat(readsInTurn()).isOne();
+        SingleReads.onRead(channel, 1_000);
+        assertThat(readsInTurn()).isGreaterThan(1);
+        SingleReads.onRead(channel, 2);
+        assertThat(readsInTurn()).isOne();
+    }
+
+    private int readsInTurn() {
+        MaxMessagesRecvByteBufAllocator reads = channel.config().getRecvByteBufAllocator();
+        return reads.maxMessagesPerRead();
+    }
+}
