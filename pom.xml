@@ -533,6 +533,17 @@
             </configuration>
           </execution>
           <execution>
+            <!-- Each pod is a control group, and the kernel may give each group as much time as all other tests together. -->
+            <id>pods</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+            <configuration>
+              <forkCount>2</forkCount>
+              <groups>pods</groups>
+            </configuration>
+          </execution>
+          <execution>
             <id>others</id>
             <goals>
               <goal>integration-test</goal>
@@ -540,7 +551,7 @@
             </goals>
             <configuration>
               <forkCount>4</forkCount>
-              <excludedGroups>browser,load</excludedGroups>
+              <excludedGroups>browser,load,pods</excludedGroups>
             </configuration>
           </execution>
         </executions>

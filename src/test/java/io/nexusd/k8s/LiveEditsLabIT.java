@@ -42,7 +42,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Changes the ConfigMap while applications publish and subscribe on every pod. {@code -Dnexusd.invalid-edits=200} sets the number
  * of invalid edits.
  */
-@Tag("load")
+@Tag("pods")
 @ExtendWith(ShowLogs.class)
 @LongRun
 class LiveEditsLabIT {

@@ -8,10 +8,12 @@ import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Other deployments on Kubernetes: static peers and multicast. */
+@Tag("pods")
 @ExtendWith(ShowLogs.class)
 @LongRun
 class OverlaysLabIT {

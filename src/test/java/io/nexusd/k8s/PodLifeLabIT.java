@@ -12,10 +12,12 @@ import io.nexusd.testkit.TestDaemon;
 import io.nexusd.testkit.Traffic;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Events in the life of a pod: edits of its ConfigMap, a network failure, a hanging process. */
+@Tag("pods")
 @ExtendWith(ShowLogs.class)
 @LongRun
 class PodLifeLabIT {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * the machine can deliver, every message is accounted for and the limits hold. {@code scripts/nexusd-measure} prints the throughput.
  * {@code -Dnexusd.pod-load-seconds=60} sets the duration.
  */
-@Tag("load")
+@Tag("pods")
 @ExtendWith(ShowLogs.class)
 @LongRun
 class PodLimitsLabIT {

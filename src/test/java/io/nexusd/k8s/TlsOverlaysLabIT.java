@@ -18,11 +18,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The deployments with TLS: with renewed certificates, and during the change from a mesh without TLS and back. */
+@Tag("pods")
 @ExtendWith(ShowLogs.class)
 @LongRun
 class TlsOverlaysLabIT {
