@@ -67,9 +67,11 @@ class CliLabIT {
             await().atMost(SOON)
                     .ignoreException(IllegalStateException.class)
                     .until(
-                            () -> cli(lab.host(0), "-n", index, "--json", "INFO", "SERVER").stream()
-                                    .map(node -> node.getString("name"))
-                                    .toList(),
+                            () ->
+                                    cli(lab.host(0), "--timeout", "30000", "-n", index, "--json", "INFO", "SERVER")
+                                            .stream()
+                                            .map(node -> node.getString("name"))
+                                            .toList(),
                             List.of("n0")::equals);
             assertThat(denied(own).err()).contains("admin.remote");
             assertThat(CliRun.start(open.address(), open.appPort(), "", "--json", "INFO", "SERVER")

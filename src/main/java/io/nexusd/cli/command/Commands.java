@@ -207,7 +207,7 @@ public final class Commands {
         }
         context.client(security.load(System.getenv(), context.output()::note), () -> security.clients(System.getenv()));
         if (index != null) {
-            context.target(Discover.nth(index, context.client()));
+            context.target(Discover.nth(index, context));
         } else if (host != null || port != null) {
             context.target(endpoint(
                     host == null ? context.target().host() : host,

@@ -24,8 +24,7 @@ final class Connect extends Subcommand {
         if (address == null && index == null) {
             throw new CliException(CliException.USAGE, "CONNECT needs host:port, or -n with a number from DISCOVER");
         }
-        DaemonClient daemon =
-                context().connect(index != null ? Discover.nth(index, context().client()) : parse(address));
+        DaemonClient daemon = context().connect(index != null ? Discover.nth(index, context()) : parse(address));
         output().table(new Table("connected").row(daemon.daemon().toString()));
     }
 

@@ -151,9 +151,9 @@ final class Discover extends Subcommand {
     }
 
     /** Returns the application endpoint of the daemon with the given number in the output of DISCOVER. */
-    static Endpoint nth(int index, ClientOptions client) {
-        List<Found> found =
-                query(BeaconListener.listen("", 0, DEFAULT_WAIT_MS, beacon -> true), DEFAULT_WAIT_MS, client);
+    static Endpoint nth(int index, CommandContext context) {
+        List<Found> found = query(
+                BeaconListener.listen("", 0, DEFAULT_WAIT_MS, beacon -> true), context.timeoutMs(), context.client());
         if (index < 1 || index > found.size()) {
             throw new CliException(
                     CliException.USAGE,
