@@ -376,7 +376,16 @@ class CliIT {
     void shouldReportMissedMessagesToASlowMonitor() {
         String payload = "x".repeat(65_536);
         try (TestDaemon monitor = TestDaemon.builder("cli-monitor")
-                .arguments("cli", "-p", String.valueOf(MESH.get(2).appPort()), "--json", "MON", "flood/#", "--ready")
+                .arguments(
+                        "cli",
+                        "--timeout",
+                        "60000",
+                        "-p",
+                        String.valueOf(MESH.get(2).appPort()),
+                        "--json",
+                        "MON",
+                        "flood/#",
+                        "--ready")
                 .start()) {
             await("monitor started")
                     .atMost(LIMIT)

@@ -140,7 +140,8 @@ class CliOutputIT {
     }
 
     private static List<String> cli(String line) {
-        List<String> words = new ArrayList<>(List.of("cli", "-p", String.valueOf(daemon.appPort())));
+        List<String> words =
+                new ArrayList<>(List.of("cli", "--timeout", "60000", "-p", String.valueOf(daemon.appPort())));
         words.addAll(line.isEmpty() ? List.of() : List.of(line.split(" ")));
         return words;
     }

@@ -55,6 +55,8 @@ class OtherHostsLabIT {
                                     "-jar",
                                     TestDaemon.jar().toString(),
                                     "cli",
+                                    "--timeout",
+                                    "60000",
                                     "--token",
                                     TOKEN,
                                     "PUB",

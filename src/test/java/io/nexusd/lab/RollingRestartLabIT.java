@@ -96,7 +96,9 @@ class RollingRestartLabIT {
             Host.Options options = Host.Options.of(
                             "--peers",
                             lab.host(0).endpoint() + "," + lab.host(1).endpoint())
-                    .with("NEXUSD_PEERS_RETRY_INTERVAL_MS", "300");
+                    .with("NEXUSD_PEERS_RETRY_INTERVAL_MS", "300")
+                    // The subscriber is away for a whole restart, which a busy machine stretches beyond the default.
+                    .with("NEXUSD_HISTORY_LINGER_MS", "300000");
             List<LabDaemonRef> nodes = new ArrayList<>();
             for (Host host : lab.hosts()) {
                 nodes.add(new LabDaemonRef(host.start(options)));

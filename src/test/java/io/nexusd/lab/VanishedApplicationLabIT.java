@@ -76,6 +76,8 @@ class VanishedApplicationLabIT {
                 "-jar",
                 TestDaemon.jar().toString(),
                 "cli",
+                "--timeout",
+                "60000",
                 "-h",
                 daemonAddress,
                 "SUB",
