@@ -550,6 +550,8 @@
               <goal>verify</goal>
             </goals>
             <configuration>
+              <!-- The better compiler would take 40% of the processor time of these forks. -->
+              <argLine>-Xmx512m -XX:TieredStopAtLevel=1 -Dnexusd.fork=${surefire.forkNumber}</argLine>
               <forkCount>4</forkCount>
               <excludedGroups>browser,load,pods</excludedGroups>
             </configuration>
