@@ -16,6 +16,7 @@ import io.nexusd.testkit.LedgerCheck;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShowLogs;
+import io.nexusd.testkit.TcpProxy;
 import io.nexusd.testkit.TestDaemon;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,6 +44,7 @@ class RandomWalkLabIT {
     private final class Application {
         final TestDaemon daemon;
         final String filter;
+        final TcpProxy connections;
         final List<String> expected = new ArrayList<>();
         /** Messages of the previous streams. */
         final List<String> received = new ArrayList<>();
@@ -55,7 +57,8 @@ class RandomWalkLabIT {
         Application(TestDaemon daemon, String filter) {
             this.daemon = daemon;
             this.filter = filter;
-            client = new ForeignClient(daemon.address(), daemon.appPort());
+            connections = new TcpProxy(daemon.address(), daemon::appPort);
+            client = new ForeignClient("127.0.0.1", connections.port());
             subscribe();
         }
 
@@ -82,8 +85,10 @@ class RandomWalkLabIT {
             if (pause) {
                 client.pause(id);
             } else {
+                // Closing alone would cancel the call, after which the subscription lingers for only 5 s.
+                connections.cut();
                 client.close();
-                client = new ForeignClient(daemon.address(), daemon.appPort());
+                client = new ForeignClient("127.0.0.1", connections.port());
             }
             stream.awaitEnd();
             received.addAll(got(stream));
@@ -172,7 +177,10 @@ class RandomWalkLabIT {
     void shouldMatchTheModel() {
         long first = Long.getLong("nexusd.seed", System.nanoTime() / 1_000_000);
         try (Lab lab = Lab.withHosts(2)) {
-            Host.Options options = Host.Options.of("--peers", lab.host(0).endpoint());
+            // The model has no time: however slow a walk is, no peer is given up and no subscription expires.
+            Host.Options options = Host.Options.of("--peers", lab.host(0).endpoint())
+                    .with("NEXUSD_DISCOVERY_PEER_TIMEOUT_MS", "120000")
+                    .with("NEXUSD_HISTORY_LINGER_MS", "300000");
             daemons = lab.hosts().stream().map(host -> host.start(options)).toList();
             MeshState.awaitFull(SOON, daemons);
             for (int walk = 0; walk < WALKS; walk++) {
@@ -265,6 +273,7 @@ class RandomWalkLabIT {
         for (Application application : applications) {
             application.client.unsubscribe(application.id);
             application.client.close();
+            application.connections.close();
         }
     }
 

@@ -11,11 +11,12 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntSupplier;
 
-/** A relay to a port of the loopback interface, whose connections can be cut. */
+/** A relay to a port, by default of the loopback interface, whose connections can be cut. */
 public final class TcpProxy implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 * 1024;
 
     private final ServerSocket listener;
+    private final String host;
     private final IntSupplier target;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
 
@@ -25,6 +26,12 @@ public final class TcpProxy implements AutoCloseable {
 
     /** Creates a relay that asks for the port of each connection, as a load balancer does. */
     public TcpProxy(IntSupplier target) {
+        this(InetAddress.getLoopbackAddress().getHostAddress(), target);
+    }
+
+    /** Creates a relay to another host. */
+    public TcpProxy(String host, IntSupplier target) {
+        this.host = host;
         this.target = target;
         try {
             listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -75,7 +82,7 @@ public final class TcpProxy implements AutoCloseable {
     private void relay(Socket client) throws IOException {
         Socket server;
         try {
-            server = new Socket(InetAddress.getLoopbackAddress(), target.getAsInt());
+            server = new Socket(host, target.getAsInt());
         } catch (IOException e) {
             client.close();
             throw e;
