@@ -31,12 +31,12 @@
     <vertx.version>5.2.3</vertx.version>
     <!-- Only the protobuf messages of these two modules are used. -->
     <vertx-grpc-messages.version>5.0.7</vertx-grpc-messages.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <opentelemetry.version>1.46.0</opentelemetry.version>
-    <logback.version>1.6.6</logback.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <micrometer.version>1.18.0</micrometer.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <logback.version>1.6.8</logback.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <logstash-encoder.version>9.0</logstash-encoder.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.5.0</jline.version>
@@ -50,7 +50,7 @@
     <nimbus.version>10.10</nimbus.version>
     <jnats.version>2.26.2</jnats.version>
     <kafka.version>4.4.0</kafka.version>
-    <jose4j.version>0.9.6</jose4j.version>
+    <jose4j.version>0.9.7</jose4j.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <jmh.version>1.37</jmh.version>
     <jackson-annotations.version>2.22</jackson-annotations.version>

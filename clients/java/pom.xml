@@ -25,9 +25,9 @@
     <daemon>${project.basedir}/../../..</daemon>
     <!-- As in the daemon; ClientArtifactIT compares them. -->
     <vertx.version>5.2.3</vertx.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <!-- Libraries of the application, only compiled against. -->
     <jackson.version>2.18.2</jackson.version>
     <jackson3.version>3.0.1</jackson3.version>
