@@ -55,7 +55,12 @@ public final class Logging {
         context.reset();
         context.putProperty("node", name);
         context.putProperty("cluster", cluster);
-        OutputStreamAppender<ILoggingEvent> appender = new OutputStreamAppender<>();
+        OutputStreamAppender<ILoggingEvent> appender = new OutputStreamAppender<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                super.append(ProtocolErrors.withoutInput(event));
+            }
+        };
         appender.setContext(context);
         appender.setOutputStream(openStream());
         appender.setEncoder(encoder(context, settings.format()));

@@ -40,11 +40,6 @@ final class OtlpSpans implements Spans.Maker, AutoCloseable {
 
     private static final TextMapGetter<Map<String, String>> HEADERS = new TextMapGetter<>() {
         @Override
-        public Iterable<String> keys(Map<String, String> headers) {
-            return headers.keySet();
-        }
-
-        @Override
         public String get(Map<String, String> headers, String key) {
             return headers == null ? null : headers.get(key);
         }

@@ -208,6 +208,8 @@ class NarrowRightsIT {
                             .awaitEnd()
                             .getCode())
                     .isEqualTo(Code.NOT_FOUND);
+            String unknown = own.id().substring(0, own.id().length() - 8) + "00000000";
+            assertThat(answersAbout(own.id())).isEqualTo(answersAbout(unknown));
             assertThat(ops.acknowledge(report).getAccepted()).isEqualTo(1);
         }
     }
@@ -418,6 +420,24 @@ class NarrowRightsIT {
                 .until(() -> daemon.logLines().stream().anyMatch(line -> line.contains("the token is not known here")));
         assertThat(daemon.logLines())
                 .noneMatch(line -> line.contains("nxd_") || line.contains("the payload") || line.contains(privateKey));
+    }
+
+    /** What the guest is told by the calls that take the id of a subscription. */
+    private static String answersAbout(String id) {
+        ResumeSubscribeRequest resume =
+                ResumeSubscribeRequest.newBuilder().setSubscriptionId(id).build();
+        return List.of(
+                        guest.tryResume(resume).awaitEnd(),
+                        guest.tryResume(resume.toBuilder().addTopics("secret/a").build())
+                                .awaitEnd(),
+                        guest.pause(id),
+                        guest.unsubscribe(id),
+                        refusal(() -> guest.acknowledge(AckRequest.newBuilder()
+                                .setSubscriptionId(id)
+                                .setUpTo(1)
+                                .build())))
+                .toString()
+                .replace(id, "ID");
     }
 
     private static String tokens() {

@@ -7,13 +7,18 @@ package io.nexusd.cli.render;
  * @param text the value in a table
  */
 public record Cell(Object value, String text, AnsiStyle style) {
+    /** Escapes the text, which may come from a message or from another node. */
+    public Cell {
+        text = Text.safe(text);
+    }
+
     /** A value whose text is its default representation. */
     public static Cell of(Object value) {
         return value instanceof Cell cell ? cell : new Cell(value, Text.of(value), AnsiStyle.PLAIN);
     }
 
     public static Cell of(Object value, String text) {
-        return new Cell(value, Text.safe(text), AnsiStyle.PLAIN);
+        return new Cell(value, text, AnsiStyle.PLAIN);
     }
 
     public static Cell duration(long ms) {

@@ -45,6 +45,6 @@ public final class Fields {
     /** The name without the suffix of its unit if the text contains the unit. */
     private String label(String name) {
         boolean hasUnit = !cells.get(name).text().equals(Text.of(cells.get(name).value()));
-        return (hasUnit ? name.replaceFirst("_(ms|us|bytes)$", "") : name).replace('_', ' ');
+        return Text.safe((hasUnit ? name.replaceFirst("_(ms|us|bytes)$", "") : name).replace('_', ' '));
     }
 }

@@ -173,9 +173,6 @@ public final class Sessions {
     public void resume(Caller caller, ResumeOptions request, SubscriberSink stream) {
         SubscriptionRules.check(request, settings.get().app());
         SubscriptionRules.checkCluster(request, settings.get().cluster().id());
-        if (registry.isIssuedToAnother(caller, request.id())) {
-            throw unknown(request.id(), "");
-        }
         Session session = registry.get(caller, request.id());
         SubscribeOptions known = session == null ? request.options() : session.options();
         checkRights(caller, known);
@@ -193,6 +190,10 @@ public final class Sessions {
         if (session == null || wasElsewhere) {
             checkRights(caller, request.options());
             checkRights(caller, request.filters(), request.options().group());
+            // Without filters, the id is refused like any unknown one.
+            if (hasFilters && registry.isIssuedToAnother(caller, request.id())) {
+                throw unknown(request.id(), "");
+            }
             if (session != null) {
                 replace(session);
             }

@@ -116,6 +116,7 @@ public final class AdminVerticle extends VerticleBase {
             Settings.Admin admin = changed.after().admin();
             settings = changed.after();
             security = changed.security();
+            console.judgeStreams();
             if (admin.port() == 0) {
                 listener.turnOff();
             } else {

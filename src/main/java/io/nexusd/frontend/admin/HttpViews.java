@@ -29,10 +29,18 @@ import java.util.function.Supplier;
 
 /** The table of the paths that the admin port serves. Each view renders an answer of the {@link Inspector}, or the state of a probe. */
 final class HttpViews {
-    /** The answer to a GET request with these parameters, which are decoded only where a view has any. */
+    /**
+     * A GET request.
+     *
+     * @param mayAdminister whether the caller may see ids, with which subscriptions can be ended
+     * @param parameters decoded only where a view has any
+     */
+    private record Request(boolean mayAdminister, Supplier<MultiMap> parameters) {}
+
+    /** The answer to a request. */
     @FunctionalInterface
     private interface View {
-        Future<HttpAnswer> get(Inspector inspector, Supplier<MultiMap> parameters);
+        Future<HttpAnswer> get(Inspector inspector, Request request);
     }
 
     private record Route(Requirement requirement, View view) {}
@@ -61,23 +69,26 @@ final class HttpViews {
         this.readiness = readiness;
         this.access = access;
         this.audit = audit;
-        List.of("/livez", "/healthz", "/health").forEach(path -> add(path, NONE, (model, parameters) -> live()));
-        List.of("/readyz", "/ready").forEach(path -> add(path, NONE, (model, parameters) -> ready()));
-        add("/metrics", METRICS, (model, parameters) -> metrics());
+        List.of("/livez", "/healthz", "/health").forEach(path -> add(path, NONE, (model, request) -> live()));
+        List.of("/readyz", "/ready").forEach(path -> add(path, NONE, (model, request) -> ready()));
+        add("/metrics", METRICS, (model, request) -> metrics());
         add(
                 "/varz",
                 VIEW,
-                (model, parameters) ->
-                        render(model.node(), node -> views().node(node, model.ledger(), model.delivery())));
-        add("/peerz", VIEW, (model, parameters) -> render(model.peers(), views()::peers));
-        add("/subz", VIEW, (model, parameters) -> render(model.subscriptions(), views()::subscriptions));
-        add("/configz", VIEW, (model, parameters) -> render(model.configuration(), views()::configuration));
-        add("/meshz", INSPECT, (model, parameters) -> render(model.mesh(), views()::mesh));
+                (model, request) -> render(model.node(), node -> views().node(node, model.ledger(), model.delivery())));
+        add("/peerz", VIEW, (model, request) -> render(model.peers(), views()::peers));
+        add(
+                "/subz",
+                VIEW,
+                (model, request) ->
+                        render(model.subscriptions(), all -> views().subscriptions(all, request.mayAdminister())));
+        add("/configz", VIEW, (model, request) -> render(model.configuration(), views()::configuration));
+        add("/meshz", INSPECT, (model, request) -> render(model.mesh(), views()::mesh));
         add("/explainz", INSPECT, this::explain);
         add(
                 "/trafficz",
                 INSPECT,
-                (model, parameters) ->
+                (model, request) ->
                         render(model.traffic(), traffic -> views().traffic(traffic, MonotonicClock.nowMs())));
     }
 
@@ -109,7 +120,9 @@ final class HttpViews {
             audit.administered(caller, path);
         }
         return route.view()
-                .get(AdminService.seenBy(inspector, now, caller), parameters)
+                .get(
+                        AdminService.seenBy(inspector, now, caller),
+                        new Request(now.refusal(caller, INSPECT).isEmpty(), parameters))
                 .otherwise(HttpViews::problem);
     }
 
@@ -143,10 +156,10 @@ final class HttpViews {
         return answer.map(model -> HttpAnswer.json(200, renderer.apply(model)));
     }
 
-    private Future<HttpAnswer> explain(Inspector model, Supplier<MultiMap> parameters) {
+    private Future<HttpAnswer> explain(Inspector model, Request request) {
         String topic;
         try {
-            topic = parameters.get().get("topic");
+            topic = request.parameters().get().get("topic");
         } catch (IllegalArgumentException e) {
             return Future.succeededFuture(HttpAnswer.problem(400, "the query has an invalid percent-encoding"));
         }

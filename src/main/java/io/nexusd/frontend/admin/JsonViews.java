@@ -103,19 +103,21 @@ final class JsonViews {
         });
     }
 
-    JsonObject subscriptions(Subscriptions subscriptions) {
+    /** Without {@code showsIds}, each id is replaced by a text that tells the subscriptions apart and that no call accepts. */
+    JsonObject subscriptions(Subscriptions subscriptions, boolean showsIds) {
         Map<String, Integer> countByFilter = new TreeMap<>();
         subscriptions
                 .subscriptions()
                 .forEach(one -> one.filters().forEach(filter -> countByFilter.merge(filter, 1, Integer::sum)));
         JsonObject json = renderer.putCounts(new JsonObject(), "topics", countByFilter);
         json.put("total", subscriptions.subscriptions().size());
-        return renderer.putList(json, "subscriptions", subscriptions.subscriptions(), this::subscription);
+        return renderer.putList(
+                json, "subscriptions", subscriptions.subscriptions(), one -> subscription(one, showsIds));
     }
 
-    private JsonObject subscription(SubscriptionStatus subscription) {
+    private JsonObject subscription(SubscriptionStatus subscription, boolean showsId) {
         JsonObject json = new JsonObject()
-                .put("id", subscription.id())
+                .put("id", showsId ? subscription.id() : "hidden-" + subscription.handle())
                 .put("state", StateNames.of(subscription.state()))
                 .put("address", subscription.address())
                 .put("age_ms", Math.max(0, nowMs - subscription.createdMs()));

@@ -36,9 +36,11 @@ public final class InvalidRequests {
             return new Problem(
                     HEADERS_TOO_LARGE, GrpcStatus.RESOURCE_EXHAUSTED, "the headers of the request are too large");
         }
-        return new Problem(
-                BAD_REQUEST,
-                GrpcStatus.INVALID_ARGUMENT,
-                "this is no valid HTTP request: " + SafeText.excerpt(String.valueOf(cause.getMessage())));
+        String message = String.valueOf(cause.getMessage());
+        // The message quotes the value, which may be a token.
+        String reason = message.startsWith("a header value")
+                ? "a header value has a prohibited character, such as a line end; remove it"
+                : SafeText.excerpt(message);
+        return new Problem(BAD_REQUEST, GrpcStatus.INVALID_ARGUMENT, "this is no valid HTTP request: " + reason);
     }
 }

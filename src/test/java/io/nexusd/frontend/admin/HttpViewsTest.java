@@ -200,6 +200,41 @@ class HttpViewsTest {
     }
 
     @Test
+    void shouldShowNoIdOfASubscriptionOnAnyPathToACallerWhoMayNotAdminister() throws Exception {
+        answerPeers();
+        Subscriptions one = new Subscriptions(List.of(subscription(4711, "", SubscriptionState.STREAMING, "a")));
+        bus.answer(Inspection.SUBSCRIPTIONS, () -> Future.succeededFuture(one));
+        List<String> served = new ArrayList<>();
+        for (Object path : new JsonObject(get("/nothing", Map.of(), false).body()).getJsonArray("paths")) {
+            HttpAnswer answer = get(path.toString(), Map.of("topic", "a"), false);
+            assertThat(answer.body()).as(path.toString()).doesNotContain("s4711");
+            if (answer.status() != 403) {
+                served.add(path.toString());
+            }
+        }
+        assertThat(served)
+                .as("paths for other hosts; SECURITY.md says what each shows")
+                .containsExactlyInAnyOrder(
+                        "/livez",
+                        "/healthz",
+                        "/health",
+                        "/readyz",
+                        "/ready",
+                        "/metrics",
+                        "/varz",
+                        "/peerz",
+                        "/subz",
+                        "/configz");
+        JsonObject shown = json("/subz").getJsonArray("subscriptions").getJsonObject(0);
+        JsonObject hidden = new JsonObject(get("/subz", Map.of(), false).body())
+                .getJsonArray("subscriptions")
+                .getJsonObject(0);
+        assertThat(shown.getString("id")).isEqualTo("s4711");
+        assertThat(hidden.getString("id")).isEqualTo("hidden-4711");
+        assertThat(hidden.fieldNames()).isEqualTo(shown.fieldNames());
+    }
+
+    @Test
     void shouldShowTheMeshAsEachMemberSeesItWithTheReasonsOfFailures() throws Exception {
         PeerView linked = member(2, List.of());
         PeerView broken = member(3, List.of());

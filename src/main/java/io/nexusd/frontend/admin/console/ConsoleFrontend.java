@@ -11,7 +11,9 @@ import io.nexusd.frontend.admin.inspect.MessageWatch;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.TlsMode;
 import io.nexusd.security.Access;
+import io.nexusd.security.Action;
 import io.nexusd.security.Audit;
+import io.nexusd.security.Refusal;
 import io.nexusd.security.SecuritySettings;
 import io.nexusd.transport.grpc.RequestHead;
 import io.nexusd.transport.listen.Callers;
@@ -34,6 +36,12 @@ import org.slf4j.LoggerFactory;
 public final class ConsoleFrontend {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleFrontend.class);
     private static final String JSON = "application/json";
+    private static final Refusal REQUIRES_TLS = new Refusal(
+            Refusal.Kind.DENIED,
+            "this path requires TLS; use https (admin.tls.mode)",
+            Action.ADMIN.text(),
+            "",
+            "admin.tls.mode");
     private static final Map<String, String> SECURITY_HEADERS = Map.of(
             "content-security-policy",
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; font-src 'self';"
@@ -127,6 +135,11 @@ public final class ConsoleFrontend {
         streams.endAll(reason);
     }
 
+    /** Ends the event streams that the changed rules or settings of TLS do not allow. */
+    public void judgeStreams() {
+        streams.check();
+    }
+
     /** Answers a request for a path that it serves. */
     public void handle(HttpServerRequest request) {
         SECURITY_HEADERS.forEach(request.response().headers()::set);
@@ -177,8 +190,8 @@ public final class ConsoleFrontend {
             refuse(request, new ApiException(405, "this path supports " + String.join(", ", methods.keySet())));
         } else if (RequestOrigin.isFromOtherSite(request.headers(), request.getHeader("host"))) {
             refuse(request, new ApiException(403, "the request comes from a page of another site"));
-        } else if (security.get().tls().admin() == TlsMode.REQUIRED && !request.isSSL()) {
-            refuse(request, new ApiException(403, "this path requires TLS; use https (admin.tls.mode)"));
+        } else if (lacksTls(request)) {
+            refuse(request, ApiException.of(REQUIRES_TLS));
         } else {
             Callers.Result identified = Callers.of(request, security.get().access(), audit);
             if (identified.refusal() != null) {
@@ -187,6 +200,10 @@ public final class ConsoleFrontend {
                 call(request, route, identified);
             }
         }
+    }
+
+    private boolean lacksTls(HttpServerRequest request) {
+        return security.get().tls().admin() == TlsMode.REQUIRED && !request.isSSL();
     }
 
     private void call(HttpServerRequest request, Route route, Callers.Result identified) {
@@ -241,7 +258,10 @@ public final class ConsoleFrontend {
     private void open(HttpServerRequest request, Route route, ApiRequest head) {
         EventStream stream = new EventStream(request);
         route.events().orElseThrow().open(head, stream);
-        streams.add(stream, head.caller(), rules -> route.refusal(rules, head));
+        streams.add(
+                stream,
+                head.caller(),
+                rules -> lacksTls(request) ? Optional.of(REQUIRES_TLS) : route.refusal(rules, head));
     }
 
     private static void respond(HttpServerRequest request, JsonObject json) {

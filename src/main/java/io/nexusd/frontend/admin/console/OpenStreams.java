@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * All open event streams. Once a second it ends those whose caller has lost the right or whose credential has expired, and closes those that
+ * All open event streams. Once a second it ends those whose caller has lost the right, lacks TLS, or whose credential has expired, and closes those that
  * are not read.
  */
 final class OpenStreams {
@@ -47,7 +47,7 @@ final class OpenStreams {
         Map.copyOf(streams).keySet().forEach(stream -> stream.end(reason));
     }
 
-    private void check() {
+    void check() {
         Access now = access.get();
         Map.copyOf(streams).forEach((stream, open) -> {
             Optional<Refusal> refusal =
