@@ -234,10 +234,11 @@ auth:
   # Value: one of loopback, never, always.
   tokens-in-clear: loopback
   jwt:
-    # Public keys of JSON Web Tokens, as a JWKS file. Requires an issuer and an audience.
-    # Value: the path of a file; empty for none. Not set: none.
+    # Public keys of JSON Web Tokens, as a JWKS file or its URL. Requires an issuer and an audience. A URL must use https, except
+    # on the loopback interface.
+    # Value: the path of a file, or a URL; empty for none. Not set: discovered from the issuer.
     keys:
-    # Issuer that tokens must have (iss).
+    # Issuer that tokens must have (iss). Without auth.jwt.keys, its keys are found by OpenID Connect discovery.
     # Value: at most 1024 characters; empty for none. Not set: none.
     issuer:
     # Audience that tokens must have (aud).
@@ -252,6 +253,15 @@ auth:
     # Allowed difference of clocks for the times in tokens.
     # Value: an integer from 0 to 3600000.
     leeway-ms: 30000
+    # Certificate authorities of the identity provider, in PEM, in place of those of the JVM.
+    # Value: the path of a file; empty for none. Not set: none.
+    ca:
+    # Bearer token with which the keys are fetched, if the provider requires one, as Kubernetes does.
+    # Value: the path of a file; empty for none. Not set: none.
+    token-file:
+    # Interval at which the keys are fetched. A token with an unknown key causes a fetch too.
+    # Value: an integer from 1000 to 86400000.
+    refresh-ms: 60000
 
 acl:
   # Access rules, in YAML. If set, everything that no rule allows is denied; otherwise everything is allowed.

@@ -12,6 +12,17 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot be scraped"
           description: "The daemon has stopped or its admin port is unreachable; its applications may have no connection to the mesh."
+      # A pod that is gone is no target any more, so NexusdDown does not fire for it. A mesh that was removed is forgotten after a day.
+      - alert: NexusdAbsent
+        expr: >-
+          count by (job) (last_over_time(up{job="nexusd"}[1d]) or last_over_time(nexusd_mesh_peers[1d]))
+          unless on (job) (up or nexusd_mesh_peers)
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "All daemons of {{ $labels.job }} have vanished"
+          description: "The mesh has no pod any more, or Prometheus no longer discovers them. Check the StatefulSet and the ServiceMonitor."
       - alert: NexusdEventLoopStuck
         expr: max_over_time(nexusd_event_loops_stuck[2m]) > 0
         for: 1m
@@ -156,6 +167,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has {{ $value }} links without TLS"
           description: "The log names the peers that do not use TLS yet. Set mesh.tls.mode to required when there is none."
+      - alert: NexusdIdentityProviderDown
+        expr: nexusd_jwt_keys_last_fetch_successful == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot fetch the keys of the identity provider"
+          description: "The last keys stay in force, and tokens of new ones are refused. The log has the reason (jwt keys not fetched)."
       - alert: NexusdDenials
         expr: sum by (instance) (rate(nexusd_access_denied_total[5m])) > 1
         for: 5m

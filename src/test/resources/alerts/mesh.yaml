@@ -53,3 +53,15 @@ tests:
         eval_time: 8m
         exp_samples:
           - {labels: '{alertname="NexusdMeshSplit"}', value: 1}
+  - name: all pods vanish
+    interval: 1m
+    input_series:
+      - {series: 'up{job="nexusd",instance="n0"}', values: 1x3 stale}
+      - {series: 'up{job="nexusd",instance="n1"}', values: 1x7 stale}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 11m
+        exp_samples: [{labels: '{alertname="NexusdAbsent"}', value: 1}]

@@ -33,6 +33,15 @@ public final class Configuration {
     @Flow(from = LAUNCH, to = CONFIG)
     public static final Query<Void, ReloadResult> RELOAD = new Query<>("configuration.reload");
 
+    /**
+     * A token has an unknown key, so the keys of the identity provider are fetched, at a limited rate. The reply comes after CONFIG_CHANGED
+     * where they changed.
+     */
+    @Flow(
+            from = {FRONTEND_ADMIN, FRONTEND_GRPC},
+            to = CONFIG)
+    public static final Query<Void, Void> REFRESH_KEYS = new Query<>("configuration.refresh-keys");
+
     /** A requested reload has begun. RELOADED follows. */
     @Flow(from = CONFIG, to = SYSTEMD)
     public static final Address<Void> RELOADING = new Address<>("configuration.reloading");

@@ -14,11 +14,13 @@ import io.nexusd.config.keys.SecurityKeys;
 import io.nexusd.config.schema.Key;
 import io.nexusd.config.schema.SafeValue;
 import io.nexusd.config.security.CertificateExpiry;
+import io.nexusd.config.security.ProviderKeys;
 import io.nexusd.config.security.Revocations;
 import io.nexusd.config.source.ConfigStores;
 import io.nexusd.config.source.Problem;
 import io.nexusd.config.source.Snapshot;
 import io.nexusd.config.source.StoreContent;
+import io.nexusd.model.Settings;
 import io.nexusd.security.SecuritySettings;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
@@ -75,6 +77,7 @@ public final class ConfigVerticle extends VerticleBase {
     private final CertificateExpiry expiry;
     private boolean stopped;
     private ConfigStores stores;
+    private ProviderKeys providerKeys;
     private Counter succeeded;
     private Counter failed;
 
@@ -105,6 +108,9 @@ public final class ConfigVerticle extends VerticleBase {
         bus.answer(Configuration.SHARED, () -> Future.succeededFuture(new Shared(SharedConfig.values(current))));
         bus.answer(Configuration.RELOAD, this::reload);
         bus.on(Configuration.NOT_APPLIED, this::onNotApplied);
+        providerKeys = new ProviderKeys(vertx, meters.registry(), () -> publishChange(current.settings()));
+        providerKeys.follow(security);
+        bus.answer(Configuration.REFRESH_KEYS, providerKeys::refresh);
         ConfigReader reader = new ConfigReader(current.sources());
         stores = new ConfigStores(
                 vertx,
@@ -119,6 +125,11 @@ public final class ConfigVerticle extends VerticleBase {
         return Future.succeededFuture();
     }
 
+    private void publishChange(Settings before) {
+        bus.publish(
+                Lifecycle.CONFIG_CHANGED, new ConfigChanged(before, current.settings(), providerKeys.addTo(security)));
+    }
+
     private void publishHash() {
         bus.publish(Configuration.SHARED_HASH, new SharedHash(SharedConfig.hash(current)));
     }
@@ -131,6 +142,7 @@ public final class ConfigVerticle extends VerticleBase {
     @Override
     public Future<?> stop() {
         stopped = true;
+        providerKeys.stop();
         return stores.close();
     }
 
@@ -255,7 +267,8 @@ public final class ConfigVerticle extends VerticleBase {
         if (!remaining.equals(security)) {
             security = remaining;
             LOG.warn("config revocations applied, although the reload is rejected");
-            bus.publish(Lifecycle.CONFIG_CHANGED, new ConfigChanged(current.settings(), current.settings(), security));
+            providerKeys.follow(security);
+            publishChange(current.settings());
         }
     }
 
@@ -291,9 +304,8 @@ public final class ConfigVerticle extends VerticleBase {
             publishHash();
             checkSecurity();
             evaluated.warnings().forEach(warning -> LOG.warn("config warning {}", warning));
-            bus.publish(
-                    Lifecycle.CONFIG_CHANGED,
-                    new ConfigChanged(before.settings(), current.settings(), current.security()));
+            providerKeys.follow(security);
+            publishChange(before.settings());
         }
         return new ReloadResult(nowMs, true, changed.stream().map(Key::path).toList(), List.of());
     }

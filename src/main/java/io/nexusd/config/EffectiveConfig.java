@@ -95,8 +95,8 @@ public final class EffectiveConfig {
     /** Returns the paths of the files of certificates, keys, tokens and access rules. */
     public List<String> namedPaths() {
         return SecurityKeys.FILES.stream()
+                .filter(key -> SecurityKeys.namesFile(key, values.get(key)))
                 .map(values::get)
-                .filter(path -> !path.isEmpty())
                 .toList();
     }
 

@@ -3,6 +3,7 @@ package io.nexusd.config;
 import io.nexusd.config.keys.CrossRules;
 import io.nexusd.config.keys.DiscoveryKeys;
 import io.nexusd.config.keys.Keys;
+import io.nexusd.config.keys.SecurityKeys;
 import io.nexusd.config.schema.Key;
 import io.nexusd.config.schema.Values;
 import io.nexusd.config.schema.Values.Value;
@@ -67,9 +68,8 @@ public final class Evaluation {
     public static List<String> namedFiles(ConfigSources sources, Snapshot files, List<Key<String>> keys) {
         Values values = validValues(sources, files);
         return keys.stream()
-                .flatMap(key -> values.find(key).stream())
-                .map(Value::value)
-                .filter(path -> !path.isEmpty())
+                .flatMap(key ->
+                        values.find(key).map(Value::value).filter(value -> SecurityKeys.namesFile(key, value)).stream())
                 .distinct()
                 .toList();
     }

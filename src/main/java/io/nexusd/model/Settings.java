@@ -181,11 +181,22 @@ public record Settings(
     /**
      * Section {@code auth.jwt}.
      *
-     * @param keys path of a JWKS file, empty for none
+     * @param keys path or URL of a key set, empty for none
+     * @param ca path of the authorities of the provider, empty for those of the JVM
+     * @param tokenFile path of the token for the provider, empty for none
      * @param principal the claim with the name of the caller
      * @param roles the claim with its roles, empty for none
      */
-    public record Jwt(String keys, String issuer, String audience, String principal, String roles, int leewayMs) {}
+    public record Jwt(
+            String keys,
+            String issuer,
+            String audience,
+            String principal,
+            String roles,
+            int leewayMs,
+            String ca,
+            String tokenFile,
+            int refreshMs) {}
 
     /**
      * Section {@code acl}.

@@ -105,6 +105,30 @@ public final class Access {
                 : of(credentials, otherRules, adminAuth, isRemoteAdministrationAllowed);
     }
 
+    /** Returns the same settings with another verifier of JSON Web Tokens. */
+    public Access with(JwtVerifier jwt) {
+        Credentials old = credentials();
+        return with(
+                new Credentials(
+                        old.isRequired(),
+                        old.tokens(),
+                        Optional.of(jwt),
+                        old.tokensInClear(),
+                        old.deniedCertificates()),
+                rules);
+    }
+
+    /** Whether keys of JSON Web Tokens come from a provider. */
+    public boolean hasKeyProvider() {
+        Optional<JwtVerifier> jwt = credentials().jwt();
+        return jwt.isPresent() && jwt.get().provider().isPresent();
+    }
+
+    /** Whether a header {@code authorization} has a token whose key the provider may have published since the last fetch. */
+    public boolean lacksKeyOf(String authorization) {
+        return authentication.lacksKeyOf(authorization);
+    }
+
     /** Returns the same settings with the stricter of each of two values for administration; this instance if it has them. */
     public Access limitedTo(AdminAuth otherAuth, boolean isRemoteAllowed) {
         AdminAuth auth = otherAuth == AdminAuth.VIEWS ? adminAuth : otherAuth;

@@ -102,7 +102,20 @@ record Authentication(Credentials accepted, boolean hasRules) {
                     verified.credential(),
                     verified.expiresAtMs()));
         }
-        return refused(((JwtVerifier.Refused) result).reason());
+        String reason = ((JwtVerifier.Refused) result).reason();
+        return accepted.jwt().get().isPending() && accepted.jwt().get().lacksKeyOf(token)
+                ? Authenticated.refused(new Refusal(Refusal.Kind.DISCONNECTED, reason, "", "", Decision.NO_RULE))
+                : refused(reason);
+    }
+
+    /** Whether a header {@code authorization} has a token whose key a provider may have published since the last fetch. */
+    boolean lacksKeyOf(String authorization) {
+        return authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())
+                && accepted.jwt()
+                        .filter(verifier -> verifier.provider().isPresent()
+                                && verifier.lacksKeyOf(
+                                        authorization.substring(BEARER.length()).strip()))
+                        .isPresent();
     }
 
     /** Returns the reason why the credential of an earlier call is no longer accepted; empty if it is. */

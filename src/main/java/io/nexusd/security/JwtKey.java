@@ -49,24 +49,34 @@ record JwtKey(JWK jwk, PublicKey key, String credential, String number) {
     /** The beginning of an Ed25519 key in X.509 encoding (RFC 8410). */
     private static final String ED25519_HEADER = "302a300506032b6570032100";
 
-    /** Makes a key from a JSON Web Key. The message of an exception says why it cannot be used. */
-    static JwtKey of(Map<?, ?> json, JwtRules rules) throws GeneralSecurityException {
+    /** Returns the public part of a JSON Web Key. The message of an exception says why it cannot be used. */
+    static JWK parse(Map<?, ?> json) throws GeneralSecurityException {
         JWK jwk;
-        PublicKey key;
         try {
             jwk = JWK.parse(publicMembers(json));
             int bits = jwk instanceof RSAKey rsa
                     ? rsa.getModulus().decodeToBigInteger().bitLength()
                     : MIN_RSA_BITS;
             require(bits >= MIN_RSA_BITS, "it has " + bits + " bits; RSA keys need " + MIN_RSA_BITS + " or more");
-            key = jwk instanceof OctetKeyPair pair ? ed25519(pair.getDecodedX()) : ((AsymmetricJWK) jwk).toPublicKey();
+            publicKey(jwk);
         } catch (ParseException | JOSEException | RuntimeException e) {
             throw new InvalidKeyException(
                     "EC".equals(json.get("kty")) ? "its 'x' and 'y' are not a point of the curve" : e.getMessage(), e);
         }
         require(
-                ALGORITHMS.stream().anyMatch(name -> matches(jwk, new JWSHeader(JWSAlgorithm.parse(name)))),
+                ALGORITHMS.stream().anyMatch(name -> isFor(jwk, JWSAlgorithm.parse(name))),
                 "its 'alg' is not a signature algorithm for it");
+        return jwk;
+    }
+
+    /** Returns the key for a result of {@link #parse}. */
+    static JwtKey of(JWK jwk, JwtRules rules) {
+        PublicKey key;
+        try {
+            key = publicKey(jwk);
+        } catch (GeneralSecurityException | JOSEException e) {
+            throw new IllegalArgumentException("the key was not checked", e);
+        }
         String fingerprint = Sha256.hex(String.join(
                         "\n",
                         Base64URL.encode(key.getEncoded()).toString(),
@@ -76,8 +86,12 @@ record JwtKey(JWK jwk, PublicKey key, String credential, String number) {
                         rules.rolesClaim()))
                 .substring(0, FINGERPRINT_DIGITS);
         String prefix = PrincipalNames.isVisible(jwk.getKeyID()) ? jwk.getKeyID() + "/" : "";
-        return new JwtKey(
-                jwk, key, "jwt:" + prefix + fingerprint, (String) json.get(jwk instanceof RSAKey ? "n" : "x"));
+        String number = String.valueOf(jwk.getRequiredParams().get(jwk instanceof RSAKey ? "n" : "x"));
+        return new JwtKey(jwk, key, "jwt:" + prefix + fingerprint, number);
+    }
+
+    private static PublicKey publicKey(JWK jwk) throws GeneralSecurityException, JOSEException {
+        return jwk instanceof OctetKeyPair pair ? ed25519(pair.getDecodedX()) : ((AsymmetricJWK) jwk).toPublicKey();
     }
 
     /** Returns the members that verification needs. Nimbus would accept secrets and weak curves, and refuse a key for an unused member. */
@@ -86,6 +100,9 @@ record JwtKey(JWK jwk, PublicKey key, String credential, String number) {
         String curve = String.valueOf(json.get("crv"));
         Object id = Objects.requireNonNullElse(json.get("kid"), "");
         require(json.get("use") == null || "sig".equals(json.get("use")), "its 'use' is not 'sig'");
+        require(
+                json.get("key_ops") == null || (json.get("key_ops") instanceof List<?> uses && uses.contains("verify")),
+                "its 'key_ops' do not include 'verify'");
         require(id instanceof String, "its 'kid' is not a text");
         require(!type.equals("oct"), "'oct' is a shared secret, with which each node could make tokens");
         require(NUMBERS_BY_TYPE.containsKey(type), "its 'kty' is not RSA, EC or OKP");
@@ -102,15 +119,21 @@ record JwtKey(JWK jwk, PublicKey key, String credential, String number) {
         return members;
     }
 
-    /** Whether a token with a header may be signed with this key. */
+    /** Whether a token with a header may be signed with this key. The ids count only if both have one. */
     boolean matches(JWSHeader header) {
-        return matches(jwk, header);
+        return (header.getKeyID() == null || jwk.getKeyID().isEmpty() || isNamedIn(header))
+                && isFor(jwk, header.getAlgorithm());
     }
 
-    private static boolean matches(JWK jwk, JWSHeader header) {
-        return JWKMatcher.forJWSHeader(header).matches(jwk)
+    /** Whether a header has the id of this key. */
+    boolean isNamedIn(JWSHeader header) {
+        return jwk.getKeyID().equals(header.getKeyID());
+    }
+
+    private static boolean isFor(JWK jwk, JWSAlgorithm algorithm) {
+        return JWKMatcher.forJWSHeader(new JWSHeader(algorithm)).matches(jwk)
                 && (!(jwk instanceof ECKey ec)
-                        || Curve.forJWSAlgorithm(header.getAlgorithm()).contains(ec.getCurve()));
+                        || Curve.forJWSAlgorithm(algorithm).contains(ec.getCurve()));
     }
 
     /** Whether a signature is valid. A malformed one is not. */

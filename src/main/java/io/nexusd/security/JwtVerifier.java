@@ -1,20 +1,26 @@
 package io.nexusd.security;
 
 import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.util.Base64URL;
 import io.nexusd.model.Settings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.text.ParseException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
- * The verifier of JSON Web Tokens that were signed with one of the keys in the file {@code auth.jwt.keys}. Keys that a token itself
- * contains or refers to are ignored, and nothing is fetched. Instances are immutable.
+ * The verifier of JSON Web Tokens that were signed with one of the keys of a file or of a provider. Keys that a token itself
+ * contains or refers to are ignored. Instances are immutable and fetch nothing: new keys result in another instance.
  */
 public final class JwtVerifier {
     private static final int MAX_TOKEN_CHARS = Settings.Connections.MAX_METADATA_BYTES;
@@ -23,9 +29,15 @@ public final class JwtVerifier {
     private static final int MAX_KEYS_TRIED = 16;
 
     private static final String UNKNOWN_KEY = "the token is not signed by a key known here";
+    private static final String NO_KEYS = "this node has no key of the identity provider yet; try again later";
+
+    /** What may be a number of a key in a key set with a syntax error. */
+    private static final Pattern NUMBER = Pattern.compile("[\\w-]{40,}");
 
     private final JwtRules rules;
     private final List<JwtKey> keys;
+    private final Optional<KeyProvider> provider;
+    private final boolean isPending;
 
     /**
      * The result of reading a key set: a verifier, or at least one problem.
@@ -69,14 +81,48 @@ public final class JwtVerifier {
      */
     public record Refused(String reason) implements Result {}
 
-    JwtVerifier(JwtRules rules, List<JwtKey> keys) {
+    private JwtVerifier(JwtRules rules, List<JwtKey> keys, Optional<KeyProvider> provider, boolean isPending) {
         this.rules = rules;
         this.keys = List.copyOf(keys);
+        this.provider = provider;
+        this.isPending = isPending;
+    }
+
+    /** Returns a verifier that waits for the keys of a provider. */
+    public static JwtVerifier of(KeyProvider provider, JwtRules rules) {
+        return new JwtVerifier(rules, List.of(), Optional.of(provider), true);
+    }
+
+    /** Returns this verifier with the keys of a {@link KeySet} in place of its own. */
+    public JwtVerifier withKeys(JWKSet fetched) {
+        return new JwtVerifier(
+                rules,
+                fetched.getKeys().stream().map(key -> JwtKey.of(key, rules)).toList(),
+                provider,
+                false);
+    }
+
+    public JWKSet keys() {
+        return new JWKSet(keys.stream().map(JwtKey::jwk).toList());
+    }
+
+    public JwtRules rules() {
+        return rules;
+    }
+
+    /** The source of the keys; empty for a file. */
+    public Optional<KeyProvider> provider() {
+        return provider;
+    }
+
+    /** Whether the first attempt to fetch keys has not ended yet. */
+    public boolean isPending() {
+        return isPending;
     }
 
     /** Returns a verifier that refuses every token. */
     public static JwtVerifier withoutKeys(JwtRules rules) {
-        return new JwtVerifier(rules, List.of());
+        return new JwtVerifier(rules, List.of(), Optional.empty(), false);
     }
 
     /** Returns a verifier without the keys that a changed key set no longer lists; this one if it lists all. */
@@ -86,12 +132,71 @@ public final class JwtVerifier {
                         .filter(key -> listed.contains(key.credential()) || listed.contains(key.number()))
                         .toList())
                 .orElse(keys);
-        return kept.size() == keys.size() ? this : new JwtVerifier(rules, kept);
+        return kept.size() == keys.size() ? this : new JwtVerifier(rules, kept, provider, isPending);
     }
 
-    /** Reads a JSON Web Key Set. */
+    /** Reads the file of a key set. */
     public static Parsed parse(String jwks, JwtRules rules) {
-        return JwksReader.read(jwks, rules);
+        List<String> problems = new ArrayList<>();
+        if (rules.issuer().isBlank()
+                || rules.audience().isBlank()
+                || rules.principalClaim().isBlank()) {
+            problems.add("the issuer, the audience and the claim of the principal must be set");
+        }
+        KeySet set;
+        try {
+            set = KeySet.parse(jwks);
+        } catch (IOException e) {
+            problems.add(e.getMessage());
+            boolean isEmptied = jwks.isBlank() && jwks.length() <= KeySet.MAX_BYTES;
+            return new Parsed(
+                    Optional.empty(),
+                    problems,
+                    List.of(),
+                    isEmptied ? Optional.of(Set.of()) : listedInInvalid(jwks),
+                    isEmptied);
+        }
+        problems.addAll(set.ambiguities());
+        if (set.keys().isEmpty()) {
+            problems.add("the key set has no usable key; add an RSA key of 2048 bits or more, an EC key (P-256, P-384,"
+                    + " P-521) or an Ed25519 key");
+        }
+        JwtVerifier verifier = withoutKeys(rules).withKeys(set.keys());
+        return new Parsed(
+                Optional.of(verifier).filter(any -> problems.isEmpty()),
+                problems,
+                set.warnings(),
+                Optional.of(verifier.keys.stream().map(JwtKey::credential).collect(Collectors.toUnmodifiableSet())),
+                set.isEmpty());
+    }
+
+    /** What an edited file still lists. Who deletes a key easily leaves a comma behind, or the list without a value. */
+    private static Optional<Set<String>> listedInInvalid(String jwks) {
+        try {
+            Map<String, Object> set = StrictJson.object(jwks);
+            return set.isEmpty() || (set.containsKey("keys") && set.get("keys") == null)
+                    ? Optional.of(Set.of())
+                    : Optional.empty();
+        } catch (IOException e) {
+            return jwks.contains("\"keys\"") && jwks.strip().endsWith("}") && !StrictJson.isIncomplete(e)
+                    ? Optional.of(NUMBER.matcher(jwks)
+                            .results()
+                            .map(MatchResult::group)
+                            .collect(Collectors.toUnmodifiableSet()))
+                    : Optional.empty();
+        }
+    }
+
+    /** Whether a token could be signed with a key that the provider has published since the last fetch. */
+    boolean lacksKeyOf(String token) {
+        try {
+            String[] parts = parts(token);
+            JWSHeader header = header(json(parts[0]));
+            return keys.stream().noneMatch(key -> key.isNamedIn(header))
+                    && signer(token, parts).isEmpty();
+        } catch (InvalidTokenException e) {
+            return false;
+        }
     }
 
     /**
@@ -116,6 +221,14 @@ public final class JwtVerifier {
     }
 
     private Verified verified(String token, long nowMs) throws InvalidTokenException {
+        String[] parts = parts(token);
+        JwtKey signer = signer(token, parts)
+                .orElseThrow(() ->
+                        new InvalidTokenException(provider.isPresent() && keys.isEmpty() ? NO_KEYS : UNKNOWN_KEY));
+        return new JwtClaims(json(parts[1]), rules).verify(signer.credential(), nowMs);
+    }
+
+    private static String[] parts(String token) throws InvalidTokenException {
         if (token.length() > MAX_TOKEN_CHARS) {
             throw new InvalidTokenException("the token has more than " + MAX_TOKEN_CHARS + " characters");
         }
@@ -123,16 +236,19 @@ public final class JwtVerifier {
         if (parts.length != 3) {
             throw new InvalidTokenException("the token is not a signed JWT of three parts");
         }
+        return parts;
+    }
+
+    private Optional<JwtKey> signer(String token, String[] parts) throws InvalidTokenException {
         JWSHeader header = header(json(parts[0]));
         byte[] signed = token.substring(0, token.lastIndexOf('.')).getBytes(StandardCharsets.US_ASCII);
         Base64URL signature = encoded(parts[2]);
-        JwtKey signer = keys.stream()
+        return keys.stream()
                 .filter(key -> key.matches(header))
+                .sorted(Comparator.comparing(key -> !key.isNamedIn(header)))
                 .limit(MAX_KEYS_TRIED)
                 .filter(key -> key.verifies(header, signed, signature))
-                .findFirst()
-                .orElseThrow(() -> new InvalidTokenException(UNKNOWN_KEY));
-        return new JwtClaims(json(parts[1]), rules).verify(signer.credential(), nowMs);
+                .findFirst();
     }
 
     /** Nimbus gets only {@code alg} and {@code kid}: from a whole header it would decode the keys and certificates of a stranger. */

@@ -15,7 +15,7 @@ public record Refusal(Kind kind, String text, String action, String subject, Str
         UNAUTHENTICATED,
         /** The caller is known and lacks a right. */
         DENIED,
-        /** The connection has to be opened again, with a valid certificate. */
+        /** Another attempt may succeed: on a new connection with a valid certificate, or when the node has fetched its keys. */
         DISCONNECTED
     }
 

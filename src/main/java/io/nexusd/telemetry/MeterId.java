@@ -149,6 +149,15 @@ public enum MeterId {
             "Authentications of callers, by credential and result",
             "by",
             "result"),
+    JWT_KEY_FETCHES(
+            "nexusd.jwt.key.fetches",
+            Kind.COUNTER,
+            "Fetches of the keys of the identity provider, by result",
+            "result"),
+    JWT_KEYS_LAST_FETCH(
+            "nexusd.jwt.keys.last.fetch.successful",
+            Kind.GAUGE,
+            "0 while the keys of the identity provider cannot be fetched, otherwise 1"),
     ACCESS_DENIED("nexusd.access.denied", Kind.COUNTER, "Actions that the access rules denied", "action"),
     ACCESS_RULES("nexusd.access.rules", Kind.GAUGE, "Access rules in force"),
     ACCESS_RULES_LAST_RELOAD(

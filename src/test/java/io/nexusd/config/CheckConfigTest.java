@@ -83,12 +83,15 @@ class CheckConfigTest {
             auth.required: false  # default
             auth.tokens:   # default, none
             auth.tokens-in-clear: loopback  # default
-            auth.jwt.keys:   # default, none
+            auth.jwt.keys:   # default, discovered from the issuer
             auth.jwt.issuer:   # default, none
             auth.jwt.audience:   # default, none
             auth.jwt.principal: sub  # default
             auth.jwt.roles:   # default, none
             auth.jwt.leeway-ms: 30000  # default
+            auth.jwt.ca:   # default, none
+            auth.jwt.token-file:   # default, none
+            auth.jwt.refresh-ms: 60000  # default
             acl.file:   # default, none
             discovery.multicast.enabled: auto  # default
             discovery.multicast.group: 239.255.42.1  # default

@@ -36,6 +36,7 @@ final class SampleFiles {
                     write(directory, i + "-" + name + ".crt", pair.certificate());
                     write(directory, i + "-" + name + ".key", pair.key());
                 }
+                write(directory, i + "-bearer", "bearer-" + i + "\n");
                 write(directory, i + "-denied", "0".repeat(63) + i + "\n");
                 write(directory, i + "-tokens.yaml", "app-" + i + ": [" + TokenFile.hash("t" + i) + "]\n");
                 write(

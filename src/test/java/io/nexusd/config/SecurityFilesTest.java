@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.certs.CertificateAuthority;
 import io.nexusd.certs.PemPair;
 import io.nexusd.model.Settings.TlsMode;
+import io.nexusd.security.JwtVerifier;
+import io.nexusd.security.KeyProvider;
 import io.nexusd.security.SecuritySettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +18,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,6 +104,42 @@ class SecurityFilesTest {
         String file = Samples.write(dir, "nexusd.yaml", yaml).toString();
         return (LoadResult.ShowAndExit)
                 ConfigLoader.parse(new String[] {"--config", file, "--check-config"}, Map.of(), dir);
+    }
+
+    @Test
+    void shouldTakeKeysFromAUrlOrFromTheIssuer() {
+        String jwt = "auth.required: true\nauth.jwt: {audience: a, issuer: 'https://id.example'";
+        assertThat(provider(jwt + "}"))
+                .hasValueSatisfying(found -> assertThat(found.isDiscovered()).isTrue());
+        for (String url :
+                List.of("https://id.example/keys", "http://localhost:1/k", "http://[::1]:1", "HTTP://127.0.0.2")) {
+            assertThat(provider(jwt + ", keys: '" + url + "'}").orElseThrow().url())
+                    .hasToString(url);
+        }
+        assertThat(problems(jwt + ", keys: 'http://id.example/keys'}")).contains("auth.jwt.keys", "use https");
+        assertThat(problems(jwt + ", keys: 'http://localhost.example'}")).contains("use https");
+        assertThat(problems(jwt + ", keys: 'https://a b'}")).contains("not a valid URL");
+        assertThat(problems(jwt + ", keys: 'https://me:hunter2@id.example'}"))
+                .contains("auth.jwt.token-file")
+                .doesNotContain("hunter2");
+        assertThat(problems("auth.jwt.keys: https://id.example/keys")).contains("needs auth.jwt.issuer");
+        assertThat(problems(jwt + ", ca: n1.key}")).contains("auth.jwt.ca", "no certificate");
+        assertThat(problems(jwt + ", token-file: n1.key}")).contains("must contain one token");
+    }
+
+    @Test
+    void shouldOnlyWarnOfAnIssuerThatCannotBeAsked() {
+        for (String jwt : List.of(
+                "{issuer: 'http://id.example', audience: a}",
+                "{issuer: i, audience: a}",
+                "{issuer: 'https://id.example'}")) {
+            assertThat(provider("auth.jwt: " + jwt)).isEmpty();
+            assertThat(check("auth.jwt: " + jwt).toString()).contains("no JSON Web Token is accepted");
+        }
+    }
+
+    private Optional<KeyProvider> provider(String yaml) {
+        return config(yaml).security().access().credentials().jwt().flatMap(JwtVerifier::provider);
     }
 
     @Test

@@ -215,7 +215,7 @@ class LeaksIT {
     private static List<String> adminStreams() throws IOException {
         String detail = new JsonObject(daemon.body("/api/v1/unknown")).getString("detail");
         List<String> streams = new ArrayList<>();
-        for (String path : detail.substring(detail.indexOf('/')).split(", ")) {
+        for (String path : detail.substring(detail.indexOf('/')).split(", ", -1)) {
             try (Socket socket = send(ListenerRole.ADMIN, request("HEAD " + path, ""))) {
                 String head = rest(socket).toLowerCase(Locale.ROOT);
                 if (head.contains(" 405 ") && head.matches("(?s).*allow: [^\\r]*get.*")) {
@@ -236,7 +236,7 @@ class LeaksIT {
     }
 
     private static Socket send(ListenerRole role, String bytes) throws IOException {
-        Socket socket = new Socket(InetAddress.getByName("127.0.0.1"), PORTS.get(role));
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), PORTS.get(role));
         socket.setSoTimeout((int) LIMIT.toMillis());
         socket.getOutputStream().write(bytes.getBytes(ISO_8859_1));
         return socket;

@@ -232,6 +232,7 @@ public final class Keys {
             ADMIN_PORT,
             SecurityKeys.TLS_CERT,
             SecurityKeys.TLS_KEY,
+            SecurityKeys.JWT_TOKEN_FILE,
             DiscoveryKeys.MULTICAST_INTERFACE,
             DiscoveryKeys.PEERS_STATIC);
 

@@ -14,6 +14,7 @@ import io.nexusd.model.Settings.TlsEngine;
 import io.nexusd.model.Settings.TlsMode;
 import io.nexusd.model.Settings.TlsVersion;
 import io.nexusd.model.Settings.TokensInClear;
+import io.nexusd.security.KeyProvider;
 import java.util.List;
 import java.util.Set;
 
@@ -117,9 +118,28 @@ public final class SecurityKeys {
                     "config",
                     "Connections without TLS on which tokens are accepted: those of this host, none or all.")
             .defaultsTo("loopback");
-    public static final Key<String> JWT_KEYS = path(
-            "auth.jwt.keys", "Public keys of JSON Web Tokens, as a JWKS file. Requires an issuer and an audience.");
-    static final Key<String> JWT_ISSUER = claim("auth.jwt.issuer", "Issuer that tokens must have (iss).");
+    public static final Key<String> JWT_KEYS = Key.of(
+                    "auth.jwt.keys",
+                    file("the path of a file, or a URL"),
+                    "config",
+                    "Public keys of JSON Web Tokens, as a JWKS file or its URL. Requires an issuer and an audience.")
+            .defaultIs("discovered from the issuer")
+            .explained("A URL must use https, except on the loopback interface.");
+    public static final Key<String> JWT_CA = path(
+            "auth.jwt.ca", "Certificate authorities of the identity provider, in PEM, in place of those of the JVM.");
+    public static final Key<String> JWT_TOKEN_FILE = path(
+            "auth.jwt.token-file",
+            "Bearer token with which the keys are fetched, if the provider requires one, as Kubernetes does.");
+    static final Key<Integer> JWT_REFRESH_MS = Key.of(
+                    "auth.jwt.refresh-ms",
+                    integer(1000, 24 * HOUR),
+                    "config",
+                    "Interval at which the keys are fetched. A token with an unknown key causes a fetch too.")
+            .defaultsTo(60_000)
+            .in("ms");
+    public static final Key<String> JWT_ISSUER = claim(
+            "auth.jwt.issuer",
+            "Issuer that tokens must have (iss). Without auth.jwt.keys, its keys are found by OpenID Connect discovery.");
     static final Key<String> JWT_AUDIENCE = claim("auth.jwt.audience", "Audience that tokens must have (aud).");
     static final Key<String> JWT_PRINCIPAL = Key.of(
                     "auth.jwt.principal", ValueTypes.visible(128), "config", "Claim with the name of the caller.")
@@ -161,10 +181,17 @@ public final class SecurityKeys {
             TLS_DENIED,
             AUTH_TOKENS,
             JWT_KEYS,
+            JWT_CA,
+            JWT_TOKEN_FILE,
             ACL_FILE,
             DISCOVERY_KEYS);
 
     private SecurityKeys() {}
+
+    /** Whether the value of one of the {@link #FILES} is a path. */
+    public static boolean namesFile(Key<String> key, String value) {
+        return !value.isEmpty() && !(key.equals(JWT_KEYS) && KeyProvider.isUrl(value));
+    }
 
     private static Key<Integer> handshakeTimeout(String section) {
         return Key.of(

@@ -149,7 +149,7 @@ public record Revocations(
         Access.Credentials remaining = new Access.Credentials(
                 accepted.isRequired() || (wanted.auth().required() && canAuthenticate),
                 accepted.tokens().map(known -> limited(known, tokens, TokenFile::limitedTo)),
-                accepted.jwt().map(known -> limited(known, keys, JwtVerifier::limitedTo)),
+                accepted.jwt().map(this::limited),
                 stricter(accepted.tokensInClear(), wanted.auth().tokensInClear()),
                 tls.denied());
         Optional<AccessRules> changed = rules.stream().reduce(AccessRules::limitedTo);
@@ -158,6 +158,15 @@ public record Revocations(
                         Stream.concat(before.accessRules().stream(), changed.stream())
                                 .reduce(AccessRules::limitedTo))
                 .limitedTo(wanted.admin().auth(), wanted.admin().remote());
+    }
+
+    private JwtVerifier limited(JwtVerifier before) {
+        Settings.Jwt jwt = wanted.auth().jwt();
+        boolean hasSameClaims = jwt.issuer().equals(before.rules().issuer())
+                && jwt.audience().equals(before.rules().audience());
+        return before.provider().isEmpty() || hasSameClaims
+                ? limited(before, keys, JwtVerifier::limitedTo)
+                : JwtVerifier.withoutKeys(before.rules());
     }
 
     private static <T, F> T limited(T before, List<F> files, BiFunction<T, F, T> limit) {

@@ -16,7 +16,6 @@ import io.nexusd.security.Access;
 import io.nexusd.security.AccessRules;
 import io.nexusd.security.BeaconKeys;
 import io.nexusd.security.CredentialFiles;
-import io.nexusd.security.JwtRules;
 import io.nexusd.security.JwtVerifier;
 import io.nexusd.security.Secrets;
 import io.nexusd.security.SecuritySettings;
@@ -76,8 +75,7 @@ public final class SecurityLoader {
             parsed.problems().forEach(problem -> problem(SecurityKeys.AUTH_TOKENS, problem));
             return parsed.tokens();
         });
-        Optional<JwtVerifier> jwt = text(SecurityKeys.JWT_KEYS)
-                .flatMap(text -> jwt(text, settings.auth().jwt()));
+        Optional<JwtVerifier> jwt = new JwtLoader(this, settings.auth().jwt()).load();
         Optional<AccessRules> rules = text(SecurityKeys.ACL_FILE).flatMap(text -> {
             AccessRules.Parsed parsed = AccessRules.parse(text, fileName(SecurityKeys.ACL_FILE));
             parsed.problems().forEach(problem -> problem(SecurityKeys.ACL_FILE, problem));
@@ -91,6 +89,7 @@ public final class SecurityLoader {
         }
         boolean hasCredentials = isSet(SecurityKeys.AUTH_TOKENS)
                 || isSet(SecurityKeys.JWT_KEYS)
+                || jwt.isPresent()
                 || isSet(SecurityKeys.APP_TLS_CLIENT_CA) && isTlsOn
                 || isSet(SecurityKeys.APP_SOCKET);
         if (settings.auth().required() && !hasCredentials) {
@@ -120,25 +119,6 @@ public final class SecurityLoader {
                                             "has rules for role:" + role
                                                     + ", which nobody has; correct the name, list its members, or set auth.jwt.roles")));
         }
-    }
-
-    private Optional<JwtVerifier> jwt(String text, Settings.Jwt settings) {
-        if (settings.issuer().isEmpty() || settings.audience().isEmpty()) {
-            problem(SecurityKeys.JWT_KEYS, "needs auth.jwt.issuer and auth.jwt.audience, which tokens have to match");
-        }
-        JwtVerifier.Parsed parsed = JwtVerifier.parse(text, jwtRules(settings));
-        if (parsed.isEmptied()) {
-            warning(SecurityKeys.JWT_KEYS, "has no key, so no JSON Web Token is accepted; add the keys of the issuer");
-            return Optional.of(JwtVerifier.withoutKeys(jwtRules(settings)));
-        }
-        parsed.problems().forEach(problem -> problem(SecurityKeys.JWT_KEYS, problem));
-        parsed.warnings().forEach(warning -> warnings.add(entry(SecurityKeys.JWT_KEYS, warning)));
-        return parsed.verifier();
-    }
-
-    private static JwtRules jwtRules(Settings.Jwt settings) {
-        return new JwtRules(
-                settings.issuer(), settings.audience(), settings.principal(), settings.roles(), settings.leewayMs());
     }
 
     private BeaconKeys beacons(BeaconVerification verification) {

@@ -2,6 +2,7 @@ package io.nexusd.frontend.admin;
 
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.nexusd.bus.Bus;
+import io.nexusd.bus.Configuration;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Lifecycle.ListenerRole;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
@@ -20,6 +21,7 @@ import io.nexusd.transport.grpc.RequestHead;
 import io.nexusd.transport.grpc.StatusTexts;
 import io.nexusd.transport.http.DnsRebinding;
 import io.nexusd.transport.listen.Callers;
+import io.nexusd.transport.listen.KeyWait;
 import io.nexusd.transport.listen.RebindableListener;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -111,7 +113,11 @@ public final class AdminVerticle extends VerticleBase {
         summary = new OwnSummary(vertx, bus, meters, readiness::isReady);
         new SurveyService(vertx, bus, summary).listen();
         callTheRoll();
-        listener = new RebindableListener(vertx, bus, ListenerRole.ADMIN, this::onRequest);
+        listener = new RebindableListener(
+                vertx,
+                bus,
+                ListenerRole.ADMIN,
+                new KeyWait(() -> security.access(), () -> bus.request(Configuration.REFRESH_KEYS), this::onRequest));
         bus.on(Lifecycle.CONFIG_CHANGED, changed -> {
             Settings.Admin admin = changed.after().admin();
             settings = changed.after();

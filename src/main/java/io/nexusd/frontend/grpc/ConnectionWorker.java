@@ -1,6 +1,7 @@
 package io.nexusd.frontend.grpc;
 
 import io.nexusd.bus.Bus;
+import io.nexusd.bus.Configuration;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
 import io.nexusd.codec.EventSize;
 import io.nexusd.codec.ProtoFieldReader;
@@ -29,6 +30,7 @@ import io.nexusd.transport.grpc.GrpcService.Loop;
 import io.nexusd.transport.grpc.ServerCall;
 import io.nexusd.transport.grpc.ServiceNames;
 import io.nexusd.transport.grpc.StatusTexts;
+import io.nexusd.transport.listen.KeyWait;
 import io.nexusd.transport.listen.ServerLoop;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -76,6 +78,7 @@ final class ConnectionWorker {
     private final List<GrpcMethod> methods;
     private final CallDispatcher calls;
     private final HttpFrontend http;
+    private final KeyWait requests;
     private Settings settings;
     private Access access;
     private ReadinessChanged readiness;
@@ -127,6 +130,15 @@ final class ConnectionWorker {
                 shared.subscriptions(),
                 this::httpRules);
         calls.onOtherRequest(http::handle);
+        requests = new KeyWait(() -> this.access, () -> refreshKeys(verticleLoop), calls::dispatch);
+    }
+
+    /** The verticle asks, because it passes new keys to this worker before it gets the reply. */
+    private Future<Void> refreshKeys(Executor verticleLoop) {
+        Promise<Void> refreshed = Promise.promise();
+        verticleLoop.execute(
+                () -> shared.bus().request(Configuration.REFRESH_KEYS).onComplete(refreshed));
+        return refreshed.future();
     }
 
     private HttpRules httpRules() {
@@ -172,7 +184,7 @@ final class ConnectionWorker {
 
     /** The event loop with its receiver of requests, for the listener. */
     ServerLoop serverLoop() {
-        return new ServerLoop(context, calls::dispatch);
+        return new ServerLoop(context, requests);
     }
 
     /** Adds this event loop to those that the watchdog checks. */

@@ -105,6 +105,13 @@ public final class Callers {
         return new Result(result.caller().orElse(connection), result.refusal());
     }
 
+    /** Whether the connection of a request has had this credential accepted under the same rules. */
+    static boolean isKnown(HttpServerRequest request, String authorization, Access access) {
+        Channel channel = NettyChannels.of(request.connection());
+        Known known = channel == null ? null : channel.attr(KNOWN).get();
+        return known != null && known.access() == access && authorization.equals(known.authorization());
+    }
+
     /** Returns the kind of an invalid credential, for the metrics. */
     private static String kind(Caller connection, String authorization) {
         if (authorization == null) {

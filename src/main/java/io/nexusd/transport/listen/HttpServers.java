@@ -25,7 +25,7 @@ final class HttpServers {
     /** One client of the admin port cannot hold more memory than this number of calls takes. */
     private static final int ADMIN_STREAMS = 100;
 
-    private static final int STREAM_WINDOW_BYTES = 1024 * 1024;
+    static final int STREAM_WINDOW_BYTES = 1024 * 1024;
     private static final int MESH_CONNECTION_WINDOW_BYTES = 4 * 1024 * 1024;
     private static final int APP_CONNECTION_WINDOW_BYTES = 16 * 1024 * 1024;
 

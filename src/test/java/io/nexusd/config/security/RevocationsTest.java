@@ -123,6 +123,16 @@ class RevocationsTest {
     }
 
     @Test
+    void shouldKeepAProviderUnlessItsIssuerIsReplaced() throws IOException {
+        start("auth.jwt: {issuer: 'https://a.example', audience: b}");
+        reject("auth.jwt: {issuer: 'https://a.example', audience: b}", true);
+        assertThat(security.access().hasKeyProvider()).isTrue();
+        reject("auth.jwt: {issuer: 'https://other.example', audience: b}", false);
+        assertThat(security.access().hasKeyProvider()).isFalse();
+        assertThat(security.access().isOpenToAll()).isFalse();
+    }
+
+    @Test
     void shouldApplyStricterValuesAndNeverLaxerOnes() throws IOException {
         new Openssl(dir).authority("root", "").holder("node", "root", Openssl.P256);
         write("tokens", tokens("one"));

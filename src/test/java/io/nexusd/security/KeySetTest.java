@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class JwksReaderTest {
+class KeySetTest {
     private static final PublicKey RSA = KEYS.get("rsa").getPublic();
     private static final PublicKey EC = KEYS.get("p256").getPublic();
     private static final PublicKey ED = KEYS.get("ed").getPublic();
@@ -33,6 +33,7 @@ class JwksReaderTest {
                 "7|key 2 is ignored: it is not an object",
                 "{\"kty\":\"RSA\",\"kid\":7}|its 'kid' is not a text",
                 "{\"kty\":\"RSA\",\"use\":\"enc\"}|its 'use' is not 'sig'",
+                "{\"kty\":\"RSA\",\"key_ops\":[\"encrypt\"]}|its 'key_ops' do not include 'verify'",
                 "{\"kty\":\"RSA\",\"e\":\"AQAB\"}|it has no 'n'",
                 "{\"kty\":\"RSA\",\"n\":\"AQAB\",\"e\":\"AQAB\"}|it has 17 bits; RSA keys need 2048 or more",
                 "{\"kty\":\"RSA\",\"n\":\"AQAB==\",\"e\":\"AQAB\"}|its 'n' is not base64url without padding",
@@ -80,6 +81,18 @@ class JwksReaderTest {
                 .orElseThrow();
         assertThat(verifier.verify(TestIssuer.token("PS256", CLAIMS), NOW_MS)).isInstanceOf(Verified.class);
         assertThat(verifier.verify(TestIssuer.token("RS256", CLAIMS), NOW_MS)).isInstanceOf(Refused.class);
+    }
+
+    @Test
+    void shouldAcceptATokenWithAnIdByAKeyWithoutOne() {
+        JwtVerifier verifier = JwtVerifier.parse(
+                        jwks(jwk(RSA, "\"key_ops\":[\"verify\"]"), jwk(EC, "\"kid\":\"other\"")), RULES)
+                .verifier()
+                .orElseThrow();
+        assertThat(verifier.verify(TestIssuer.token("RS256", CLAIMS), NOW_MS)).isInstanceOf(Verified.class);
+        assertThat(verifier.lacksKeyOf(TestIssuer.token("RS256", CLAIMS))).isFalse();
+        assertThat(verifier.verify(TestIssuer.token("ES256", CLAIMS), NOW_MS)).isInstanceOf(Refused.class);
+        assertThat(verifier.lacksKeyOf(TestIssuer.token("ES256", CLAIMS))).isTrue();
     }
 
     @Test

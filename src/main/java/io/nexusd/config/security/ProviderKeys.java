@@ -1,0 +1,197 @@
+package io.nexusd.config.security;
+
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.source.JWKSetCacheRefreshEvaluator;
+import com.nimbusds.jose.jwk.source.JWKSetSource;
+import com.nimbusds.jose.jwk.source.RateLimitReachedException;
+import com.nimbusds.jose.jwk.source.RateLimitedJWKSetSource;
+import com.nimbusds.jose.proc.SecurityContext;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.nexusd.security.JwtVerifier;
+import io.nexusd.security.KeyProvider;
+import io.nexusd.security.SecuritySettings;
+import io.nexusd.telemetry.MeterId;
+import io.nexusd.telemetry.SafeText;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The keys of the identity provider. They are fetched on a worker thread: periodically, and for tokens with an unknown key at a limited rate.
+ * While the provider fails, the last keys stay in force. Lives on the event loop of the configuration.
+ */
+public final class ProviderKeys {
+    private static final Logger LOG = LoggerFactory.getLogger(ProviderKeys.class);
+    private static final long TIMEOUT_MS = 5000;
+    private static final long RETRY_MS = 5000;
+
+    /** Tokens with unknown keys cause at most two fetches in this time. */
+    private static final long RATE_INTERVAL_MS = 10_000;
+
+    private final Vertx vertx;
+    private final Runnable onChange;
+    private final Counter succeeded;
+    private final Counter failed;
+    /** 1 or 0; read by the metrics registry on other threads. */
+    private final AtomicInteger lastFetchSuccessful = new AtomicInteger(1);
+
+    private final long startNs = System.nanoTime();
+
+    /** The verifier of the configuration; null without JSON Web Tokens. */
+    private JwtVerifier configured;
+    /** Null without a provider. */
+    private Source source;
+    /** Null until the first fetch has ended. */
+    private JWKSet keys;
+    /** Whether the keys are from a file or a URL that was configured before. They last until the first fetch has ended. */
+    private boolean areInherited;
+
+    private String loggedProblem = "";
+
+    /** The fetches from one provider. */
+    private static final class Source {
+        private final JWKSetSource<SecurityContext> direct;
+        private final JWKSetSource<SecurityContext> limited;
+        private Future<Void> fetch = Future.succeededFuture();
+        private long timer = -1;
+
+        Source(KeyProvider provider) {
+            direct = new ProviderClient(provider, TIMEOUT_MS);
+            limited = new RateLimitedJWKSetSource<>(direct, RATE_INTERVAL_MS, null);
+        }
+    }
+
+    /**
+     * Creates the keys, without a provider.
+     *
+     * @param onChange called when {@link #addTo} has another result
+     */
+    public ProviderKeys(Vertx vertx, MeterRegistry registry, Runnable onChange) {
+        this.vertx = vertx;
+        this.onChange = onChange;
+        succeeded = MeterId.JWT_KEY_FETCHES.counter(registry, "success");
+        failed = MeterId.JWT_KEY_FETCHES.counter(registry, "failure");
+        MeterId.JWT_KEYS_LAST_FETCH.gauge(registry, lastFetchSuccessful);
+    }
+
+    /** Follows the settings in force, and fetches at once if they have another provider. */
+    public void follow(SecuritySettings settings) {
+        JwtVerifier before = configured;
+        configured = settings.access().credentials().jwt().orElse(null);
+        Optional<KeyProvider> provider = providerOf(configured);
+        if (before == null
+                || configured == null
+                || !before.rules().issuer().equals(configured.rules().issuer())) {
+            keys = null;
+            areInherited = false;
+        } else if (provider.equals(providerOf(before))) {
+            return;
+        } else if (!provider.map(KeyProvider::url).equals(providerOf(before).map(KeyProvider::url))) {
+            // Otherwise all open calls would end because the same keys have moved.
+            keys = before.provider().isEmpty() ? before.keys() : keys;
+            areInherited = true;
+        }
+        stop();
+        if (provider.isPresent()) {
+            source = new Source(provider.get());
+            fetch(source, source.direct);
+        } else {
+            lastFetchSuccessful.set(1);
+        }
+    }
+
+    /** Returns the settings that are followed with the keys of their provider. */
+    public SecuritySettings addTo(SecuritySettings settings) {
+        return source == null || keys == null
+                ? settings
+                : new SecuritySettings(
+                        settings.tls(), settings.access().with(configured.withKeys(keys)), settings.beacons());
+    }
+
+    /** Fetches the keys for a token with an unknown one, unless that was done too often. The future does not fail. */
+    public Future<Void> refresh() {
+        if (source == null) {
+            return Future.succeededFuture();
+        }
+        fetch(source, source.limited);
+        return source.fetch;
+    }
+
+    /** Fetches no more. */
+    public void stop() {
+        if (source != null) {
+            vertx.cancelTimer(source.timer);
+            source = null;
+        }
+    }
+
+    private static Optional<KeyProvider> providerOf(JwtVerifier verifier) {
+        return Optional.ofNullable(verifier).flatMap(JwtVerifier::provider);
+    }
+
+    private void fetch(Source from, JWKSetSource<SecurityContext> way) {
+        if (from.fetch.isComplete()) {
+            long nowMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+            from.fetch = vertx.executeBlocking(
+                            () -> way.getJWKSet(JWKSetCacheRefreshEvaluator.forceRefresh(), nowMs, null), false)
+                    .transform(result -> {
+                        if (from == source && !(result.cause() instanceof RateLimitReachedException)) {
+                            onFetched(result);
+                        }
+                        return Future.succeededFuture();
+                    });
+        }
+    }
+
+    private void onFetched(AsyncResult<JWKSet> result) {
+        KeyProvider provider = configured.provider().orElseThrow();
+        JWKSet before = keys;
+        if (result.succeeded()) {
+            keys = result.result();
+        } else if (keys == null || areInherited) {
+            keys = new JWKSet();
+        }
+        areInherited = false;
+        boolean isChanged = before == null || !Set.copyOf(before.getKeys()).equals(Set.copyOf(keys.getKeys()));
+        report(provider, result, isChanged);
+        schedule(source, result.succeeded() ? provider.refreshMs() : Math.min(RETRY_MS, provider.refreshMs()));
+        if (isChanged) {
+            onChange.run();
+        }
+    }
+
+    private void schedule(Source from, long delayMs) {
+        vertx.cancelTimer(from.timer);
+        from.timer = vertx.setTimer(delayMs, id -> {
+            // For the case that the attempt in progress is one that the rate limit refuses.
+            schedule(from, RETRY_MS);
+            fetch(from, from.direct);
+        });
+    }
+
+    private void report(KeyProvider provider, AsyncResult<JWKSet> result, boolean isChanged) {
+        (result.succeeded() ? succeeded : failed).increment();
+        lastFetchSuccessful.set(result.succeeded() ? 1 : 0);
+        String problem = result.succeeded() ? "" : String.valueOf(result.cause().getMessage());
+        if (result.failed() && !problem.equals(loggedProblem)) {
+            LOG.warn("jwt keys not fetched, the last ones stay in force keys={} error=\"{}\"", keys.size(), problem);
+        } else if (result.succeeded() && (isChanged || !loggedProblem.isEmpty())) {
+            List<String> ids = keys.getKeys().stream()
+                    .map(JWK::getKeyID)
+                    .map(SafeText::of)
+                    .limit(10)
+                    .toList();
+            LOG.info("jwt keys fetched from={} keys={} ids={}", provider, keys.size(), ids);
+        }
+        loggedProblem = problem;
+    }
+}
