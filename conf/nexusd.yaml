@@ -142,6 +142,10 @@ mqtt:
   # Longest time for which the session of a disconnected MQTT client is kept, and that of version 3.1.1.
   # Value: an integer from 0 to 2147483647.
   max-session-expiry-s: 86400
+  # Handling of a denied, invalid or too large PUBLISH of version 3 or with QoS 0: disconnect the client, or acknowledge, drop and
+  # count the message.
+  # Value: one of disconnect, drop.
+  on-refused-publish: disconnect
 
 # The HTTP server for probes, metrics and views.
 admin:
@@ -230,7 +234,10 @@ auth:
   # Static tokens: principals with the SHA-256 hashes of their tokens, in YAML. The command nexusd token prints entries for it.
   # Value: the path of a file; empty for none. Not set: none.
   tokens:
-  # Connections without TLS on which tokens are accepted: those of this host, none or all.
+  # Users of MQTT clients with the hashes of their passwords, as mosquitto_passwd writes them.
+  # Value: the path of a file; empty for none. Not set: none.
+  passwords:
+  # Connections without TLS on which tokens and passwords are accepted: those of this host, none or all.
   # Value: one of loopback, never, always.
   tokens-in-clear: loopback
   jwt:

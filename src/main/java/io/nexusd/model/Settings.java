@@ -174,9 +174,10 @@ public record Settings(
      *
      * @param required whether calls without a credential are refused
      * @param tokens path of the file of static tokens, empty for none
+     * @param passwords path of the file of MQTT users, empty for none
      * @param tokensInClear where tokens are accepted without TLS
      */
-    public record Auth(boolean required, String tokens, TokensInClear tokensInClear, Jwt jwt) {}
+    public record Auth(boolean required, String tokens, String passwords, TokensInClear tokensInClear, Jwt jwt) {}
 
     /**
      * Section {@code auth.jwt}.
@@ -299,7 +300,14 @@ public record Settings(
             int handshakeTimeoutMs,
             int maxKeepAliveS,
             int maxSessions,
-            int maxSessionExpiryS) {}
+            int maxSessionExpiryS,
+            RefusedPublish onRefusedPublish) {}
+
+    /** What happens to an MQTT message that is refused, where the protocol has no answer that says so. */
+    public enum RefusedPublish {
+        DISCONNECT,
+        DROP
+    }
 
     /** What happens to a job for which the backlog has no room. */
     public enum BacklogPolicy {

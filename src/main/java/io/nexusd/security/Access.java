@@ -55,15 +55,27 @@ public final class Access {
      * @param isRequired whether a call without a credential is refused
      * @param tokensInClear where tokens are accepted without TLS
      * @param deniedCertificates fingerprints of client certificates that are refused
+     * @param passwords the users of MQTT clients
      */
     public record Credentials(
             boolean isRequired,
             Optional<TokenFile> tokens,
             Optional<JwtVerifier> jwt,
             TokensInClear tokensInClear,
-            Set<String> deniedCertificates) {
+            Set<String> deniedCertificates,
+            Optional<PasswordFile> passwords) {
         public Credentials {
             deniedCertificates = Set.copyOf(deniedCertificates);
+        }
+
+        /** Credentials without passwords. */
+        public Credentials(
+                boolean isRequired,
+                Optional<TokenFile> tokens,
+                Optional<JwtVerifier> jwt,
+                TokensInClear tokensInClear,
+                Set<String> deniedCertificates) {
+            this(isRequired, tokens, jwt, tokensInClear, deniedCertificates, Optional.empty());
         }
     }
 
@@ -114,7 +126,8 @@ public final class Access {
                         old.tokens(),
                         Optional.of(jwt),
                         old.tokensInClear(),
-                        old.deniedCertificates()),
+                        old.deniedCertificates(),
+                        old.passwords()),
                 rules);
     }
 
@@ -169,6 +182,24 @@ public final class Access {
         return authentication
                 .problemWith(caller, System.currentTimeMillis())
                 .map(text -> Authentication.refusal(caller, text));
+    }
+
+    /** Whether a secret may be sent over a connection without TLS. */
+    public boolean isAllowedInClear(Caller connection) {
+        return authentication.isAllowedInClear(connection);
+    }
+
+    /** Whether the credential of an earlier caller was withdrawn, not merely has expired, and its principal has no other one in a file. */
+    public boolean isWithdrawn(Caller caller) {
+        return !authentication.isKnown(caller)
+                && credentials()
+                        .tokens()
+                        .filter(file -> file.has(caller.principal()))
+                        .isEmpty()
+                && credentials()
+                        .passwords()
+                        .filter(file -> file.has(caller.principal()))
+                        .isEmpty();
     }
 
     /** Whether the credential of an open call has an end. */

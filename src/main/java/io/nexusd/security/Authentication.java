@@ -56,7 +56,11 @@ record Authentication(Credentials accepted, boolean hasRules) {
 
     /** Whether the identity of the caller does not matter. Then a token is ignored: it may be intended for a proxy. */
     boolean isOpenToAll() {
-        return accepted.tokens().isEmpty() && accepted.jwt().isEmpty() && !accepted.isRequired() && !hasRules;
+        return accepted.tokens().isEmpty()
+                && accepted.jwt().isEmpty()
+                && accepted.passwords().isEmpty()
+                && !accepted.isRequired()
+                && !hasRules;
     }
 
     /** Returns the refusal of a caller whose credential is no longer accepted. */
@@ -66,7 +70,7 @@ record Authentication(Credentials accepted, boolean hasRules) {
                 : Refusal.unauthenticated(problem);
     }
 
-    private boolean isAllowedInClear(Caller connection) {
+    boolean isAllowedInClear(Caller connection) {
         return switch (accepted.tokensInClear()) {
             case ALWAYS -> true;
             case LOOPBACK -> connection.local();
@@ -118,31 +122,37 @@ record Authentication(Credentials accepted, boolean hasRules) {
                         .isPresent();
     }
 
+    /** Whether the credential of an earlier call is still accepted, apart from its expiry. */
+    boolean isKnown(Caller caller) {
+        return switch (caller.proof()) {
+            case NONE -> !accepted.isRequired();
+            case TOKEN ->
+                accepted.tokens()
+                        .flatMap(file -> file.current(caller.credential()))
+                        .filter(now -> now.principal().equals(caller.principal()))
+                        .filter(now -> now.roles().equals(caller.roles()))
+                        .isPresent();
+            case JWT ->
+                accepted.jwt()
+                        .filter(verifier -> verifier.trusts(caller.credential()))
+                        .isPresent();
+            case CERTIFICATE -> !accepted.deniedCertificates().contains(caller.fingerprint());
+            case UNIX -> true;
+            case PASSWORD ->
+                accepted.passwords().filter(file -> file.accepts(caller)).isPresent();
+        };
+    }
+
     /** Returns the reason why the credential of an earlier call is no longer accepted; empty if it is. */
     Optional<String> problemWith(Caller caller, long nowMs) {
-        boolean isKnown =
-                switch (caller.proof()) {
-                    case NONE -> !accepted.isRequired();
-                    case TOKEN ->
-                        accepted.tokens()
-                                .flatMap(file -> file.current(caller.credential()))
-                                .filter(now -> now.principal().equals(caller.principal()))
-                                .filter(now -> now.roles().equals(caller.roles()))
-                                .isPresent();
-                    case JWT ->
-                        accepted.jwt()
-                                .filter(verifier -> verifier.trusts(caller.credential()))
-                                .isPresent();
-                    case CERTIFICATE -> !accepted.deniedCertificates().contains(caller.fingerprint());
-                    case UNIX -> true;
-                };
-        if (isKnown) {
+        if (isKnown(caller)) {
             return expired(caller, nowMs);
         }
         return Optional.of(
                 switch (caller.proof()) {
                     case NONE -> Access.NO_CREDENTIAL;
                     case CERTIFICATE -> DENIED;
+                    case PASSWORD -> "the password is no longer accepted here";
                     default -> "the token is no longer accepted here";
                 });
     }

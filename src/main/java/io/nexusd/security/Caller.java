@@ -41,7 +41,9 @@ public record Caller(
         /** The certificate of the TLS connection. */
         CERTIFICATE,
         /** The user id of the process at the other end of a unix socket. */
-        UNIX
+        UNIX,
+        /** The user name and password of an MQTT client. */
+        PASSWORD
     }
 
     public Caller {

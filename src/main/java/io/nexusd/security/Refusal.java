@@ -19,7 +19,7 @@ public record Refusal(Kind kind, String text, String action, String subject, Str
         DISCONNECTED
     }
 
-    static Refusal unauthenticated(String text) {
+    public static Refusal unauthenticated(String text) {
         return new Refusal(Kind.UNAUTHENTICATED, text, "", "", Decision.NO_RULE);
     }
 

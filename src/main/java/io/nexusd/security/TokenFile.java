@@ -32,6 +32,7 @@ public final class TokenFile {
     private static final int CREDENTIAL_DIGITS = 16;
 
     private final Map<String, Entry> entriesByCredential;
+    private final Set<String> principals;
 
     /** The content of the file. */
     private final String text;
@@ -66,6 +67,9 @@ public final class TokenFile {
     TokenFile(Map<String, Entry> entriesByCredential, String text) {
         this.text = text;
         this.entriesByCredential = Map.copyOf(entriesByCredential);
+        principals = entriesByCredential.values().stream()
+                .map(entry -> entry.token().principal())
+                .collect(Collectors.toSet());
     }
 
     /**
@@ -120,6 +124,11 @@ public final class TokenFile {
                 .filter(condition)
                 .flatMap(token -> token.roles().stream())
                 .collect(Collectors.toSet());
+    }
+
+    /** Whether a principal has a token. */
+    boolean has(String principal) {
+        return principals.contains(principal);
     }
 
     /** Whether there is no token. */

@@ -121,6 +121,17 @@ public enum MeterId {
             "nexusd.connections.request.bytes",
             Kind.GAUGE,
             "Memory that the requests of all connections hold, and answers that were not read"),
+    MQTT_CONNECTIONS("nexusd.mqtt.connections", Kind.GAUGE, "Connected MQTT clients"),
+    MQTT_SESSIONS("nexusd.mqtt.sessions", Kind.GAUGE, "MQTT sessions on this node, connected or not"),
+    MQTT_CONNECTS("nexusd.mqtt.connects", Kind.COUNTER, "CONNECT packets of MQTT clients, by result", "result"),
+    MQTT_TAKEOVERS(
+            "nexusd.mqtt.takeovers",
+            Kind.COUNTER,
+            "MQTT connections that another one with the same client id has ended"),
+    MQTT_PUBLISHES_DROPPED(
+            "nexusd.mqtt.publishes.dropped",
+            Kind.COUNTER,
+            "Refused MQTT messages that were dropped without a notice to their publishers"),
     TLS_HANDSHAKES(
             "nexusd.tls.handshakes",
             Kind.COUNTER,

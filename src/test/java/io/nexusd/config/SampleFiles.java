@@ -37,6 +37,10 @@ final class SampleFiles {
                     write(directory, i + "-" + name + ".key", pair.key());
                 }
                 write(directory, i + "-bearer", "bearer-" + i + "\n");
+                write(
+                        directory,
+                        i + "-passwords",
+                        "user-" + i + ":$6$c2FsdA==$" + Base64.getEncoder().encodeToString(new byte[64]) + "\n");
                 write(directory, i + "-denied", "0".repeat(63) + i + "\n");
                 write(directory, i + "-tokens.yaml", "app-" + i + ": [" + TokenFile.hash("t" + i) + "]\n");
                 write(

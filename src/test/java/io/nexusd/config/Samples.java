@@ -58,6 +58,8 @@ final class Samples {
             Map.entry("tls.engine", new String[] {"jdk", "openssl"}),
             Map.entry("auth.required", new String[] {"true", "true"}),
             Map.entry("auth.tokens", SampleFiles.of("tokens.yaml")),
+            Map.entry("auth.passwords", SampleFiles.of("passwords")),
+            Map.entry("mqtt.on-refused-publish", new String[] {"drop", "drop"}),
             Map.entry("auth.tokens-in-clear", new String[] {"never", "always"}),
             Map.entry("auth.jwt.keys", SampleFiles.of("jwks.json")),
             Map.entry("auth.jwt.issuer", new String[] {"urn:issuer:a", "urn:issuer:b"}),

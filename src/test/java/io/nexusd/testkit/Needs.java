@@ -51,6 +51,8 @@ public enum Needs {
     NGINX("nginx, Debian's package nginx-light", () -> succeeds("nginx", "-v")),
     MOSQUITTO(
             "mosquitto_pub and mosquitto_sub, Debian's package mosquitto-clients", () -> isInstalled("mosquitto_pub")),
+    MOSQUITTO_BROKER(
+            "mosquitto and mosquitto_passwd, Debian's package mosquitto", () -> isInstalled("mosquitto_passwd")),
     KCAT("kcat, Debian's package of that name", () -> succeeds("kcat", "-V")),
     OPENSSL("openssl", () -> succeeds("openssl", "version")),
     BORINGSSL("Linux on x86-64 or ARM64, for the library of BoringSSL", OpenSsl::isAvailable),

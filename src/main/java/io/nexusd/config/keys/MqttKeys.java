@@ -3,8 +3,11 @@ package io.nexusd.config.keys;
 import static io.nexusd.config.schema.Units.MANY;
 import static io.nexusd.config.schema.ValueTypes.address;
 import static io.nexusd.config.schema.ValueTypes.integer;
+import static io.nexusd.config.schema.ValueTypes.oneOf;
 
 import io.nexusd.config.schema.Key;
+import io.nexusd.config.schema.ValueTypes;
+import io.nexusd.model.Settings.RefusedPublish;
 
 /** The keys of the MQTT port. */
 final class MqttKeys {
@@ -70,6 +73,13 @@ final class MqttKeys {
                     "Longest time for which the session of a disconnected MQTT client is kept, and that of version 3.1.1.")
             .defaultsTo(86_400)
             .in("s");
+
+    static final Key<RefusedPublish> ON_REFUSED_PUBLISH = Key.of(
+                    "mqtt.on-refused-publish",
+                    oneOf(RefusedPublish.class, ValueTypes::lowerCase),
+                    "frontend.grpc",
+                    "Handling of a denied, invalid or too large PUBLISH of version 3 or with QoS 0: disconnect the client, or acknowledge, drop and count the message.")
+            .defaultsTo("disconnect");
 
     private MqttKeys() {}
 }

@@ -112,11 +112,14 @@ public final class SecurityKeys {
     public static final Key<String> AUTH_TOKENS = path(
                     "auth.tokens", "Static tokens: principals with the SHA-256 hashes of their tokens, in YAML.")
             .explained("The command nexusd token prints entries for it.");
+    public static final Key<String> AUTH_PASSWORDS = path(
+            "auth.passwords",
+            "Users of MQTT clients with the hashes of their passwords, as mosquitto_passwd writes them.");
     static final Key<TokensInClear> AUTH_TOKENS_IN_CLEAR = Key.of(
                     "auth.tokens-in-clear",
                     oneOf(TokensInClear.class, ValueTypes::lowerCase),
                     "config",
-                    "Connections without TLS on which tokens are accepted: those of this host, none or all.")
+                    "Connections without TLS on which tokens and passwords are accepted: those of this host, none or all.")
             .defaultsTo("loopback");
     public static final Key<String> JWT_KEYS = Key.of(
                     "auth.jwt.keys",
@@ -168,7 +171,8 @@ public final class SecurityKeys {
             .defaultsTo("auto");
 
     /** The keys whose files decide who may do what. */
-    public static final Set<String> ACCESS = Set.of(AUTH_TOKENS.path(), JWT_KEYS.path(), ACL_FILE.path());
+    public static final Set<String> ACCESS =
+            Set.of(AUTH_TOKENS.path(), AUTH_PASSWORDS.path(), JWT_KEYS.path(), ACL_FILE.path());
 
     /** The keys whose values name files that are read with the configuration. */
     public static final List<Key<String>> FILES = List.of(
@@ -180,6 +184,7 @@ public final class SecurityKeys {
             TLS_CA,
             TLS_DENIED,
             AUTH_TOKENS,
+            AUTH_PASSWORDS,
             JWT_KEYS,
             JWT_CA,
             JWT_TOKEN_FILE,

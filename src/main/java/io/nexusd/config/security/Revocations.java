@@ -19,6 +19,7 @@ import io.nexusd.security.BeaconKeys;
 import io.nexusd.security.CertificateChains;
 import io.nexusd.security.JwtRules;
 import io.nexusd.security.JwtVerifier;
+import io.nexusd.security.PasswordFile;
 import io.nexusd.security.Pem;
 import io.nexusd.security.SecuritySettings;
 import io.nexusd.security.TlsSettings;
@@ -48,6 +49,7 @@ public record Revocations(
         Settings wanted,
         boolean hasSocket,
         List<TokenFile.Parsed> tokens,
+        List<PasswordFile.Parsed> passwords,
         List<JwtVerifier.Parsed> keys,
         List<AccessRules> rules,
         List<List<X509Certificate>> nodeAuthorities,
@@ -81,6 +83,9 @@ public record Revocations(
                 !inForce.value(SecurityKeys.APP_SOCKET).text().isEmpty(),
                 texts.of(SecurityKeys.AUTH_TOKENS)
                         .map(text -> TokenFile.parse(text, ""))
+                        .toList(),
+                texts.of(SecurityKeys.AUTH_PASSWORDS)
+                        .map(text -> PasswordFile.parse(text, ""))
                         .toList(),
                 texts.of(SecurityKeys.JWT_KEYS)
                         .map(text -> JwtVerifier.parse(text, jwtRules))
@@ -143,6 +148,7 @@ public record Revocations(
         Access.Credentials accepted = before.credentials();
         // Otherwise nobody could call: the credentials of the rejected reload are not granted.
         boolean canAuthenticate = accepted.tokens().isPresent()
+                || accepted.passwords().isPresent()
                 || accepted.jwt().isPresent()
                 || hasSocket
                 || (!tls.clientAuthorities().isEmpty() && (tls.app() != TlsMode.OFF || tls.admin() != TlsMode.OFF));
@@ -151,7 +157,8 @@ public record Revocations(
                 accepted.tokens().map(known -> limited(known, tokens, TokenFile::limitedTo)),
                 accepted.jwt().map(this::limited),
                 stricter(accepted.tokensInClear(), wanted.auth().tokensInClear()),
-                tls.denied());
+                tls.denied(),
+                accepted.passwords().map(known -> limited(known, passwords, PasswordFile::limitedTo)));
         Optional<AccessRules> changed = rules.stream().reduce(AccessRules::limitedTo);
         return before.with(
                         remaining,

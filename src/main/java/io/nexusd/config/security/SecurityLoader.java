@@ -17,6 +17,7 @@ import io.nexusd.security.AccessRules;
 import io.nexusd.security.BeaconKeys;
 import io.nexusd.security.CredentialFiles;
 import io.nexusd.security.JwtVerifier;
+import io.nexusd.security.PasswordFile;
 import io.nexusd.security.Secrets;
 import io.nexusd.security.SecuritySettings;
 import io.nexusd.security.TlsSettings;
@@ -35,7 +36,11 @@ import java.util.Set;
 public final class SecurityLoader {
     /** The keys whose files contain secrets. */
     private static final List<Key<String>> SECRETS = List.of(
-            SecurityKeys.TLS_KEY, SecurityKeys.APP_TLS_KEY, SecurityKeys.AUTH_TOKENS, SecurityKeys.DISCOVERY_KEYS);
+            SecurityKeys.TLS_KEY,
+            SecurityKeys.APP_TLS_KEY,
+            SecurityKeys.AUTH_TOKENS,
+            SecurityKeys.AUTH_PASSWORDS,
+            SecurityKeys.DISCOVERY_KEYS);
 
     /** The result: settings, which count only if there is no problem. */
     public record Result(SecuritySettings settings, List<Problem> problems, List<Problem> warnings) {}
@@ -88,6 +93,7 @@ public final class SecurityLoader {
             warning(SecurityKeys.AUTH_TOKENS, "has no token, so none is accepted; 'nexusd token new' makes one");
         }
         boolean hasCredentials = isSet(SecurityKeys.AUTH_TOKENS)
+                || isSet(SecurityKeys.AUTH_PASSWORDS)
                 || isSet(SecurityKeys.JWT_KEYS)
                 || jwt.isPresent()
                 || isSet(SecurityKeys.APP_TLS_CLIENT_CA) && isTlsOn
@@ -95,15 +101,33 @@ public final class SecurityLoader {
         if (settings.auth().required() && !hasCredentials) {
             problem(
                     SecurityKeys.AUTH_REQUIRED,
-                    "leaves no way to authenticate; set auth.tokens, auth.jwt.keys, app.socket, or"
+                    "leaves no way to authenticate; set auth.tokens, auth.passwords, auth.jwt.keys, app.socket, or"
                             + " app.tls.client-ca and app.tls.mode");
         }
         return Access.of(
                 new Access.Credentials(
-                        settings.auth().required(), tokens, jwt, settings.auth().tokensInClear(), tls.denied()),
+                        settings.auth().required(),
+                        tokens,
+                        jwt,
+                        settings.auth().tokensInClear(),
+                        tls.denied(),
+                        passwords()),
                 rules,
                 settings.admin().auth(),
                 settings.admin().remote());
+    }
+
+    private Optional<PasswordFile> passwords() {
+        return text(SecurityKeys.AUTH_PASSWORDS).map(text -> {
+            PasswordFile.Parsed parsed = PasswordFile.parse(text, fileName(SecurityKeys.AUTH_PASSWORDS));
+            parsed.problems().forEach(problem -> problem(SecurityKeys.AUTH_PASSWORDS, problem));
+            if (parsed.problems().isEmpty() && parsed.users().isEmpty()) {
+                warning(
+                        SecurityKeys.AUTH_PASSWORDS,
+                        "has no user, so no password is accepted; mosquitto_passwd adds one");
+            }
+            return parsed.users();
+        });
     }
 
     /** Warns of roles that nobody can have, which are probably misspelled. */

@@ -20,6 +20,8 @@ import java.util.stream.Stream;
  * the outcome of each message. Lives on the event loop of the sessions.
  */
 final class AcknowledgedDeliveries {
+    private static final int MAX_REFUSALS = 8;
+
     private final Session session;
     private final AcknowledgementRules rules;
     private final boolean isShared;
@@ -92,12 +94,26 @@ final class AcknowledgedDeliveries {
     }
 
     private QueuedMessage deliver(QueuedMessage message, long nowNs) {
+        if (sink.refuses(message)) {
+            refused(message);
+            return message;
+        }
         if (!sink.awaitsAcknowledgement(message)) {
             processed(message);
             return message;
         }
         sinkRoom--;
         return inFlight.deliver(message, nowNs);
+    }
+
+    /** A job that the sink cannot carry is offered to other workers a few times. */
+    private void refused(QueuedMessage message) {
+        if (message.lease() != 0 && message.deliveries() < MAX_REFUSALS) {
+            outlet.leaseEnded(message.deliveredAs(0), Result.RETURNED, 0);
+        } else {
+            meters.dropped(Dropped.UNDELIVERABLE, message.topic(), 1);
+            settled(message, false);
+        }
     }
 
     void addJob(QueuedMessage job) {
@@ -142,7 +158,7 @@ final class AcknowledgedDeliveries {
             if (message == null) {
                 break;
             }
-            if (message.envelope().expiredAt(nowNs)) {
+            if (message.envelope().expiredAt(nowNs) && !sink.mustRepeat(message)) {
                 expired(message);
             } else {
                 events.add(deliver(message, nowNs));
@@ -274,7 +290,8 @@ final class AcknowledgedDeliveries {
 
     /** Drops the messages that expired while they waited for another delivery. */
     void removeExpired(long nowNs) {
-        inFlight.removeExpired(nowNs).forEach(this::expired);
+        inFlight.removeExpired(nowNs, message -> sink != null && sink.mustRepeat(message))
+                .forEach(this::expired);
     }
 
     /**

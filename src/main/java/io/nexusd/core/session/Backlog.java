@@ -65,9 +65,14 @@ final class Backlog {
 
     /** Adds a message that is not replayed. */
     void add(Envelope envelope, Kind kind) {
+        add(envelope, kind, 0);
+    }
+
+    /** As {@link #add(Envelope, Kind)}, with the number that the sink finds as its {@link QueuedMessage#sequence}. */
+    void add(Envelope envelope, Kind kind, long sequence) {
         meters.targets(1);
         messages++;
-        items.add(new Item(envelope, 0, kind, null));
+        items.add(new Item(envelope, sequence, kind, null));
     }
 
     /** Adds the replay of a topic. Its messages were counted as targets before. */

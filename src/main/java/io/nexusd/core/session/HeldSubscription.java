@@ -51,24 +51,25 @@ public final class HeldSubscription {
      *
      * @param retainedOf the filters whose retained messages are delivered now
      * @param maxRetained the number of messages in the backlog from which retained ones are dropped
+     * @param request the {@link QueuedMessage#sequence} of these retained messages, by which the sink knows who has asked for them
      * @return the clock of the mesh at the change
      */
-    public Future<Long> setFilters(List<String> filters, List<String> retainedOf, int maxRetained) {
+    public Future<Long> setFilters(List<String> filters, List<String> retainedOf, int maxRetained, int request) {
         session.setFilters(filters);
         // After a revocation or the start of a drain, nothing would remove a new route.
         List<String> routed = registry.isRouted(session) ? session.options().filters() : List.of();
         return bus.request(Interests.REFILTER, new Interests.Refilter(session.handle(), routed, retainedOf))
                 .map(changed -> {
                     if (registry.has(session)) {
-                        changed.retained().forEach(message -> addRetained(message, maxRetained));
+                        changed.retained().forEach(message -> addRetained(message, maxRetained, request));
                     }
                     return changed.start().floor();
                 });
     }
 
-    private void addRetained(Envelope message, int limit) {
+    private void addRetained(Envelope message, int limit, int request) {
         if (session.backlog().size() < limit) {
-            session.backlog().add(message, QueuedMessage.Kind.RETAINED);
+            session.backlog().add(message, QueuedMessage.Kind.RETAINED, request);
         } else {
             meters.targets(1);
             meters.dropped(Meters.Dropped.QUEUE_FULL, message.topic(), 1);

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -262,11 +263,11 @@ final class InFlightMessages {
     }
 
     /** Removes the expired messages among those that wait for another delivery. */
-    List<QueuedMessage> removeExpired(long nowNs) {
+    List<QueuedMessage> removeExpired(long nowNs, Predicate<QueuedMessage> isKept) {
         List<QueuedMessage> expired = new ArrayList<>(0);
         again.removeIf(waiting -> {
             QueuedMessage message = waiting.message();
-            boolean isExpired = message.envelope().expiredAt(nowNs);
+            boolean isExpired = message.envelope().expiredAt(nowNs) && !isKept.test(message);
             if (isExpired) {
                 bytes -= message.bytes();
                 expired.add(message);

@@ -41,19 +41,30 @@ final class SessionLifecycle {
     /** Creates a session with a new handle. At the maximum number of sessions, a lingering one ends. */
     Session create(Caller caller, String id, SubscribeOptions options) {
         int limit = settings.get().app().maxSubscriptions();
-        if (registry.size() >= limit) {
+        if (registry.limited() >= limit) {
             registry.all().stream()
                     .filter(other -> other.state() instanceof SessionState.Lingering)
                     .findFirst()
                     .ifPresent(registry::remove);
         }
-        if (registry.size() >= limit) {
+        if (registry.limited() >= limit) {
             throw new SessionException(
                     Reason.LIMIT,
-                    "this node has " + registry.size()
+                    "this node has " + registry.limited()
                             + " subscriptions, as many as are allowed (app.max-subscriptions); end one or use another"
                             + " node");
         }
+        return newSession(caller, id, options);
+    }
+
+    /** Creates a session that does not count against that maximum. */
+    Session createHeld(Caller caller, String id, SubscribeOptions options) {
+        Session session = newSession(caller, id, options);
+        registry.noteHeld(session);
+        return session;
+    }
+
+    private Session newSession(Caller caller, String id, SubscribeOptions options) {
         Session session = new Session(caller, id, options, settings.get().delivery(), meters, outlet);
         registry.assignHandle(session);
         return session;

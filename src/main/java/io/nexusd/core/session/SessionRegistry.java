@@ -72,6 +72,9 @@ final class SessionRegistry {
     /** The reason for which messages that arrive for an ended subscription are counted as dropped, by its handle. */
     private final Map<Long, Meters.Dropped> ended = new BoundedMap<>(MAX_ENDED);
 
+    /** The sessions that their frontend limits. */
+    private final Set<Session> held = new HashSet<>();
+
     private final Set<Session> attached = new HashSet<>();
     /** The sessions that have received messages since the last flush, each once. */
     private final List<Session> unflushed = new ArrayList<>();
@@ -159,6 +162,7 @@ final class SessionRegistry {
         unroute(session);
         ended.put(session.handle(), reason);
         byId.remove(Key.of(session));
+        held.remove(session);
         principalsByIssuedId.remove(session.id(), session.caller().principal());
         reassign(session.end(reason));
         onStateChanged(session);
@@ -200,6 +204,15 @@ final class SessionRegistry {
 
     int size() {
         return byId.size();
+    }
+
+    void noteHeld(Session session) {
+        held.add(session);
+    }
+
+    /** The number of sessions to which {@code app.max-subscriptions} applies. */
+    int limited() {
+        return byId.size() - held.size();
     }
 
     /** Assigns messages that a group member did not get to another member. */

@@ -134,16 +134,16 @@ public final class Sessions {
 
     /**
      * Opens a subscription that its frontend keeps across the connections of its application. The frontend has checked the filters, of which
-     * there may be none, and the rights.
+     * there may be none, and the rights. It also limits their number; they take nothing of {@code app.max-subscriptions}.
      *
      * @param moved what the subscription brings from another node
-     * @throws SessionException if the maximum number of subscriptions is reached
      */
     public HeldSubscription hold(
             Caller caller, SubscribeOptions options, SubscriberSink sink, HeldSubscription.Remainder moved) {
         String id = ids.next(settings.get().cluster().id(), options.clientId(), options.filters(), options.group());
-        Session session = lifecycle.create(caller, id, options);
-        moved.messages().forEach(message -> session.backlog().add(message.envelope(), message.kind()));
+        Session session = lifecycle.createHeld(caller, id, options);
+        moved.messages()
+                .forEach(message -> session.backlog().add(message.envelope(), message.kind(), message.sequence()));
         if (moved.position().isEmpty()) {
             lifecycle.open(session, sink);
         } else {

@@ -145,11 +145,23 @@ final class SinkWriter {
             if (ready.isEmpty()) {
                 break;
             }
+            if (sink.mayRefuse() && ready.removeIf(message -> isRefused(sink, message)) && ready.isEmpty()) {
+                continue;
+            }
             sink.write(ready);
             lastWrittenNs = nowNs;
             countDelivered(ready);
             ready.clear();
         }
+    }
+
+    private boolean isRefused(SubscriberSink sink, QueuedMessage message) {
+        boolean isRefused = sink.refuses(message);
+        if (isRefused) {
+            meters.dropped(Meters.Dropped.UNDELIVERABLE, message.topic(), 1);
+            outlet.settled(message, false);
+        }
+        return isRefused;
     }
 
     /** Writes as many messages as may be in flight. They count as delivered when they are acknowledged. */

@@ -42,6 +42,21 @@ public interface SubscriberSink {
         return true;
     }
 
+    /** Whether the sink may have messages that it {@link #refuses}. */
+    default boolean mayRefuse() {
+        return false;
+    }
+
+    /** Whether the protocol cannot carry this message to the subscriber. It is then no delivery, and the sink skips it if it is written. */
+    default boolean refuses(QueuedMessage message) {
+        return false;
+    }
+
+    /** Whether the protocol requires that an interrupted delivery of this message is repeated, even if the message has expired. */
+    default boolean mustRepeat(QueuedMessage message) {
+        return false;
+    }
+
     /**
      * Writes live messages, in order. A sink whose subscriber accepts batches may write them as one event.
      *

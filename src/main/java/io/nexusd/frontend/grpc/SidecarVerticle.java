@@ -102,7 +102,8 @@ public final class SidecarVerticle extends VerticleBase {
                 bus,
                 sessions,
                 new Publisher(self, ids, rules.settings(), rules.access(), audit, bus.spans()),
-                rules);
+                rules,
+                meters);
         // The maps in a request to resume need these descriptors. Loading them then would stop all subscriptions.
         vertx.setTimer(
                 LOAD_DESCRIPTORS_AFTER_MS,

@@ -2,7 +2,6 @@ package io.nexusd.frontend.mqtt;
 
 import io.nexusd.core.session.AcknowledgementRules;
 import io.nexusd.core.session.HeldSubscription;
-import io.nexusd.core.session.SessionException;
 import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.model.SharedFilter;
 import io.vertx.core.Future;
@@ -30,6 +29,8 @@ final class ClientFilters {
     /** The number of messages that came from another node. They wait in the same backlog as retained ones. */
     private int movedMessages;
 
+    private int lastRequest;
+
     ClientFilters(ClientSession session) {
         this.session = session;
     }
@@ -46,8 +47,10 @@ final class ClientFilters {
     void restore(List<Filter> filters, HeldSubscription.Remainder moved) {
         movedMessages = moved.messages().size();
         for (Filter filter : filters) {
+            lastRequest = Math.max(lastRequest, filter.request());
             if (filter.isShared()) {
                 shared.put(filter.text(), filter);
+                session.node().meters().sharedFilters++;
             } else {
                 own.put(filter);
             }
@@ -71,26 +74,35 @@ final class ClientFilters {
                     Reason.QUOTA_EXCEEDED,
                     "the client has " + limit + " filters, as many as are allowed (app.max-topics-per-subscription)");
         }
-        try {
-            if (filter.isShared()) {
-                if (before != null && (before.qos() == 0) == (filter.qos() == 0)) {
-                    // A new member would get the unacknowledged messages a second time.
-                    members.get(filter.text()).filters().put(filter);
-                } else {
-                    remove(filter.text());
-                    join(filter);
-                }
-                shared.put(filter.text(), filter);
-            } else {
-                if (feed == null) {
-                    openFeed(HeldSubscription.Remainder.NONE);
-                }
-                own.put(before == null ? filter : filter.since(before.since()));
+        if (filter.isShared()) {
+            putShared(filter, before);
+        } else {
+            if (feed == null) {
+                openFeed(HeldSubscription.Remainder.NONE);
             }
-        } catch (SessionException e) {
-            throw new Violation(Reason.QUOTA_EXCEEDED, e.getMessage());
+            own.put(before == null ? filter : filter.since(before.since()).requestedBy(before.request()));
         }
         return before == null;
+    }
+
+    private void putShared(Filter filter, Filter before) {
+        MqttMeters meters = session.node().meters();
+        int limit = session.node().settings().app().maxSubscriptions();
+        if (before == null && meters.sharedFilters >= limit) {
+            throw new Violation(
+                    Reason.QUOTA_EXCEEDED,
+                    "the MQTT clients of this node have " + limit
+                            + " shared filters, as many as are allowed (app.max-subscriptions); use another node");
+        }
+        if (before != null && (before.qos() == 0) == (filter.qos() == 0)) {
+            // A new member would get the unacknowledged messages a second time.
+            members.get(filter.text()).filters().put(filter);
+        } else {
+            remove(filter.text());
+            join(filter);
+            meters.sharedFilters++;
+        }
+        shared.put(filter.text(), filter);
     }
 
     /** Removes a subscription, and returns whether it existed. Unless it is shared, this takes effect with {@link #apply}. */
@@ -100,17 +112,24 @@ final class ClientFilters {
             member.flush();
             member.subscription().end(true);
         }
-        return SharedFilter.isShared(text) ? shared.remove(text) != null : own.remove(MqttTopics.toMesh(text));
+        if (shared.remove(text) != null) {
+            session.node().meters().sharedFilters--;
+            return true;
+        }
+        return !SharedFilter.isShared(text) && own.remove(MqttTopics.toMesh(text));
     }
 
     /** Passes the changes to the router, and adds the retained messages of some filters. */
-    Future<?> apply(List<String> retainedOf) {
+    Future<?> apply(List<Filter> retainedOf) {
         if (feed == null) {
             return Future.succeededFuture();
         }
         int maxRetained = session.node().settings().retained().maxMessages() + movedMessages;
+        List<String> wanted = retainedOf.stream().map(Filter::topics).toList();
+        int request = wanted.isEmpty() ? 0 : ++lastRequest;
+        wanted.forEach(topics -> own.put(own.get(topics).requestedBy(request)));
         return feed.subscription()
-                .setFilters(own.topics(), retainedOf, maxRetained)
+                .setFilters(own.topics(), wanted, maxRetained, request)
                 .onSuccess(clock -> {
                     for (Filter filter : List.copyOf(own.all())) {
                         if (filter.since() == 0) {
@@ -153,11 +172,7 @@ final class ClientFilters {
                 0);
     }
 
-    /**
-     * The client has connected.
-     *
-     * @throws SessionException if the node has no room for its shared subscriptions
-     */
+    /** The client has connected. */
     void onConnected() {
         if (feed != null) {
             feed.subscription().restart(session.caller());
@@ -182,6 +197,7 @@ final class ClientFilters {
 
     /** Ends the subscriptions of a client that is away. */
     void end(boolean isWanted) {
+        endShared();
         if (feed != null) {
             feed.subscription().end(isWanted);
         }
@@ -189,8 +205,13 @@ final class ClientFilters {
 
     /** Ends the subscriptions of a client that is away, so that another node can continue them. */
     HeldSubscription.Remainder leave() {
+        endShared();
         return feed == null
                 ? HeldSubscription.Remainder.NONE
                 : feed.subscription().leave();
+    }
+
+    private void endShared() {
+        session.node().meters().sharedFilters -= shared.size();
     }
 }

@@ -8,6 +8,7 @@ import io.nexusd.model.note.RoamingNote.Title;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Refusal;
 import io.nexusd.security.Requirement;
+import io.nexusd.telemetry.SafeText;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +20,7 @@ final class ClientSession {
     private static final int SENDER_LENGTH = 16;
 
     private final MqttNode node;
-    private final String name;
+    private final String clientId;
     private final String sender;
     private final Consumer<ClientSession> onEnded;
     private final ClientFilters filters = new ClientFilters(this);
@@ -32,6 +33,9 @@ final class ClientSession {
     /** Null while the client is away. */
     private Connection connection;
 
+    /** When the client has connected, or has left. */
+    private long sinceNs;
+
     private long endsNs;
     /** Null unless a will waits for {@link #willNs}. */
     private PlainPublication will;
@@ -39,11 +43,11 @@ final class ClientSession {
     private long willNs;
     private boolean hasEnded;
 
-    /** Creates a session whose client is away. Its name is a shortened client id. */
-    ClientSession(MqttNode node, Title title, String name, Caller caller, Consumer<ClientSession> onEnded) {
+    /** Creates a session whose client is away. */
+    ClientSession(MqttNode node, Title title, String clientId, Caller caller, Consumer<ClientSession> onEnded) {
         this.node = node;
         this.title = title;
-        this.name = name;
+        this.clientId = SafeText.excerpt(clientId);
         this.caller = caller;
         this.onEnded = onEnded;
         sender = title.key().substring(0, Math.min(SENDER_LENGTH, title.key().length()));
@@ -61,6 +65,7 @@ final class ClientSession {
     void onConnected(Connection connected, Caller identified) {
         connection = connected;
         caller = identified;
+        sinceNs = System.nanoTime();
         will = null;
         packets.all().stream()
                 .filter(packet -> packet.state == PacketIds.State.RELEASED)
@@ -79,15 +84,16 @@ final class ClientSession {
         packets.interrupt(Feed::isShared);
         filters.onDisconnected();
         long nowNs = System.nanoTime();
-        await(nowNs + expiryNs, lastWill, nowNs + willDelayNs);
+        await(nowNs, nowNs + expiryNs, lastWill, nowNs + willDelayNs);
         if (expiryNs == 0) {
             finish(true);
         }
         tick(nowNs);
     }
 
-    /** Sets when the session ends, and when its will, which may be null, is published. */
-    void await(long newEndsNs, PlainPublication newWill, long newWillNs) {
+    /** Sets when the client has left, when the session ends, and when its will, which may be null, is published. */
+    void await(long leftNs, long newEndsNs, PlainPublication newWill, long newWillNs) {
+        sinceNs = leftNs;
         endsNs = newEndsNs;
         will = newWill;
         willNs = newWillNs;
@@ -98,15 +104,20 @@ final class ClientSession {
         if (connection == null && will != null && willNs - nowNs <= 0) {
             publishWill();
         }
-        if (connection == null && endsNs - nowNs <= 0) {
+        if (connection == null && endsNs() - nowNs <= 0) {
             finish(false);
         }
     }
 
     /** Disconnects the client, if it is connected. */
     void disconnect(Reason reason, String text) {
-        if (connection != null) {
+        if (connection != null && reason != Reason.NOT_AUTHORIZED) {
+            connection.readWaiting();
+        }
+        if (connection != null && reason == Reason.SHUTTING_DOWN) {
             connection.close(reason, text);
+        } else if (connection != null) {
+            connection.dismiss(reason, text);
         }
     }
 
@@ -152,7 +163,7 @@ final class ClientSession {
     }
 
     void warn(String problem) {
-        node.warn(name, problem);
+        node.log().log(ClientLog.Event.PROBLEM, clientId, caller.address(), problem);
     }
 
     boolean hasEnded() {
@@ -163,8 +174,14 @@ final class ClientSession {
         return node;
     }
 
+    /** The client id, cut if it is very long. */
+    String clientId() {
+        return clientId;
+    }
+
+    /** A short form of the client id without control characters. */
     String name() {
-        return name;
+        return SafeText.of(clientId);
     }
 
     /** Marks the messages of this client, so that a filter with No Local recognizes them on any node. */
@@ -201,8 +218,14 @@ final class ClientSession {
         return unreleased;
     }
 
+    /** When the client has connected, or has left. */
+    long sinceNs() {
+        return sinceNs;
+    }
+
+    /** When a session whose client is away ends. The maximum may have been lowered since it left. */
     long endsNs() {
-        return endsNs;
+        return sinceNs + Math.min(endsNs - sinceNs, node.settings().mqtt().maxSessionExpiryS() * 1_000_000_000L);
     }
 
     /** Null unless a will waits for {@link #willNs}. */

@@ -7,17 +7,16 @@ import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttProperties.IntegerProperty;
 import io.netty.handler.codec.mqtt.MqttProperties.StringProperty;
 import io.nexusd.core.publish.PlainPublication;
+import io.nexusd.model.Bytes;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Topic;
 import io.nexusd.telemetry.SafeText;
-import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
 /**
  * What a client asks for in its CONNECT, within the limits of the node.
  *
  * @param isAssigned whether the node has chosen the client id
- * @param token the password; null for none
  * @param keepAliveS 0 for none
  * @param window the number of QoS 1 and 2 messages that the client gets before it acknowledges one
  * @param wantsProblems whether refusals of single packets may have a text
@@ -28,7 +27,7 @@ record ConnectRequest(
         String clientId,
         boolean isAssigned,
         boolean isClean,
-        String token,
+        Logins.Login login,
         int keepAliveS,
         long expiryS,
         int window,
@@ -88,7 +87,7 @@ record ConnectRequest(
                 clientId,
                 isAssigned,
                 header.isCleanSession(),
-                password == null || password.length == 0 ? null : new String(password, StandardCharsets.UTF_8),
+                new Logins.Login(payload.userName(), password == null ? null : Bytes.wrap(password)),
                 keepAliveS,
                 expiryS,
                 (int) Math.min(WINDOW, Properties.number(asked, MqttProperties.RECEIVE_MAXIMUM, WINDOW)),
@@ -114,7 +113,7 @@ record ConnectRequest(
                 "");
     }
 
-    /** Without the token. */
+    /** Without the password. */
     @Override
     public String toString() {
         return "CONNECT of " + SafeText.excerpt(clientId);

@@ -5,6 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.mqtt.MqttConnectMessage;
+import io.netty.handler.codec.mqtt.MqttIdentifierRejectedException;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
@@ -15,12 +16,13 @@ import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
 import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
 import io.netty.util.ReferenceCountUtil;
 import io.nexusd.bus.Lifecycle.ListenerRole;
-import io.nexusd.core.session.SessionException;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.Meters.Closed;
 import io.nexusd.telemetry.SafeText;
 import io.nexusd.transport.listen.ConnectionLimits;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +35,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final MqttFrontend frontend;
     private final Wire wire;
     private final PacketWriter writer;
-    /** These two are null until the CONNECT is read. */
+    /** The packets of a client that has closed its connection without waiting for the CONNACK. */
+    private final Deque<MqttMessage> early = new ArrayDeque<>(0);
+    /** These three are null until the CONNECT is read. */
+    private String clientId;
+
     private ConnectRequest request;
 
     private Caller caller;
@@ -57,17 +63,26 @@ final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         wire.onPacket();
+        if (request != null && session == null) {
+            early.add((MqttMessage) message);
+        } else {
+            read((MqttMessage) message);
+        }
+    }
+
+    private void read(MqttMessage packet) {
         try {
-            MqttMessage packet = (MqttMessage) message;
             if (packet.decoderResult().isFailure()) {
+                Throwable cause = packet.decoderResult().cause();
                 throw new Violation(
-                        Reason.MALFORMED, describe(packet.decoderResult().cause()));
+                        cause instanceof MqttIdentifierRejectedException ? Reason.INVALID_CLIENT_ID : Reason.MALFORMED,
+                        describe(cause));
             }
             onPacket(packet);
         } catch (Violation violation) {
             fail(violation.reason(), violation.getMessage());
         } finally {
-            ReferenceCountUtil.release(message);
+            ReferenceCountUtil.release(packet);
         }
     }
 
@@ -97,7 +112,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     private void onConnect(MqttConnectMessage packet) {
         wire.pause(Wire.Pause.REQUEST);
+        clientId = packet.payload().clientIdentifier();
         request = ConnectRequest.of(packet, wire.isV5(), node);
+        clientId = request.clientId();
         writer.setRequest(request);
         expiryS = request.expiryS();
         frontend.admit(this);
@@ -113,13 +130,22 @@ final class Connection extends ChannelInboundHandlerAdapter {
         session = granted;
         publishes = new Publishes(this, granted);
         subscribes = new Subscribes(this, granted);
+        node.meters().accepted.increment();
+        node.meters().connections.incrementAndGet();
         writer.connAck(isPresent);
-        try {
-            granted.onConnected(this, caller);
-        } catch (SessionException e) {
-            fail(Reason.QUOTA_EXCEEDED, e.getMessage());
-        }
+        granted.onConnected(this, caller);
         proceed();
+        if (wire.isGone()) {
+            while (!early.isEmpty() && wire.isReading()) {
+                read(early.remove());
+            }
+            close(Reason.UNSPECIFIED, "");
+        }
+    }
+
+    /** Handles the packets that wait behind a request, before the node ends the connection for no fault of its client. */
+    void readWaiting() {
+        wire.readWaiting();
     }
 
     /** Continues after the answer to a request. */
@@ -202,7 +228,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        end();
+        if (early.isEmpty()) {
+            wire.close(null);
+            end();
+        }
     }
 
     @Override
@@ -211,11 +240,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
             fail(violation.reason(), violation.getMessage());
         } else if (cause instanceof DecoderException) {
             fail(Reason.MALFORMED, describe(cause));
-        } else {
-            if (!(cause instanceof IOException)) {
-                LOG.error("MQTT connection failed from={}", wire.channel().remoteAddress(), cause);
-            }
+        } else if (cause instanceof IOException) {
             // A write can fail while the core is calling the sink.
+            node.later(wire::abort);
+        } else {
+            LOG.error("MQTT connection failed from={}", wire.channel().remoteAddress(), cause);
             node.later(() -> close(Reason.UNSPECIFIED, ""));
         }
     }
@@ -247,8 +276,29 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** As {@link #fail(Reason, String)}, under another kind. */
     void fail(Closed kind, Reason reason, String text) {
-        if (!wire.isClosed()) {
+        if (!wire.isClosed() && clientId == null) {
             wire.report(kind, text);
+        } else if (!wire.isClosed()) {
+            node.meters().node.connectionClosed(kind);
+        }
+        dismiss(reason, text);
+    }
+
+    /** Ends the connection, and logs the reason with the client id. */
+    void dismiss(Reason reason, String text) {
+        if (!wire.isClosed() && clientId != null) {
+            ClientLog.Event event =
+                    switch (reason) {
+                        case TAKEN_OVER -> ClientLog.Event.TAKEOVER;
+                        case KEEP_ALIVE_TIMEOUT -> ClientLog.Event.KEEP_ALIVE;
+                        default -> session == null ? ClientLog.Event.REFUSED : ClientLog.Event.CLOSED;
+                    };
+            if (event == ClientLog.Event.TAKEOVER) {
+                node.meters().takeovers.increment();
+            } else if (event == ClientLog.Event.REFUSED) {
+                node.meters().refused.increment();
+            }
+            node.log().log(event, clientId, wire.address(), text);
         }
         close(reason, text);
     }
@@ -267,11 +317,30 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
         hasEnded = true;
         frontend.onEnded(this);
+        early.forEach(ReferenceCountUtil::release);
+        early.clear();
         if (session != null) {
+            node.meters().connections.decrementAndGet();
             publishes.flush();
             session.onDisconnected(
                     expiryS * NS_PER_S, hasWill ? request.will() : null, request.willDelayS() * NS_PER_S);
         }
+    }
+
+    /** Gives up a will that the client may not publish. */
+    void dropWill() {
+        hasWill = false;
+    }
+
+    /** Sends the values of {@code $SYS} that the client subscribes to and lacks. */
+    void report(SystemTopics topics) {
+        if (session != null && acceptsMessages()) {
+            subscribes.report(topics);
+        }
+    }
+
+    SystemTopics systemTopics() {
+        return frontend.systemTopics();
     }
 
     boolean acceptsMessages() {

@@ -23,11 +23,7 @@ final class Feed implements SubscriberSink {
     private final List<Long> acknowledged = new ArrayList<>();
     private final HeldSubscription subscription;
 
-    /**
-     * Opens the subscription.
-     *
-     * @throws io.nexusd.core.session.SessionException if the node has as many subscriptions as are allowed
-     */
+    /** Opens the subscription. */
     Feed(ClientSession session, FilterSet filters, SubscribeOptions options, HeldSubscription.Remainder moved) {
         this.session = session;
         this.filters = filters;
@@ -85,10 +81,52 @@ final class Feed implements SubscriberSink {
 
     @Override
     public boolean awaitsAcknowledgement(QueuedMessage message) {
+        FilterSet.Match match = match(message);
+        return match != null && match.qos() > 0;
+    }
+
+    /** How a message is sent; null if the client does not want it. A repeated one is sent as before, whatever the filters are now. */
+    private FilterSet.Match match(QueuedMessage message) {
+        PacketIds.Packet begun = isShared
+                ? null
+                : session.packets().interrupted(message.envelope().messageId());
+        if (begun != null && begun.match != null) {
+            return begun.match;
+        }
         FilterSet.Match match = filters.match(message, session.sender());
-        return (match != null && match.qos() > 0)
-                || (!isShared
-                        && session.packets().isInterrupted(message.envelope().messageId()));
+        if (begun == null) {
+            return match;
+        }
+        return match == null
+                ? new FilterSet.Match(begun.qos, message.kind() == QueuedMessage.Kind.RETAINED, List.of())
+                : new FilterSet.Match(begun.qos, match.retain(), match.identifiers());
+    }
+
+    @Override
+    public boolean mayRefuse() {
+        return true;
+    }
+
+    @Override
+    public boolean refuses(QueuedMessage message) {
+        if (isAway() || !session.connection().writer().mayRefuse(message.envelope())) {
+            return false;
+        }
+        FilterSet.Match match = match(message);
+        PacketWriter writer = session.connection().writer();
+        String problem = match == null ? null : writer.problemWith(message.envelope(), match);
+        if (problem != null) {
+            session.warn("a message on '" + message.envelope().topic() + "' is not sent to it: " + problem);
+            if (!isShared) {
+                session.packets().abandon(message.envelope().messageId(), writer::release);
+            }
+        }
+        return problem != null;
+    }
+
+    @Override
+    public boolean mustRepeat(QueuedMessage message) {
+        return !isShared && session.packets().isInterrupted(message.envelope().messageId());
     }
 
     @Override
@@ -112,24 +150,22 @@ final class Feed implements SubscriberSink {
         PacketWriter writer = session.connection().writer();
         PacketIds packets = session.packets();
         Envelope envelope = message.envelope();
-        FilterSet.Match match = filters.match(message, session.sender());
+        FilterSet.Match match = match(message);
         if (message.deliveryId() == 0) {
-            if (match != null) {
+            if (match != null && writer.problemWith(envelope, match) == null) {
                 writer.publish(envelope, match, null, false, nowNs);
             }
             return;
         }
         PacketIds.Packet packet = isShared ? null : packets.resume(envelope.messageId(), writer::release);
         boolean isRepeated = packet != null;
-        match = match == null ? new FilterSet.Match(1, false, List.of()) : match;
+        // Two copies of a retained message in one write have both passed for the repetition of one exchange.
+        match = match == null ? new FilterSet.Match(1, true, List.of()) : match;
         packet = isRepeated ? packet : packets.begin(Math.max(1, match.qos()), envelope.messageId());
         packet.feed = this;
         packet.deliveryId = message.deliveryId();
-        if (!writer.publish(envelope, match, packet, isRepeated, nowNs)) {
-            packets.end(packet);
-            acknowledge(message.deliveryId());
-            session.node().later(this::flush);
-        }
+        packet.match = match;
+        writer.publish(envelope, match, packet, isRepeated, nowNs);
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param group empty unless the subscription is shared
  * @param identifier 0 for none
  * @param since the clock of the mesh when it was added; 0 until that is known
+ * @param request the number of the last SUBSCRIBE that has asked for its retained messages; 0 for none
  */
 record Filter(
         String text,
@@ -23,7 +24,8 @@ record Filter(
         boolean retainAsPublished,
         boolean wantsRetained,
         int identifier,
-        long since) {
+        long since,
+        int request) {
     /** The clocks of two nodes agree within the delay of a note, so a live message may seem a little older than it is. */
     private static final long SKEW_NS = 1_000_000_000L;
 
@@ -42,7 +44,7 @@ record Filter(
                 .ifPresent(problem -> {
                     throw new Violation(Reason.INVALID_FILTER, problem);
                 });
-        return new Filter(text, topics, parts[1], qos, noLocal, retainAsPublished, wantsRetained, identifier, 0);
+        return new Filter(text, topics, parts[1], qos, noLocal, retainAsPublished, wantsRetained, identifier, 0, 0);
     }
 
     boolean isShared() {
@@ -50,7 +52,13 @@ record Filter(
     }
 
     Filter since(long clock) {
-        return new Filter(text, topics, group, qos, noLocal, retainAsPublished, wantsRetained, identifier, clock);
+        return new Filter(
+                text, topics, group, qos, noLocal, retainAsPublished, wantsRetained, identifier, clock, request);
+    }
+
+    Filter requestedBy(int number) {
+        return new Filter(
+                text, topics, group, qos, noLocal, retainAsPublished, wantsRetained, identifier, since, number);
     }
 
     /**

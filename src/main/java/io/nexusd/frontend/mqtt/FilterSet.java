@@ -7,7 +7,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** The filters that feed one subscription of the core. A message that matches several is sent once, with their highest QoS. */
 final class FilterSet {
@@ -16,8 +15,8 @@ final class FilterSet {
 
     private final Map<String, Filter> byTopics = new LinkedHashMap<>(2);
     private String lastTopic = "";
-    /** Most messages follow one on the same topic. */
-    private List<Filter> lastMatching = List.of();
+    /** A message is matched more than once, and often follows one on the same topic. */
+    private final List<Filter> lastMatching = new ArrayList<>(1);
 
     private List<Filter> wildcards = List.of();
     private boolean hasNoLocal;
@@ -68,7 +67,8 @@ final class FilterSet {
         int qos = -1;
         boolean retain = message.kind() == QueuedMessage.Kind.RETAINED;
         List<Integer> identifiers = List.of();
-        for (Filter filter : matching(message.envelope().topic())) {
+        List<Filter> matching = matching(message.envelope().topic());
+        for (Filter filter : retain ? requesting(matching, message.sequence()) : matching) {
             if (filter.wants(message, sender)) {
                 qos = Math.max(qos, filter.qos());
                 retain |= filter.retainAsPublished() && message.envelope().retain();
@@ -81,14 +81,32 @@ final class FilterSet {
         return qos < 0 ? null : new Match(Math.min(qos, MessageMapping.qos(message.envelope())), retain, identifiers);
     }
 
+    /**
+     * The filters whose SUBSCRIBE has asked for a retained message, or those that have replaced them. A message that the node has found later
+     * has no request, and is for all.
+     */
+    private static List<Filter> requesting(List<Filter> matching, long request) {
+        List<Filter> same =
+                matching.stream().filter(one -> one.request() == request).toList();
+        return request != 0 && !same.isEmpty()
+                ? same
+                : matching.stream().filter(one -> one.request() >= request).toList();
+    }
+
     private List<Filter> matching(String topic) {
         refresh();
         if (!topic.equals(lastTopic)) {
             lastTopic = topic;
-            lastMatching = Stream.concat(
-                            Stream.ofNullable(byTopics.get(topic)),
-                            wildcards.stream().filter(one -> MqttTopics.matches(one.topics(), topic)))
-                    .toList();
+            lastMatching.clear();
+            Filter exact = byTopics.get(topic);
+            if (exact != null) {
+                lastMatching.add(exact);
+            }
+            for (Filter filter : wildcards) {
+                if (MqttTopics.matches(filter.topics(), topic)) {
+                    lastMatching.add(filter);
+                }
+            }
         }
         return lastMatching;
     }

@@ -1,5 +1,7 @@
 package io.nexusd.frontend.mqtt;
 
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttProperties.BinaryProperty;
 import io.netty.handler.codec.mqtt.MqttProperties.IntegerProperty;
@@ -7,9 +9,9 @@ import io.netty.handler.codec.mqtt.MqttProperties.StringPair;
 import io.netty.handler.codec.mqtt.MqttProperties.StringProperty;
 import io.netty.handler.codec.mqtt.MqttProperties.UserProperty;
 import io.nexusd.core.publish.PlainPublication;
+import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
-import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
@@ -19,6 +21,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -46,10 +49,7 @@ final class MessageMapping {
             String topic, byte[] payload, int qos, boolean retain, MqttProperties properties, String sender) {
         String contentType = Properties.text(properties, MqttProperties.CONTENT_TYPE);
         return new PlainPublication(
-                // Under their own names, the mesh refuses the topics of servers.
-                topic.isEmpty() || topic.startsWith("$SYS/") || SharedFilter.isShared(topic)
-                        ? topic
-                        : MqttTopics.toMesh(topic),
+                MqttTopics.toPublished(topic),
                 Bytes.wrap(payload),
                 contentType == null ? "" : contentType,
                 retain,
@@ -73,7 +73,7 @@ final class MessageMapping {
             if (replyTo.isEmpty() || Topic.hasWildcard(replyTo)) {
                 throw new Violation(Reason.PROTOCOL_ERROR, "the response topic must be a topic without wildcards");
             }
-            headers.put(REPLY_TO, MqttTopics.toMesh(replyTo));
+            headers.put(REPLY_TO, MqttTopics.toPublished(replyTo));
         }
         JsonArray order = new JsonArray();
         for (MqttProperties.MqttProperty<?> user : properties.getProperties(MqttProperties.USER_PROPERTY)) {
@@ -87,6 +87,15 @@ final class MessageMapping {
             headers.put(ORDER, order.encode());
         }
         return headers;
+    }
+
+    /** The reason to refuse a request whose response topic nobody could publish on. */
+    static Optional<PublishRefusal> problemWithResponseTopic(PlainPublication request) {
+        String replyTo = request.headers().get(REPLY_TO);
+        return replyTo == null
+                ? Optional.empty()
+                : Topic.problemWithTopic(replyTo)
+                        .map(problem -> new PublishRefusal(PublishRefusal.Reason.INVALID, "the response " + problem));
     }
 
     /** Data that is no plain text is encoded, so that a responder of any protocol returns it unchanged. */
@@ -143,19 +152,23 @@ final class MessageMapping {
             }
         }
         if (headers.size() > (headers.containsKey(QOS) ? 1 : 0)) {
-            addHeaders(headers, properties, leftOut);
+            addHeaders(message, properties, leftOut);
         }
         return properties;
     }
 
-    private static void addHeaders(Map<String, String> headers, MqttProperties properties, Consumer<String> leftOut) {
-        if (headers.containsKey(UTF8)) {
+    private static void addHeaders(Envelope message, MqttProperties properties, Consumer<String> leftOut) {
+        Map<String, String> headers = message.headers();
+        if (headers.containsKey(UTF8) && isText(message.payload())) {
             properties.add(new IntegerProperty(MqttProperties.PAYLOAD_FORMAT_INDICATOR, 1));
+        } else if (headers.containsKey(UTF8)) {
+            // A client that checks the payload would disconnect.
+            leftOut.accept("payload format indicator");
         }
         Map<String, String> rest = new HashMap<>(headers);
         rest.keySet().removeAll(RESERVED);
         String replyTo = headers.get(REPLY_TO);
-        if (replyTo != null && Topic.problemWithTopic(replyTo).isEmpty()) {
+        if (replyTo != null && isAnswerable(replyTo)) {
             properties.add(new StringProperty(MqttProperties.RESPONSE_TOPIC, MqttTopics.fromMesh(replyTo)));
         } else if (replyTo != null) {
             rest.put(REPLY_TO, replyTo);
@@ -174,6 +187,19 @@ final class MessageMapping {
                 properties.add(new UserProperty(pair.key, pair.value));
             }
         }
+    }
+
+    private static boolean isText(Bytes payload) {
+        return ByteBufUtil.isText(
+                Unpooled.wrappedBuffer(payload.array(), payload.offset(), payload.size()), StandardCharsets.UTF_8);
+    }
+
+    /** Whether a client accepts a topic of the mesh as a response topic, and is not disconnected for a response on it. */
+    private static boolean isAnswerable(String topic) {
+        return Topic.problemWithTopic(topic).isEmpty()
+                && !Properties.hasNoncharacter(topic)
+                && Topic.problemWithTopic(MqttTopics.toPublished(MqttTopics.fromMesh(topic)))
+                        .isEmpty();
     }
 
     private static JsonArray order(String json, Consumer<String> leftOut) {

@@ -12,8 +12,8 @@ import io.nexusd.security.Access;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Refusal;
 import io.nexusd.security.Requirement;
+import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.Meters.Closed;
-import io.nexusd.telemetry.RateLimitedLog;
 import io.nexusd.transport.grpc.FailedAuthentications;
 import io.nexusd.transport.listen.Callers;
 import io.nexusd.transport.listen.ConnectionLimits;
@@ -26,15 +26,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * MQTT 3.1.1 and 5: the listener, the admission of its connections, and their end when rights are revoked or the node drains. Messages are
+ * MQTT 3.1, 3.1.1 and 5: the listener, the admission of its connections, and their end when rights are revoked or the node drains. Messages are
  * routed and queued by the core. Runs on the event loop of the sessions, and has no timer while it has neither connections nor sessions.
  */
 public final class MqttFrontend {
-    private static final Logger LOG = LoggerFactory.getLogger(MqttFrontend.class);
     private static final long TICK_MS = 500;
     private static final long NO_TIMER = -1;
     private static final long GUESS_DELAY_MS = 1000;
@@ -45,16 +42,19 @@ public final class MqttFrontend {
     private final RebindableListener listener;
     private final Set<Connection> connections = new LinkedHashSet<>();
     private final FailedAuthentications failures = new FailedAuthentications();
+    private final SystemTopics systemTopics;
+    private final Logins logins;
     private long timer = NO_TIMER;
+    private long reportedNs = System.nanoTime();
     private Access judgedAccess;
     private TlsContexts judgedTls;
     private boolean isDraining;
 
     /** Creates the frontend. To be called on the event loop of the sessions. */
-    public MqttFrontend(Vertx vertx, Bus bus, Sessions core, Publisher publisher, Sessions.Rules rules) {
-        RateLimitedLog log = new RateLimitedLog(
-                vertx, 10, 60_000, suppressed -> LOG.warn("more problems of MQTT clients count={}", suppressed));
-        node = new MqttNode(vertx, bus, core, publisher, rules, log);
+    public MqttFrontend(Vertx vertx, Bus bus, Sessions core, Publisher publisher, Sessions.Rules rules, Meters meters) {
+        node = new MqttNode(vertx, bus, core, publisher, rules, new ClientLog(vertx), new MqttMeters(meters));
+        systemTopics = new SystemTopics(node.meters());
+        logins = new Logins(node);
         sessions = new SessionTable(node, this::startTicks);
         listener = RebindableListener.ofChannels(vertx, bus, ListenerRole.MQTT, this::onConnection);
     }
@@ -98,6 +98,9 @@ public final class MqttFrontend {
 
     private void closeAll(String text) {
         for (Connection connection : List.copyOf(connections)) {
+            if (connection.isAccepted()) {
+                connection.readWaiting();
+            }
             connection.close(connection.isAccepted() ? Reason.SHUTTING_DOWN : Reason.UNAVAILABLE, text);
         }
     }
@@ -113,6 +116,10 @@ public final class MqttFrontend {
         connections.remove(connection);
     }
 
+    SystemTopics systemTopics() {
+        return systemTopics;
+    }
+
     boolean isDraining() {
         return isDraining;
     }
@@ -120,13 +127,18 @@ public final class MqttFrontend {
     /** Checks the credential and the will of a connection that has sent its CONNECT, and looks for its session. */
     void admit(Connection connection) {
         Channel channel = connection.wire().channel();
-        Optional<String> tlsProblem = node.transport().tls().app().problemWith(channel, ListenerRole.MQTT);
+        Optional<String> tlsProblem = node.transport().tls().mqtt().problemWith(channel, ListenerRole.MQTT);
         if (tlsProblem.isPresent()) {
             connection.fail(Closed.PLAINTEXT, Reason.NOT_AUTHORIZED, tlsProblem.get() + " (app.tls.mode)");
             return;
         }
+        logins.identify(channel, connection.request().login())
+                .onSuccess(identified -> admit(connection, identified))
+                .onFailure(e -> connection.fail(Closed.TOO_MANY, Reason.BUSY, String.valueOf(e.getMessage())));
+    }
+
+    private void admit(Connection connection, Callers.Result identified) {
         ConnectRequest request = connection.request();
-        Callers.Result identified = Callers.of(channel, request.token(), node.access(), node.audit());
         Caller caller = identified.caller();
         if (identified.refusal() != null) {
             refuseCredential(connection, identified);
@@ -135,19 +147,25 @@ public final class MqttFrontend {
         Optional<Refusal> refusal = node.access().refusal(caller, Requirement.IDENTITY);
         if (refusal.isPresent()) {
             node.audit().refused(caller, refusal.get());
-            connection.close(
-                    Reason.NOT_AUTHORIZED, "no credential; send a token as the password, or a client certificate");
+            connection.dismiss(
+                    Reason.NOT_AUTHORIZED,
+                    "no credential; send a password, a token in its place, or a client certificate");
             return;
         }
-        Optional<PublishRefusal> ofWill = Optional.ofNullable(request.will())
-                .flatMap(will -> node.publisher().refusal(caller, will));
+        Optional<PublishRefusal> ofWill =
+                Optional.ofNullable(request.will()).flatMap(will -> node.refusal(caller, will));
+        if (ofWill.isPresent() && SystemTopics.isOfBridge(request.will().topic())) {
+            // A bridge reports its state unasked, and works without the right to.
+            connection.dropWill();
+            ofWill = Optional.empty();
+        }
         if (ofWill.isPresent()) {
             connection.fail(
                     Reason.of(ofWill.get()),
                     "the will is refused: " + ofWill.get().text());
         } else if (isDraining) {
             connection.close(Reason.UNAVAILABLE, DRAINING);
-        } else {
+        } else if (!connection.isClosed()) {
             connection.setCaller(caller);
             sessions.claim(connection);
         }
@@ -155,14 +173,14 @@ public final class MqttFrontend {
 
     /** Delays the answer to other hosts that have sent many invalid credentials, so that they cannot try them fast. */
     private void refuseCredential(Connection connection, Callers.Result identified) {
-        Reason reason = connection.request().token() == null ? Reason.NOT_AUTHORIZED : Reason.BAD_PASSWORD;
+        Reason reason = connection.request().login().token() == null ? Reason.NOT_AUTHORIZED : Reason.BAD_PASSWORD;
         InetSocketAddress from = (InetSocketAddress) connection.wire().channel().remoteAddress();
         boolean isDelayed = !identified.caller().local()
                 && failures.add(from.getAddress().getHostAddress(), MonotonicClock.nowMs());
         node.vertx()
                 .setTimer(
                         isDelayed ? GUESS_DELAY_MS : 1,
-                        id -> connection.close(reason, identified.refusal().text()));
+                        id -> connection.dismiss(reason, identified.refusal().text()));
     }
 
     private void startTicks() {
@@ -177,6 +195,10 @@ public final class MqttFrontend {
         List.copyOf(connections).forEach(connection -> connection.tick(nowNs, limits));
         judge();
         sessions.tick(nowNs);
+        if (nowNs - reportedNs >= SystemTopics.INTERVAL_NS) {
+            reportedNs = nowNs;
+            List.copyOf(connections).forEach(connection -> connection.report(systemTopics));
+        }
         if (connections.isEmpty() && sessions.isEmpty()) {
             node.vertx().cancelTimer(timer);
             timer = NO_TIMER;
@@ -196,11 +218,11 @@ public final class MqttFrontend {
             if (caller != null && (isAccessNew || access.canExpire(caller))) {
                 access.revocation(caller, Requirement.IDENTITY).ifPresent(refusal -> {
                     node.audit().revoked(caller, refusal);
-                    connection.close(Reason.NOT_AUTHORIZED, refusal.text());
+                    connection.dismiss(Reason.NOT_AUTHORIZED, refusal.text());
                 });
             }
             if (caller != null && isTlsNew) {
-                tls.app()
+                tls.mqtt()
                         .problemWith(connection.wire().channel(), ListenerRole.MQTT)
                         .ifPresent(problem -> connection.fail(Closed.UNTRUSTED, Reason.NOT_AUTHORIZED, problem));
             }

@@ -1,5 +1,6 @@
 package io.nexusd.frontend.mqtt;
 
+import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
 import java.util.Arrays;
 
@@ -28,6 +29,14 @@ final class MqttTopics {
         return String.join("/", levels);
     }
 
+    /** As {@link #toMesh}, for a topic on which a client publishes. Those of servers keep their names, under which the mesh refuses them. */
+    static String toPublished(String topic) {
+        String name = toMesh(topic);
+        boolean isOfServer =
+                (topic.startsWith("$SYS/") && !SystemTopics.isOfBridge(name)) || SharedFilter.isShared(topic);
+        return topic.isEmpty() || isOfServer ? topic : name;
+    }
+
     /** The name by which MQTT clients know a topic. No client can name the topic that is a single escape, so it stays as it is. */
     static String fromMesh(String topic) {
         if (topic.indexOf(ESCAPE) < 0 || topic.length() == 1) {
@@ -51,6 +60,27 @@ final class MqttTopics {
     /** Whether a filter matches a topic, both under their names in the mesh. A leading wildcard matches no topic with a leading {@code $}. */
     static boolean matches(String filter, String topic) {
         boolean isHidden = topic.startsWith("%$") && (filter.charAt(0) == '+' || filter.charAt(0) == '#');
-        return !isHidden && Topic.matches(filter, topic);
+        return !isHidden && matchesLevels(filter, topic);
+    }
+
+    /** Runs for each delivery, so unlike {@link Topic#matches} it allocates nothing. */
+    private static boolean matchesLevels(String filter, String topic) {
+        int at = 0;
+        for (int i = 0; i < filter.length(); i++) {
+            char wanted = filter.charAt(i);
+            if (wanted == '#') {
+                return true;
+            }
+            if (at == topic.length()) {
+                return filter.startsWith("/#", i);
+            }
+            if (wanted == '+') {
+                int slash = topic.indexOf('/', at);
+                at = slash < 0 ? topic.length() : slash;
+            } else if (wanted != topic.charAt(at++)) {
+                return false;
+            }
+        }
+        return at == topic.length();
     }
 }

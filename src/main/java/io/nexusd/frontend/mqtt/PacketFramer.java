@@ -17,12 +17,6 @@ final class PacketFramer extends ChannelInboundHandlerAdapter {
     /** So many SUBSCRIBE packets in a row pass the pause of the first, and wait for the other nodes together. */
     private static final int MAX_SUBSCRIBES = 100;
 
-    private static final int LEVEL_3_1_1 = 4;
-    private static final int LEVEL_5 = 5;
-    private static final int MQTT_IN_ASCII = 0x4D515454;
-    /** The protocol name with its length, and the level. */
-    private static final int PROTOCOL_BYTES = 7;
-
     private final Wire wire;
     private ChannelHandlerContext context;
     private ByteBuf pending = Unpooled.EMPTY_BUFFER;
@@ -102,17 +96,22 @@ final class PacketFramer extends ChannelInboundHandlerAdapter {
             digit = pending.getByte(start + headBytes);
             length |= (digit & 0x7F) << (7 * (headBytes - 1));
         }
-        if (isConnect && pending.readableBytes() < headBytes + Math.min(length, PROTOCOL_BYTES)) {
-            return false;
-        }
         if (isConnect) {
-            readProtocol(pending.slice(start + headBytes, Math.min(length, PROTOCOL_BYTES)));
+            ByteBuf head = pending.slice(start + headBytes, Math.min(length, pending.readableBytes() - headBytes));
+            if (head.readableBytes() < length && !Dialect.isStated(head)) {
+                return false;
+            }
+            wire.setDialect(Dialect.of(head));
         }
         int bytes = headBytes + length;
         checkSize(header >> 4 == PacketRules.PUBLISH, bytes);
         if (pending.readableBytes() < bytes) {
             return false;
         }
+        if (isConnect) {
+            wire.dialect().normalizeConnect(pending.slice(start + headBytes, length));
+        }
+        pending.setByte(start, wire.dialect().normalizeHeader(header));
         PacketRules.check(header, pending.slice(start + headBytes, length), wire.isV5());
         hasConnect = true;
         long before = wire.packets();
@@ -121,17 +120,6 @@ final class PacketFramer extends ChannelInboundHandlerAdapter {
             throw new Violation(Reason.MALFORMED, "a field of a packet is longer than the packet");
         }
         return true;
-    }
-
-    private void readProtocol(ByteBuf head) {
-        boolean isMqtt =
-                head.readableBytes() == PROTOCOL_BYTES && head.getShort(0) == 4 && head.getInt(2) == MQTT_IN_ASCII;
-        int level = isMqtt ? head.getUnsignedByte(PROTOCOL_BYTES - 1) : 0;
-        if (level != LEVEL_3_1_1 && level != LEVEL_5) {
-            throw new Violation(
-                    Reason.UNSUPPORTED_VERSION, "the client does not speak MQTT 3.1.1 or 5; choose one of them");
-        }
-        wire.setV5(level == LEVEL_5);
     }
 
     private void checkSize(boolean isPublish, int bytes) {

@@ -36,6 +36,8 @@ final class PacketIds {
         Feed feed;
 
         long deliveryId;
+        /** How it was sent first; null if that was on another node. */
+        FilterSet.Match match;
 
         Packet(int id, int qos, String messageId, State state) {
             this.id = id;
@@ -95,7 +97,7 @@ final class PacketIds {
 
     /**
      * Returns the interrupted exchange of the next message that the core delivers, or null if the message is new. The earlier ones will not
-     * come again, because their messages have expired.
+     * come again, because the client can no longer take them.
      *
      * @param release gets each of those that the client may still count as received
      */
@@ -109,6 +111,36 @@ final class PacketIds {
             }
             if (abandon(packet)) {
                 release.accept(packet);
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Gives up the interrupted exchange of a message, if there is one.
+     *
+     * @param release gets it if the client may still count it as received
+     */
+    void abandon(String messageId, Consumer<Packet> release) {
+        for (Packet packet : interrupted) {
+            if (packet.messageId.equals(messageId)) {
+                interrupted.remove(packet);
+                interruptedByMessage.computeIfPresent(messageId, (id, count) -> count == 1 ? null : count - 1);
+                if (abandon(packet)) {
+                    release.accept(packet);
+                }
+                return;
+            }
+        }
+    }
+
+    /** The interrupted exchange of a message; null if there is none. */
+    Packet interrupted(String messageId) {
+        if (isInterrupted(messageId)) {
+            for (Packet packet : interrupted) {
+                if (packet.messageId.equals(messageId)) {
+                    return packet;
+                }
             }
         }
         return null;

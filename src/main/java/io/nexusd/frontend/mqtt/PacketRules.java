@@ -71,7 +71,7 @@ final class PacketRules {
             throw malformed("the QoS of a will must be 0 to 2, and its flags 0 without a will");
         }
         if (!isV5 && (flags & 0xC0) == 0x40) {
-            throw malformed("version 3.1.1 allows no password without a user name; send any user name");
+            throw malformed("version 3 allows no password without a user name; send any user name");
         }
         checkProperties(body.skipBytes(2), OF_CONNECT, isV5);
         skipText(body);
@@ -104,7 +104,7 @@ final class PacketRules {
 
     private static void checkReason(ByteBuf body, long allowed, boolean isV5) {
         if (!isV5 && body.isReadable()) {
-            throw malformed("version 3.1.1 has no reason codes");
+            throw malformed("version 3 has no reason codes");
         }
         if (body.readableBytes() > 1) {
             checkProperties(body.skipBytes(1), allowed, true);

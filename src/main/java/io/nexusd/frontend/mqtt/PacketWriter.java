@@ -25,6 +25,7 @@ import io.nexusd.telemetry.SafeText;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** Writes the packets for one client, in its version and within the limits that it has stated. It flushes nothing. */
 final class PacketWriter {
@@ -47,7 +48,8 @@ final class PacketWriter {
     void connAck(boolean isPresent) {
         wire.answer(MqttMessageBuilders.connAck()
                 .returnCode(MqttConnectReturnCode.CONNECTION_ACCEPTED)
-                .sessionPresent(isPresent)
+                // Version 3.1 reserves the flag.
+                .sessionPresent(isPresent && wire.dialect().level() != Dialect.V3_1)
                 .properties(request.granted())
                 .build());
     }
@@ -112,36 +114,64 @@ final class PacketWriter {
                 reasons.size());
     }
 
+    /** False for nearly all messages, which then need no further check. */
+    boolean mayRefuse(Envelope message) {
+        return request.maxPacketBytes() != Long.MAX_VALUE || Properties.hasNoncharacter(message.topic());
+    }
+
+    /** The reason why the client cannot take a message; null if it can. */
+    String problemWith(Envelope message, FilterSet.Match match) {
+        if (Properties.hasNoncharacter(message.topic())) {
+            return "its topic has a Unicode noncharacter, for which clients may disconnect";
+        }
+        if (request.maxPacketBytes() == Long.MAX_VALUE) {
+            return null;
+        }
+        MqttProperties properties = properties(message, match, System.nanoTime(), field -> {});
+        return fits(bytes(message, match.qos() > 0), properties, 0)
+                ? null
+                : "with a payload of " + message.payload().size()
+                        + " bytes it exceeds the client's Maximum Packet Size of " + request.maxPacketBytes();
+    }
+
+    private static MqttProperties properties(
+            Envelope message, FilterSet.Match match, long nowNs, Consumer<String> leftOut) {
+        MqttProperties properties = MessageMapping.properties(message, nowNs, leftOut);
+        for (int identifier : match.identifiers()) {
+            properties.add(new IntegerProperty(MqttProperties.SUBSCRIPTION_IDENTIFIER, identifier));
+        }
+        return properties;
+    }
+
+    /** The size of a PUBLISH without its first byte, its length and its properties. */
+    private static int bytes(Envelope message, boolean hasPacketId) {
+        return Properties.bytes(MqttTopics.fromMesh(message.topic()))
+                + (hasPacketId ? Short.BYTES : 0)
+                + message.payload().size();
+    }
+
     /**
-     * Writes a PUBLISH, unless it is larger than the client accepts.
+     * Writes a PUBLISH for which there is no {@link #problemWith problem}.
      *
      * @param packet null for QoS 0
-     * @return whether it was written
      */
-    boolean publish(Envelope message, FilterSet.Match match, PacketIds.Packet packet, boolean isRepeated, long nowNs) {
+    void publish(Envelope message, FilterSet.Match match, PacketIds.Packet packet, boolean isRepeated, long nowNs) {
         String topic = MqttTopics.fromMesh(message.topic());
         MqttProperties properties = MqttProperties.NO_PROPERTIES;
         Bytes payload = message.payload();
         if (wire.isV5()) {
-            properties = MessageMapping.properties(message, nowNs, this::onLeftOut);
-            for (int identifier : match.identifiers()) {
-                properties.add(new IntegerProperty(MqttProperties.SUBSCRIPTION_IDENTIFIER, identifier));
-            }
-            int bytes = Properties.bytes(topic) + (packet == null ? 0 : Short.BYTES) + payload.size();
-            if (!fits(bytes, properties, 0)) {
-                warn("a message on '" + topic + "' with " + payload.size() + " bytes is not sent, because the client's"
-                        + " Maximum Packet Size is " + request.maxPacketBytes());
-                return false;
-            }
+            properties = properties(message, match, nowNs, this::onLeftOut);
             // An alias takes three bytes, and may lengthen the length of the properties.
-            topic = request.topicAliases() > 0 && fits(bytes, properties, 4) ? aliased(topic, properties) : topic;
+            if (request.topicAliases() > 0 && fits(bytes(message, packet != null), properties, 4)) {
+                topic = aliased(topic, properties);
+            }
         }
+        wire.node().meters().publishesSent++;
         MqttQoS qos = MqttQoS.valueOf(packet == null ? 0 : packet.qos);
         wire.write(new MqttPublishMessage(
                 new MqttFixedHeader(MqttMessageType.PUBLISH, isRepeated, qos, match.retain(), 0),
                 new MqttPublishVariableHeader(topic, packet == null ? 0 : packet.id, properties),
                 Unpooled.wrappedBuffer(payload.array(), payload.offset(), payload.size())));
-        return true;
     }
 
     private boolean fits(int otherBytes, MqttProperties properties, int spareBytes) {
@@ -163,11 +193,13 @@ final class PacketWriter {
     }
 
     private void onLeftOut(String field) {
-        warn("a message is sent without '" + SafeText.excerpt(field) + "', which MQTT cannot carry");
-    }
-
-    private void warn(String problem) {
-        wire.node().warn(SafeText.excerpt(request.clientId()), problem);
+        wire.node()
+                .log()
+                .log(
+                        ClientLog.Event.PROBLEM,
+                        request.clientId(),
+                        wire.address(),
+                        "a message is sent without '" + SafeText.excerpt(field) + "', which MQTT cannot carry");
     }
 
     private MqttProperties problem(String text, int otherBytes) {

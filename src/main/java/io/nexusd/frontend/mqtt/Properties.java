@@ -69,9 +69,21 @@ final class Properties {
         return bytes(text) - Short.BYTES <= MAX_VALUE_BYTES && text.codePoints().noneMatch(Properties::isDisallowed);
     }
 
+    /** Runs for the topic of each delivery, and most topics have no character from the surrogates on. */
+    static boolean hasNoncharacter(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) >= Character.MIN_SURROGATE && isNoncharacter(text.codePointAt(i))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static boolean isDisallowed(int character) {
-        return Character.isISOControl(character)
-                || (character >= 0xFDD0 && character <= 0xFDEF)
-                || (character & 0xFFFE) == 0xFFFE;
+        return Character.isISOControl(character) || isNoncharacter(character);
+    }
+
+    private static boolean isNoncharacter(int character) {
+        return (character >= 0xFDD0 && character <= 0xFDEF) || (character & 0xFFFE) == 0xFFFE;
     }
 }

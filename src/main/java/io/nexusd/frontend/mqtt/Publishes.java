@@ -9,6 +9,7 @@ import io.nexusd.bus.Routing;
 import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.Settings;
 import io.nexusd.model.Topic;
 import io.nexusd.telemetry.Spans;
 import io.vertx.core.Future;
@@ -47,6 +48,8 @@ final class Publishes {
     private Future<?> answered = Future.succeededFuture();
     private long unroutedBytes;
     private int unacknowledged;
+    /** The packets of QoS 2 that count against the Receive Maximum, which begins anew with each connection. */
+    private int unreleased;
 
     Publishes(Connection connection, ClientSession session) {
         this.connection = connection;
@@ -64,6 +67,7 @@ final class Publishes {
         int qos = packet.fixedHeader().qosLevel().value();
         int id = header.packetId();
         String topic = topic(header);
+        node.meters().publishesReceived++;
         if (qos == 0 && packet.fixedHeader().isDup()) {
             throw new Violation(Reason.PROTOCOL_ERROR, "a PUBLISH with QoS 0 must not have the flag DUP");
         }
@@ -76,9 +80,7 @@ final class Publishes {
             add(new Answer(id, qos, -1, Reason.SUCCESS, ""));
             return;
         }
-        if (qos > 0
-                && connection.wire().isV5()
-                && unacknowledged + session.unreleased().size() >= ConnectRequest.WINDOW) {
+        if (qos > 0 && connection.wire().isV5() && unacknowledged + unreleased >= ConnectRequest.WINDOW) {
             throw new Violation(
                     Reason.RECEIVE_MAXIMUM_EXCEEDED,
                     "more than " + ConnectRequest.WINDOW
@@ -90,14 +92,10 @@ final class Publishes {
                 qos,
                 packet.fixedHeader().isRetain(),
                 header.properties(),
-                session.filters().hasNoLocal() ? session.sender() : "");
-        Optional<PublishRefusal> refusal = node.publisher().refusal(connection.caller(), publication);
+                session.filters().hasNoLocal() || connection.wire().dialect().isBridge() ? session.sender() : "");
+        Optional<PublishRefusal> refusal = node.refusal(connection.caller(), publication);
         if (refusal.isPresent()) {
-            add(new Answer(id, qos, -1, Reason.of(refusal.get()), refusal.get().text()));
-            if (qos == 0 || !connection.wire().isV5()) {
-                // The connection ends when the earlier packets are answered.
-                connection.wire().pause(Wire.Pause.REQUEST);
-            }
+            refuse(id, qos, publication.topic(), refusal.get());
             return;
         }
         if (qos > 0) {
@@ -105,8 +103,29 @@ final class Publishes {
         }
         if (qos == 2) {
             session.unreleased().add(id);
+            unreleased++;
         }
         node.publisher().accept(publication, System.currentTimeMillis(), System.nanoTime(), this::onAccepted);
+    }
+
+    private void refuse(int packetId, int qos, String topic, PublishRefusal refusal) {
+        boolean hasAnswer = qos > 0 && connection.wire().isV5();
+        // A bridge reports its state unasked, and works without the right to.
+        boolean isDropped = !hasAnswer
+                && (node.settings().mqtt().onRefusedPublish() == Settings.RefusedPublish.DROP
+                        || SystemTopics.isOfBridge(topic));
+        if (isDropped) {
+            node.meters().droppedPublishes.increment();
+            session.warn("a message is dropped: " + refusal.text());
+            if (qos > 0) {
+                add(new Answer(packetId, qos, -1, Reason.SUCCESS, ""));
+            }
+            return;
+        }
+        add(new Answer(packetId, qos, -1, Reason.of(refusal), refusal.text()));
+        if (!hasAnswer) {
+            connection.wire().pause(Wire.Pause.REFUSAL);
+        }
     }
 
     private void add(Answer answer) {
@@ -154,6 +173,7 @@ final class Publishes {
     /** Completes the exchange of a QoS 2 packet. */
     void onRelease(int packetId) {
         boolean isKnown = session.unreleased().remove(packetId);
+        unreleased = Math.max(0, unreleased - 1);
         connection
                 .writer()
                 .reply(MqttMessageType.PUBCOMP, packetId, isKnown ? Reason.SUCCESS : Reason.UNKNOWN_PACKET_ID, "");
@@ -193,6 +213,7 @@ final class Publishes {
             String problem = full.remove(answer.index());
             if (problem != null && answer.qos() == 2) {
                 session.unreleased().remove(answer.packetId());
+                unreleased = Math.max(0, unreleased - 1);
             }
             unacknowledged -= answer.qos() == 1 ? 1 : 0;
             reply(
@@ -214,6 +235,9 @@ final class Publishes {
         if (reason != Reason.SUCCESS && (answer.qos() == 0 || !connection.wire().isV5())) {
             connection.fail(reason, text);
         } else {
+            if (reason != Reason.SUCCESS) {
+                session.warn("a message is refused: " + text);
+            }
             MqttMessageType type = answer.qos() == 1 ? MqttMessageType.PUBACK : MqttMessageType.PUBREC;
             connection.writer().reply(type, answer.packetId(), reason, text);
         }

@@ -25,7 +25,8 @@ enum Reason {
     RECEIVE_MAXIMUM_EXCEEDED(0x93),
     INVALID_TOPIC_ALIAS(0x94),
     TOO_LARGE(0x95),
-    QUOTA_EXCEEDED(0x97, 3);
+    QUOTA_EXCEEDED(0x97, 3),
+    ADMINISTRATIVE_ACTION(0x98);
 
     /** Version 3.1.1 has no code for the reason, and closes the connection without a CONNACK. */
     static final int NO_CODE = -1;

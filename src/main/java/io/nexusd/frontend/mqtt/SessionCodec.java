@@ -6,11 +6,15 @@ import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.core.session.HeldSubscription;
 import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.model.Bytes;
+import io.nexusd.model.Envelope;
 import io.nexusd.model.Position;
 import io.nexusd.model.note.RoamingNote.Parcel;
 import io.nexusd.proto.mqtt.Stored;
 import io.nexusd.security.Caller;
+import io.nexusd.security.PasswordFile;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -25,6 +29,8 @@ final class SessionCodec {
     static Parcel pack(ClientSession session, HeldSubscription.Remainder rest, long nowNs) {
         Stored.Session.Builder out = Stored.Session.newBuilder()
                 .setClientId(session.name())
+                .setShownId(session.clientId())
+                .setAwayMs((nowNs - session.sinceNs()) / NS_PER_MS)
                 .setCaller(toStored(session.caller()))
                 .setExpiresInMs((session.endsNs() - nowNs) / NS_PER_MS)
                 .setPosition(rest.position().map(Position::text).orElse(""))
@@ -37,7 +43,8 @@ final class SessionCodec {
                     .setRetainAsPublished(filter.retainAsPublished())
                     .setWantsRetained(filter.wantsRetained())
                     .setIdentifier(filter.identifier())
-                    .setSince(filter.since());
+                    .setSince(filter.since())
+                    .setRequest(filter.request());
         }
         for (PacketIds.Packet packet : session.packets().all()) {
             out.addPacketsBuilder()
@@ -47,29 +54,55 @@ final class SessionCodec {
         }
         IntStream.range(0, rest.messages().size())
                 .filter(i -> rest.messages().get(i).kind() == QueuedMessage.Kind.RETAINED)
-                .forEach(out::addRetained);
+                .forEach(i -> out.addRetained(i)
+                        .addRetainedRequests((int) rest.messages().get(i).sequence()));
         if (session.will() != null) {
             out.setWill(toStored(session.will()).setDueInMs((session.willNs() - nowNs) / NS_PER_MS));
         }
         return new Parcel(
                 session.title(),
                 Bytes.wrap(out.build().toByteArray()),
-                rest.messages().stream().map(QueuedMessage::envelope).toList());
+                rest.messages().stream()
+                        .map(QueuedMessage::envelope)
+                        .map(message ->
+                                session.packets().isInterrupted(message.messageId()) ? lasting(message) : message)
+                        .toList());
+    }
+
+    /** A message whose delivery has begun is repeated even after its expiry. */
+    private static Envelope lasting(Envelope message) {
+        return new Envelope(
+                        message.messageId(),
+                        message.topic(),
+                        message.payload(),
+                        message.contentType(),
+                        message.timestampMs(),
+                        message.source(),
+                        message.retain(),
+                        message.correlationId(),
+                        0,
+                        message.headers(),
+                        Envelope.NEVER)
+                .numbered(message.number());
     }
 
     /**
      * Continues a session on this node. Its client is away.
      *
      * @throws InvalidProtocolBufferException for bytes that no valid node sends
-     * @throws io.nexusd.core.session.SessionException if the node has as many subscriptions as are allowed
      */
     static ClientSession unpack(Parcel parcel, MqttNode node, Consumer<ClientSession> onEnded, long nowNs)
             throws InvalidProtocolBufferException {
         Bytes state = parcel.state();
         Stored.Session in = Stored.Session.parser().parseFrom(state.array(), state.offset(), state.size());
-        ClientSession session =
-                new ClientSession(node, parcel.title(), in.getClientId(), fromStored(in.getCaller()), onEnded);
+        ClientSession session = new ClientSession(
+                node,
+                parcel.title(),
+                in.getShownId().isEmpty() ? in.getClientId() : in.getShownId(),
+                fromStored(in.getCaller()),
+                onEnded);
         session.await(
+                nowNs - in.getAwayMs() * NS_PER_MS,
                 nowNs + in.getExpiresInMs() * NS_PER_MS,
                 in.hasWill() ? fromStored(in.getWill()) : null,
                 nowNs + in.getWill().getDueInMs() * NS_PER_MS);
@@ -79,12 +112,15 @@ final class SessionCodec {
                     packet.getMessageId().isEmpty() ? PacketIds.State.RELEASED : PacketIds.State.INTERRUPTED;
             session.packets().add(new PacketIds.Packet(packet.getId(), packet.getQos(), packet.getMessageId(), step));
         }
-        Set<Integer> retained = Set.copyOf(in.getRetainedList());
+        Map<Integer, Integer> retained = new HashMap<>();
+        for (int i = 0; i < in.getRetainedCount(); i++) {
+            retained.put(in.getRetained(i), i < in.getRetainedRequestsCount() ? in.getRetainedRequests(i) : 0);
+        }
         List<QueuedMessage> messages = IntStream.range(0, parcel.messages().size())
                 .mapToObj(i -> new QueuedMessage(
                         parcel.messages().get(i),
-                        0,
-                        retained.contains(i) ? QueuedMessage.Kind.RETAINED : QueuedMessage.Kind.LIVE,
+                        retained.getOrDefault(i, 0),
+                        retained.containsKey(i) ? QueuedMessage.Kind.RETAINED : QueuedMessage.Kind.LIVE,
                         true,
                         nowNs))
                 .toList();
@@ -99,6 +135,18 @@ final class SessionCodec {
         return session;
     }
 
+    /** The client id in a parcel for the log, or its key if the parcel cannot be read. */
+    static String clientId(Parcel parcel) {
+        Bytes state = parcel.state();
+        try {
+            return Stored.Session.parser()
+                    .parseFrom(state.array(), state.offset(), state.size())
+                    .getClientId();
+        } catch (InvalidProtocolBufferException e) {
+            return parcel.title().key();
+        }
+    }
+
     private static Filter fromStored(Stored.Filter in) {
         return Filter.of(
                         in.getText(),
@@ -107,13 +155,16 @@ final class SessionCodec {
                         in.getRetainAsPublished(),
                         in.getWantsRetained(),
                         in.getIdentifier())
-                .since(in.getSince());
+                .since(in.getSince())
+                .requestedBy(in.getRequest());
     }
 
     private static Caller fromStored(Stored.Caller in) {
         return new Caller(
                 in.getPrincipal(),
-                Caller.Proof.valueOf(in.getProof()),
+                in.getCredential().startsWith(PasswordFile.CREDENTIAL_PREFIX)
+                        ? Caller.Proof.PASSWORD
+                        : Caller.Proof.valueOf(in.getProof()),
                 in.getAddress(),
                 in.getLocal(),
                 Set.copyOf(in.getRolesList()),
@@ -135,7 +186,8 @@ final class SessionCodec {
     private static Stored.Caller.Builder toStored(Caller caller) {
         return Stored.Caller.newBuilder()
                 .setPrincipal(caller.principal())
-                .setProof(caller.proof().name())
+                // Nodes of version 0.2 refuse a session with a proof that they do not know.
+                .setProof((caller.proof() == Caller.Proof.PASSWORD ? Caller.Proof.TOKEN : caller.proof()).name())
                 .setAddress(caller.address())
                 .setLocal(caller.local())
                 .addAllRoles(caller.roles())

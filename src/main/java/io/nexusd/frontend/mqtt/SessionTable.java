@@ -2,12 +2,12 @@ package io.nexusd.frontend.mqtt;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.nexusd.bus.Roaming;
-import io.nexusd.core.session.SessionException;
 import io.nexusd.model.note.RoamingNote.Parcel;
 import io.nexusd.model.note.RoamingNote.Title;
 import io.nexusd.security.Action;
 import io.nexusd.security.Refusal;
 import io.nexusd.security.Sha256;
+import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.SafeText;
 import java.util.HashMap;
 import java.util.List;
@@ -78,7 +78,7 @@ final class SessionTable {
                                         Action.SUBSCRIBE.text(),
                                         connection.request().clientId(),
                                         "client-id"));
-                connection.close(Reason.NOT_AUTHORIZED, text);
+                connection.dismiss(Reason.NOT_AUTHORIZED, text);
             }
             case UNDECIDED ->
                 connection.fail(Reason.BUSY, "the node that may have the session does not answer; try again");
@@ -108,18 +108,25 @@ final class SessionTable {
         } else if (connection.isClosed()) {
             release(title, Optional.empty());
         } else {
-            byKey.put(
-                    title.key(),
-                    new ClientSession(
-                            node, title, SafeText.of(request.clientId()), connection.caller(), this::onEnded));
+            add(new ClientSession(node, title, request.clientId(), connection.caller(), this::onEnded));
         }
         if (!connection.isClosed()) {
             connection.accept(byKey.get(title.key()), isPresent);
         }
     }
 
-    private void onEnded(ClientSession session) {
+    private void add(ClientSession session) {
+        byKey.put(session.title().key(), session);
+        node.meters().sessions.set(byKey.size());
+    }
+
+    private void remove(ClientSession session) {
         byKey.remove(session.title().key());
+        node.meters().sessions.set(byKey.size());
+    }
+
+    private void onEnded(ClientSession session) {
+        remove(session);
         release(session.title(), Optional.empty());
     }
 
@@ -140,7 +147,7 @@ final class SessionTable {
     private void send(ClientSession session, Reason reason, String text) {
         session.disconnect(reason, text);
         if (!session.hasEnded()) {
-            byKey.remove(session.title().key());
+            remove(session);
             release(session.title(), Optional.of(session.leave()));
         }
     }
@@ -156,16 +163,34 @@ final class SessionTable {
         }
         Optional.ofNullable(byKey.get(parcel.title().key()))
                 .ifPresent(older -> older.end(Reason.TAKEN_OVER, TAKEN_OVER));
-        try {
-            byKey.put(parcel.title().key(), SessionCodec.unpack(parcel, node, this::onEnded, System.nanoTime()));
-            onUsed.run();
-        } catch (InvalidProtocolBufferException | IllegalArgumentException | SessionException | Violation e) {
-            node.warn(
-                    parcel.title().key(),
-                    "its session ends with " + parcel.messages().size()
-                            + " messages, because this node cannot take it over: " + e.getMessage());
-            release(parcel.title(), Optional.empty());
+        // Room for all sessions of another node like this one.
+        long limit = 2L * node.settings().mqtt().maxSessions();
+        if (byKey.size() >= limit) {
+            refuse(parcel, "it has " + limit + " sessions, twice mqtt.max-sessions");
+            return;
         }
+        try {
+            add(SessionCodec.unpack(parcel, node, this::onEnded, System.nanoTime()));
+            onUsed.run();
+        } catch (InvalidProtocolBufferException | IllegalArgumentException | Violation e) {
+            refuse(parcel, e.getMessage());
+        }
+    }
+
+    private void refuse(Parcel parcel, String reason) {
+        countLost(parcel, "this node cannot take it over: " + reason);
+        release(parcel.title(), Optional.empty());
+    }
+
+    private void countLost(Parcel parcel, String reason) {
+        Meters meters = node.meters().node;
+        meters.targets(parcel.messages().size());
+        parcel.messages().forEach(message -> meters.dropped(Meters.Dropped.DISCONNECTED, message.topic(), 1));
+        node.log().log(
+                ClientLog.Event.PROBLEM,
+                SessionCodec.clientId(parcel),
+                "another-node",
+                "its session ends with " + parcel.messages().size() + " messages, because " + reason);
     }
 
     /** Disconnects every client, and gives up the sessions so that other nodes continue them. */

@@ -7,9 +7,13 @@ import io.netty.handler.codec.mqtt.MqttSubscriptionOption.RetainedHandlingPolicy
 import io.netty.handler.codec.mqtt.MqttTopicSubscription;
 import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
 import io.nexusd.bus.Membership;
+import io.nexusd.model.Bytes;
+import io.nexusd.model.Envelope;
 import io.nexusd.model.SharedFilter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** The SUBSCRIBE and UNSUBSCRIBE packets of one connection. */
 final class Subscribes {
@@ -19,6 +23,9 @@ final class Subscribes {
     private final Connection connection;
     private final ClientSession session;
     private final MqttNode node;
+    /** The values of {@link SystemTopics} that the client has. */
+    private final Map<String, String> reported = new HashMap<>(0);
+
     private int pending;
 
     Subscribes(Connection connection, ClientSession session) {
@@ -43,7 +50,7 @@ final class Subscribes {
         pending++;
         connection.wire().pause(Wire.Pause.REQUEST);
         List<Integer> codes = new ArrayList<>();
-        List<String> retainedOf = new ArrayList<>();
+        List<Filter> retainedOf = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         for (MqttTopicSubscription one : wanted) {
             try {
@@ -66,20 +73,22 @@ final class Subscribes {
                 .onFailure(e -> connection.fail(Reason.BUSY, "the node is starting or stopping; connect again"))
                 .onSuccess(informed -> {
                     connection.writer().subAck(packetId, codes, problem);
+                    reportRetained(retainedOf);
                     if (--pending == 0) {
                         connection.proceed();
                     }
                 });
     }
 
-    private void add(MqttTopicSubscription wanted, int identifier, List<String> retainedOf) {
+    private void add(MqttTopicSubscription wanted, int identifier, List<Filter> retainedOf) {
         MqttSubscriptionOption option = wanted.option();
         RetainedHandlingPolicy handling = option.retainHandling();
+        boolean isBridge = connection.wire().dialect().isBridge();
         Filter filter = Filter.of(
                 wanted.topicFilter(),
                 option.qos().value(),
-                option.isNoLocal(),
-                option.isRetainAsPublished(),
+                option.isNoLocal() || (isBridge && !SharedFilter.isShared(wanted.topicFilter())),
+                option.isRetainAsPublished() || isBridge,
                 handling != RetainedHandlingPolicy.DONT_SEND_AT_SUBSCRIBE,
                 identifier);
         node.access()
@@ -93,7 +102,50 @@ final class Subscribes {
         if (!filter.isShared()
                 && filter.wantsRetained()
                 && (isNew || handling == RetainedHandlingPolicy.SEND_AT_SUBSCRIBE)) {
-            retainedOf.add(filter.topics());
+            retainedOf.add(filter);
+        }
+    }
+
+    /** Sends the values of {@link SystemTopics} as the retained messages of new filters. */
+    private void reportRetained(List<Filter> filters) {
+        List<Filter> wanting = filters.stream()
+                .filter(filter -> SystemTopics.isWantedBy(filter.topics()))
+                .toList();
+        if (!wanting.isEmpty()) {
+            connection.systemTopics().values().forEach((topic, value) -> report(topic, value, wanting, true));
+        }
+    }
+
+    /** Sends the values that have changed. */
+    void report(SystemTopics topics) {
+        List<Filter> wanting = session.filters().all().stream()
+                .filter(filter -> !filter.isShared() && SystemTopics.isWantedBy(filter.topics()))
+                .toList();
+        if (!wanting.isEmpty()) {
+            topics.values().forEach((topic, value) -> {
+                if (!value.equals(reported.get(topic))) {
+                    report(topic, value, wanting, false);
+                }
+            });
+            connection.wire().flush();
+        }
+    }
+
+    private void report(String topic, String value, List<Filter> filters, boolean isRetained) {
+        List<Filter> matching = filters.stream()
+                .filter(filter -> MqttTopics.matches(filter.topics(), topic))
+                .toList();
+        if (matching.isEmpty() || !connection.wire().isWritable()) {
+            return;
+        }
+        FilterSet.Match match = new FilterSet.Match(
+                0,
+                isRetained || matching.stream().anyMatch(Filter::retainAsPublished),
+                matching.stream().map(Filter::identifier).filter(id -> id != 0).toList());
+        Envelope message = new Envelope("", topic, Bytes.utf8(value), "", 0, "", true, "", 0, Map.of(), Envelope.NEVER);
+        if (connection.writer().problemWith(message, match) == null) {
+            reported.put(topic, value);
+            connection.writer().publish(message, match, null, false, System.nanoTime());
         }
     }
 

@@ -107,7 +107,7 @@ final class WebSocketTunnel extends ChannelDuplexHandler {
                 .maxFramePayloadLength(wire.node().maxPacketBytes())
                 .build();
         try {
-            new WebSocketServerHandshaker13(request.uri(), "mqtt", frames).handshake(ctx.channel(), request);
+            new WebSocketServerHandshaker13(request.uri(), "mqtt,mqttv3.1", frames).handshake(ctx.channel(), request);
             isOpen = true;
         } catch (WebSocketHandshakeException e) {
             refuse(HttpResponseStatus.BAD_REQUEST, "this port serves MQTT, and HTTP only to open a WebSocket for it");

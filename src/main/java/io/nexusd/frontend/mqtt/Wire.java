@@ -8,10 +8,12 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.mqtt.MqttDecoder;
 import io.netty.handler.codec.mqtt.MqttEncoder;
+import io.netty.util.NetUtil;
 import io.netty.util.ReferenceCountUtil;
 import io.nexusd.telemetry.Meters.Closed;
 import io.nexusd.telemetry.SafeText;
 import io.nexusd.transport.tls.PeerCertificates;
+import java.net.InetSocketAddress;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -27,6 +29,8 @@ final class Wire extends ChannelInboundHandlerAdapter {
     enum Pause {
         /** A CONNECT or SUBSCRIBE is not answered yet. */
         REQUEST,
+        /** A packet was refused, and the connection ends when the earlier ones are answered. */
+        REFUSAL,
         PUBLISHES,
         UNREAD_ANSWERS
     }
@@ -42,8 +46,12 @@ final class Wire extends ChannelInboundHandlerAdapter {
     private long heldBytes;
     private int unreadAnswers;
     private boolean hasBytes;
-    private boolean hasAllBytes;
-    private boolean isV5;
+    private Dialect dialect = Dialect.DEFAULT;
+    /** Whether the connection is about to end, so that nothing is worth waiting for. */
+    private boolean isEnding;
+    /** Whether the channel is closed, although packets of the client may still wait. */
+    private boolean isGone;
+
     private boolean isClosed;
 
     Wire(MqttNode node, Channel channel) {
@@ -53,7 +61,9 @@ final class Wire extends ChannelInboundHandlerAdapter {
 
     /** Begins to pass decoded packets to a handler. */
     void open(ChannelInboundHandlerAdapter handler) {
-        MqttDecoder decoder = new MqttDecoder(Integer.MAX_VALUE);
+        MqttDecoder decoder = new MqttDecoder(Integer.MAX_VALUE, Properties.MAX_VALUE_BYTES);
+        // A channel remembers its address, which a closed socket no longer tells.
+        channel.remoteAddress();
         channel.pipeline().addLast(this, framer, decoder, MqttEncoder.INSTANCE, handler);
     }
 
@@ -97,9 +107,15 @@ final class Wire extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        isClosed = true;
-        hold(0);
+        isGone = true;
+        readWaiting();
         ctx.fireChannelInactive();
+    }
+
+    /** Passes on the packets that a pause holds back, because the connection is about to end. */
+    void readWaiting() {
+        isEnding = true;
+        framer.cut();
     }
 
     @Override
@@ -118,33 +134,30 @@ final class Wire extends ChannelInboundHandlerAdapter {
 
     /** Ends a pause. If it was the last one, the packets that have waited are passed on before this method returns. */
     void resume(Pause reason) {
-        if (pauses.remove(reason) && isReading()) {
+        if (pauses.remove(reason) && isReading() && !isGone) {
             heardNs = System.nanoTime();
             channel.config().setAutoRead(true);
             framer.cut();
             hold(Math.min(heldBytes, framer.pendingBytes()));
             channel.pipeline().fireChannelReadComplete();
-            if (hasAllBytes) {
-                onEndOfInput();
-            }
         }
     }
 
-    /** The client has ended its WebSocket. The connection ends after the packets that still wait. */
+    /** The client has ended its WebSocket. */
     void onEndOfInput() {
-        hasAllBytes = true;
-        if (isReading() || framer.pendingBytes() == 0) {
-            close(null);
-        }
+        channel.writeAndFlush(tunnel.end());
+        channel.close();
     }
 
     boolean isReading() {
-        return pauses.isEmpty() && !isClosed;
+        return (pauses.isEmpty() || (isEnding && !pauses.contains(Pause.REFUSAL))) && !isClosed;
     }
 
     /** The time for which the client has sent nothing although this side would have read it, or has not read its answers. */
     long silentNs(long nowNs) {
-        return pauses.contains(Pause.REQUEST) || pauses.contains(Pause.PUBLISHES) ? 0 : nowNs - heardNs;
+        boolean isHeldBack =
+                pauses.contains(Pause.REQUEST) || pauses.contains(Pause.REFUSAL) || pauses.contains(Pause.PUBLISHES);
+        return isHeldBack ? 0 : nowNs - heardNs;
     }
 
     long ageNs(long nowNs) {
@@ -156,11 +169,12 @@ final class Wire extends ChannelInboundHandlerAdapter {
     }
 
     boolean isWritable() {
-        return !isClosed && channel.isWritable();
+        return !isClosed && !isGone && channel.isWritable();
     }
 
     /** Writes a packet that the caller has checked {@link #isWritable} for, without a flush. */
     void write(Object packet) {
+        node.meters().packetsSent++;
         channel.write(packet, channel.voidPromise());
     }
 
@@ -171,7 +185,7 @@ final class Wire extends ChannelInboundHandlerAdapter {
 
     /** As {@link #answer(Object)}, for a packet with an answer for each of several filters. */
     void answer(Object packet, int answers) {
-        if (isClosed) {
+        if (isClosed || isGone) {
             ReferenceCountUtil.release(packet);
             return;
         }
@@ -198,6 +212,10 @@ final class Wire extends ChannelInboundHandlerAdapter {
         }
         isClosed = true;
         hold(0);
+        if (isGone) {
+            ReferenceCountUtil.release(last);
+            return;
+        }
         channel.config().setAutoRead(true);
         if (last != null) {
             channel.write(last);
@@ -214,6 +232,11 @@ final class Wire extends ChannelInboundHandlerAdapter {
         node.vertx().setTimer(LINGER_MS, timer -> channel.close());
     }
 
+    /** Closes a channel that has failed. The packets that it has brought are still passed on. */
+    void abort() {
+        channel.close();
+    }
+
     /** Counts and logs that this side ends the connection. */
     void report(Closed kind, String text) {
         node.transport().closed(channel, kind, SafeText.escaped(text));
@@ -222,6 +245,7 @@ final class Wire extends ChannelInboundHandlerAdapter {
     /** Counts a decoded packet. */
     void onPacket() {
         packets++;
+        node.meters().packetsReceived++;
     }
 
     long packets() {
@@ -232,12 +256,27 @@ final class Wire extends ChannelInboundHandlerAdapter {
         return isClosed;
     }
 
-    boolean isV5() {
-        return isV5;
+    boolean isGone() {
+        return isGone;
     }
 
-    void setV5(boolean v5) {
-        isV5 = v5;
+    boolean isV5() {
+        return dialect.level() == Dialect.V5;
+    }
+
+    Dialect dialect() {
+        return dialect;
+    }
+
+    void setDialect(Dialect stated) {
+        dialect = stated;
+    }
+
+    /** The address of the client, for logs. */
+    String address() {
+        return channel.remoteAddress() instanceof InetSocketAddress remote
+                ? NetUtil.toSocketAddressString(remote)
+                : "unknown";
     }
 
     Channel channel() {

@@ -94,8 +94,7 @@ public final class Callers {
      */
     public static Result of(Channel channel, String token, Access access, Audit audit) {
         String authorization = token == null ? null : "Bearer " + token;
-        Caller connection =
-                establish(SocketAddress.inetSocketAddress((InetSocketAddress) channel.remoteAddress()), channel);
+        Caller connection = ofConnection(channel);
         Access.Authenticated result =
                 access.authenticate(connection, PeerCertificates.isEncrypted(channel), authorization);
         result.caller()
@@ -110,6 +109,11 @@ public final class Callers {
         Channel channel = NettyChannels.of(request.connection());
         Known known = channel == null ? null : channel.attr(KNOWN).get();
         return known != null && known.access() == access && authorization.equals(known.authorization());
+    }
+
+    /** The caller as a TCP connection identifies it. Its certificate is not checked for revocation. */
+    public static Caller ofConnection(Channel channel) {
+        return establish(SocketAddress.inetSocketAddress((InetSocketAddress) channel.remoteAddress()), channel);
     }
 
     /** Returns the kind of an invalid credential, for the metrics. */

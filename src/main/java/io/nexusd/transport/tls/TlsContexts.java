@@ -19,6 +19,7 @@ import io.nexusd.security.Identity;
 import io.nexusd.security.TlsSettings;
 import java.lang.management.ManagementFactory;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
 /** The TLS contexts of the listeners, made from one state of the settings. Immutable. */
-public record TlsContexts(Listener mesh, Listener app, Listener admin) {
+public record TlsContexts(Listener mesh, Listener app, Listener admin, Listener mqtt) {
     /**
      * TLS of one listener.
      *
@@ -58,9 +59,14 @@ public record TlsContexts(Listener mesh, Listener app, Listener admin) {
         }
     }
 
+    private static final List<String> HTTP =
+            List.of(ApplicationProtocolNames.HTTP_2, ApplicationProtocolNames.HTTP_1_1);
+    /** The MQTT port opens WebSockets with HTTP/1.1 only. */
+    private static final List<String> MQTT = List.of("mqtt", ApplicationProtocolNames.HTTP_1_1);
+
     private static final String SLOW = ", slow with -XX:TieredStopAtLevel=1";
 
-    public static final TlsContexts OFF = new TlsContexts(Listener.OFF, Listener.OFF, Listener.OFF);
+    public static final TlsContexts OFF = new TlsContexts(Listener.OFF, Listener.OFF, Listener.OFF, Listener.OFF);
 
     /**
      * Creates the contexts. Blocks, the first time for up to a second.
@@ -76,9 +82,10 @@ public record TlsContexts(Listener mesh, Listener app, Listener admin) {
         ClientAuth asked = settings.clientAuthorities().isEmpty() ? ClientAuth.NONE : ClientAuth.OPTIONAL;
         Optional<Identity> shown = settings.listenerIdentity();
         return new TlsContexts(
-                listener(settings, settings.mesh(), settings.node(), nodes, ClientAuth.REQUIRE),
-                listener(settings, settings.app(), shown, applications, asked),
-                listener(settings, settings.admin(), shown, applications, asked));
+                listener(settings, settings.mesh(), settings.node(), nodes, ClientAuth.REQUIRE, HTTP),
+                listener(settings, settings.app(), shown, applications, asked, HTTP),
+                listener(settings, settings.admin(), shown, applications, asked, HTTP),
+                listener(settings, settings.app(), shown, applications, asked, MQTT));
     }
 
     /** The implementation of TLS for the log, and why it is slow if it is; empty while TLS is off. */
@@ -99,13 +106,19 @@ public record TlsContexts(Listener mesh, Listener app, Listener admin) {
     public Listener of(ListenerRole role) {
         return switch (role) {
             case MESH -> mesh;
-            case APP, MQTT -> app;
+            case APP -> app;
+            case MQTT -> mqtt;
             case ADMIN -> admin;
         };
     }
 
     private static Listener listener(
-            TlsSettings settings, TlsMode mode, Optional<Identity> identity, PeerTrust trust, ClientAuth clients) {
+            TlsSettings settings,
+            TlsMode mode,
+            Optional<Identity> identity,
+            PeerTrust trust,
+            ClientAuth clients,
+            List<String> protocols) {
         if (mode == TlsMode.OFF) {
             return new Listener(mode, null, trust, Optional.empty());
         }
@@ -116,13 +129,18 @@ public record TlsContexts(Listener mesh, Listener app, Listener admin) {
                 ? SslProvider.JDK
                 : TlsEngines.provider(engine);
         Optional<JdkFallback> fallback = engine == TlsEngine.AUTO && clients == ClientAuth.REQUIRE
-                ? Optional.of(new JdkFallback(() -> context(settings, SslProvider.JDK, own, trust, clients)))
+                ? Optional.of(new JdkFallback(() -> context(settings, SslProvider.JDK, own, trust, clients, protocols)))
                 : Optional.empty();
-        return new Listener(mode, context(settings, provider, own, trust, clients), trust, fallback);
+        return new Listener(mode, context(settings, provider, own, trust, clients, protocols), trust, fallback);
     }
 
     private static SslContext context(
-            TlsSettings settings, SslProvider provider, Identity own, PeerTrust trust, ClientAuth clients) {
+            TlsSettings settings,
+            SslProvider provider,
+            Identity own,
+            PeerTrust trust,
+            ClientAuth clients,
+            List<String> protocols) {
         try {
             return SslContextBuilder.forServer(own.key(), own.chain())
                     .keyStoreType(KeyStores.TYPE)
@@ -135,8 +153,7 @@ public record TlsContexts(Listener mesh, Listener app, Listener admin) {
                             Protocol.ALPN,
                             SelectorFailureBehavior.NO_ADVERTISE,
                             SelectedListenerFailureBehavior.ACCEPT,
-                            ApplicationProtocolNames.HTTP_2,
-                            ApplicationProtocolNames.HTTP_1_1))
+                            protocols))
                     .build();
 
         } catch (SSLException e) {

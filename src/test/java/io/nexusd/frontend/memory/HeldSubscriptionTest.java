@@ -64,7 +64,7 @@ class HeldSubscriptionTest {
                     Settings.AdminAuth.VIEWS,
                     false);
             sessions.applyAccess();
-            return held.setFilters(List.of("public/#", "secret/#"), List.of(), 0);
+            return held.setFilters(List.of("public/#", "secret/#"), List.of(), 0, 0);
         })));
 
         assertThat(sink.ended).contains(EndReason.ACCESS_DENIED);
@@ -75,7 +75,7 @@ class HeldSubscriptionTest {
     void shouldLeaveNoRouteOnADrainingNode() throws Exception {
         MemoryRun.await(MemoryRun.await(frontend.call(sessions -> {
             sessions.beginDrain();
-            return held.setFilters(List.of("public/#", "secret/#"), List.of(), 0);
+            return held.setFilters(List.of("public/#", "secret/#"), List.of(), 0, 0);
         })));
 
         assertThat(routedFilters()).isEmpty();

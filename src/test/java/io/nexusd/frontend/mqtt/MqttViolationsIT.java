@@ -84,7 +84,8 @@ class MqttViolationsIT {
     @ParameterizedTest(name = "{0}")
     @CsvSource({
         "another packet first, c000, ''",
-        "version 3.1, 100e00064d514973647003020000" + "0000, 200001",
+        "version 3.1 without an id, 100e00064d514973647003020000" + "0000, 200002",
+        "version 6, 100c00044d515454060200000000, 200001",
         "the reserved flag, 100c00044d515454040300000000, ''",
         "a lasting session without an id, 100c00044d515454040000000000, 200002",
         "the first bytes of 2 MB, 108080800100044d51545405, 200095",

@@ -1,6 +1,7 @@
 package io.nexusd.frontend.mqtt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.testkit.LoopbackMesh;
 import java.io.DataInputStream;
@@ -17,7 +18,11 @@ final class RawClient implements AutoCloseable {
     private final DataInputStream in;
 
     RawClient(int port) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        this(new Socket(InetAddress.getLoopbackAddress(), port));
+    }
+
+    RawClient(Socket connected) throws IOException {
+        socket = connected;
         socket.setSoTimeout((int) LoopbackMesh.LIMIT.toMillis());
         in = new DataInputStream(socket.getInputStream());
     }
@@ -46,6 +51,23 @@ final class RawClient implements AutoCloseable {
 
     static String connect5(String id) {
         return packet(0x10, text("MQTT") + "0502000000" + text(id));
+    }
+
+    /** The CONNECT of version 5 for a session that lasts ten minutes, with further properties. */
+    static String resume5(String id, String properties) {
+        return packet(0x10, text("MQTT") + "05000000" + properties("1100000258" + properties) + text(id));
+    }
+
+    /** Properties with their length. */
+    static String properties(String properties) {
+        return packet(0, properties).substring(2);
+    }
+
+    /** Connects, and expects a CONNACK that accepts. */
+    static RawClient connected(int port, String connect) throws IOException {
+        RawClient client = new RawClient(port).send(connect);
+        assertThat(client.read()).matches("200[01]00.*");
+        return client;
     }
 
     RawClient send(String hex) throws IOException {
