@@ -117,6 +117,22 @@ class ArchitectureRulesTest {
     }
 
     @Test
+    void shouldFindAPartOfTheMeshOrAFrontendThatKnowsAnother() throws ClassNotFoundException {
+        JavaClasses mesh =
+                classes("io.nexusd.fixture.mesh.gossip.KnowsTheDialer", "io.nexusd.mesh.dialer.DialerVerticle");
+        assertThat(ArchitectureTest.MESH_COMPONENTS_DO_NOT_KNOW_EACH_OTHER
+                        .evaluate(mesh)
+                        .hasViolation())
+                .isTrue();
+        JavaClasses frontends =
+                classes("io.nexusd.fixture.frontend.mqtt.KnowsHttp", "io.nexusd.frontend.http.HttpFrontend");
+        assertThat(ArchitectureTest.FRONTENDS_DO_NOT_KNOW_EACH_OTHER
+                        .evaluate(frontends)
+                        .hasViolation())
+                .isTrue();
+    }
+
+    @Test
     void shouldFindACycleOfCliPackages() throws ClassNotFoundException {
         assertViolated(ArchitectureTest.CLI_PACKAGES_HAVE_NO_CYCLES, "cli.one.KnowsTwo", "cli.two.KnowsOne");
     }

@@ -2,6 +2,7 @@ package io.nexusd;
 
 import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
@@ -25,6 +26,12 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.SecurityOptions;
+import io.nexusd.frontend.admin.AdminCalls;
+import io.nexusd.frontend.http.ApplicationCalls;
+import io.nexusd.frontend.http.HttpFrontend;
+import io.nexusd.frontend.http.HttpRules;
+import io.nexusd.frontend.http.Subscriptions;
+import io.nexusd.frontend.mqtt.MqttFrontend;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.VerticleBase;
 
@@ -235,6 +242,26 @@ class ArchitectureTest {
                     resideInAPackage("io.nexusd.client").and(modifier(JavaModifier.PUBLIC)))
             .ignoreDependency(resideInAPackage("io.nexusd.bench.."), type(CliException.class))
             .ignoreDependency(resideInAPackage("io.nexusd.bench.."), type(SecurityOptions.class));
+
+    /** Discovery, dialer, gossip and link talk over the bus alone. */
+    @ArchTest
+    static final ArchRule MESH_COMPONENTS_DO_NOT_KNOW_EACH_OTHER =
+            slices().matching("io.nexusd..mesh.(*)..").should().notDependOnEachOther();
+
+    /** The exceptions are the entries of what the verticle of the application port serves besides its own service. */
+    @ArchTest
+    static final ArchRule FRONTENDS_DO_NOT_KNOW_EACH_OTHER = slices().matching("io.nexusd..frontend.(*)..")
+            .should()
+            .notDependOnEachOther()
+            .ignoreDependency(
+                    resideInAPackage("io.nexusd.frontend.grpc"),
+                    belongToAnyOf(
+                            AdminCalls.class,
+                            ApplicationCalls.class,
+                            HttpFrontend.class,
+                            HttpRules.class,
+                            Subscriptions.class,
+                            MqttFrontend.class));
 
     /** The library of an engine is not in the jar of the daemon. */
     @ArchTest
