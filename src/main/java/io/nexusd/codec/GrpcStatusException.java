@@ -8,10 +8,21 @@ public final class GrpcStatusException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final GrpcStatus status;
+    private final boolean isOverQuota;
 
     public GrpcStatusException(GrpcStatus status, String message) {
+        this(status, message, false);
+    }
+
+    private GrpcStatusException(GrpcStatus status, String message, boolean isOverQuota) {
         super(message, null, false, false);
         this.status = status;
+        this.isOverQuota = isOverQuota;
+    }
+
+    /** The status of a caller who has reached a limit of the access rules. */
+    public static GrpcStatusException overQuota(String message) {
+        return new GrpcStatusException(GrpcStatus.RESOURCE_EXHAUSTED, message, true);
     }
 
     /** The status of a refused caller. */
@@ -20,9 +31,15 @@ public final class GrpcStatusException extends RuntimeException {
                 switch (refusal.kind()) {
                     case UNAUTHENTICATED -> GrpcStatus.UNAUTHENTICATED;
                     case DENIED -> GrpcStatus.PERMISSION_DENIED;
+                    case LIMITED -> GrpcStatus.RESOURCE_EXHAUSTED;
                     case DISCONNECTED -> GrpcStatus.UNAVAILABLE;
                 };
-        return new GrpcStatusException(status, refusal.text());
+        return new GrpcStatusException(status, refusal.text(), refusal.kind() == Refusal.Kind.LIMITED);
+    }
+
+    /** Whether the caller has reached a limit, so that the same request may succeed later. */
+    public boolean isOverQuota() {
+        return isOverQuota;
     }
 
     public GrpcStatus status() {

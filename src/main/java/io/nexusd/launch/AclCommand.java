@@ -11,6 +11,7 @@ import io.nexusd.security.Caller;
 import io.nexusd.security.Caller.Proof;
 import io.nexusd.security.CredentialFiles;
 import io.nexusd.security.Decision;
+import io.nexusd.security.Quota;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -147,6 +148,12 @@ public final class AclCommand implements Callable<Integer> {
                 };
         String rule = decision.rule().equals(Decision.NO_RULE) ? "no rule allows it" : "by " + decision.rule();
         out.println((decision.allowed() ? "allowed " : "denied ") + rule);
+        for (Quota quota : Quota.values()) {
+            rules.get()
+                    .limitOf(caller, quota)
+                    .ifPresent(limit ->
+                            out.println("limit " + quota.text() + " " + limit.value() + " by " + limit.rule()));
+        }
         return decision.allowed() ? 0 : DENIED;
     }
 

@@ -258,6 +258,11 @@ public final class Access {
         return decide(caller, Action.ADMIN, "", "administer this node", rights -> rights.administer());
     }
 
+    /** Returns a limit of a caller; empty if it has none. */
+    public Optional<Quota.Limit> limit(Caller caller, Quota quota) {
+        return rules.flatMap(file -> file.limitOf(caller, quota));
+    }
+
     /** Returns the rights of a caller, which can be kept as long as this instance is in force; empty if nothing is denied. */
     public Optional<AccessRules.Rights> rights(Caller caller) {
         return rules.map(file -> file.of(caller));

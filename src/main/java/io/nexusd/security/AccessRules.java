@@ -18,16 +18,19 @@ import java.util.stream.Stream;
 public final class AccessRules {
     private final List<AccessRule> rules;
     private final Map<String, List<CallerPattern>> roles;
+    private final List<LimitRule> quotas;
 
     /** Further rules that have to allow an action too; null for none. */
     private final AccessRules limit;
 
     /** Creates the rules from the members of each role that they name, and the rules in the order of the file. */
-    AccessRules(Map<String, List<CallerPattern>> roles, List<AccessRule> rules) {
-        this(roles, rules, null);
+    AccessRules(Map<String, List<CallerPattern>> roles, List<AccessRule> rules, List<LimitRule> quotas) {
+        this(roles, rules, quotas, null);
     }
 
-    private AccessRules(Map<String, List<CallerPattern>> roles, List<AccessRule> rules, AccessRules limit) {
+    private AccessRules(
+            Map<String, List<CallerPattern>> roles, List<AccessRule> rules, List<LimitRule> quotas, AccessRules limit) {
+        this.quotas = List.copyOf(quotas);
         this.limit = limit;
         this.roles = Map.copyOf(roles);
         this.rules = List.copyOf(rules);
@@ -67,9 +70,14 @@ public final class AccessRules {
                 limit == null ? null : limit.of(caller));
     }
 
+    /** Returns a limit of a caller; empty if it has none. */
+    public Optional<Quota.Limit> limitOf(Caller caller, Quota quota) {
+        return quotas.isEmpty() ? Optional.empty() : LimitRule.find(quotas, quota, caller, rolesOf(caller));
+    }
+
     /** Returns rules that allow only what the changed ones allow too. They replace the changed rules of an earlier call. */
     public AccessRules limitedTo(AccessRules changed) {
-        return equals(changed) ? this : new AccessRules(roles, rules, changed);
+        return equals(changed) ? this : new AccessRules(roles, rules, quotas, changed);
     }
 
     /** The number of rules. */
@@ -82,6 +90,7 @@ public final class AccessRules {
         return other instanceof AccessRules that
                 && rules.equals(that.rules)
                 && roles.equals(that.roles)
+                && quotas.equals(that.quotas)
                 && Objects.equals(limit, that.limit);
     }
 

@@ -3,6 +3,7 @@ package io.nexusd.security;
 import io.nexusd.model.SharedFilter;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
@@ -21,7 +23,7 @@ final class AccessRulesParser {
     static final int MAX_RULES = 10_000;
 
     private static final List<String> SECTIONS = List.of("roles", "rules");
-    private static final List<String> RULE_KEYS = List.of("who", "allow", "deny", "topics", "groups");
+    private static final List<String> RULE_KEYS = List.of("who", "allow", "deny", "topics", "groups", "limits");
     private static final Map<String, Action> ACTIONS =
             Arrays.stream(Action.values()).collect(Collectors.toMap(Action::text, Function.identity()));
     private static final String ACTION_NAMES =
@@ -31,6 +33,7 @@ final class AccessRulesParser {
     private final String fileName;
     private final Map<String, List<CallerPattern>> roles = new HashMap<>();
     private final List<AccessRule> rules = new ArrayList<>();
+    private final List<LimitRule> quotas = new ArrayList<>();
     private final Set<String> unlistedRoles = new TreeSet<>();
     private final List<String> warnings = new ArrayList<>();
 
@@ -46,7 +49,9 @@ final class AccessRulesParser {
                 .ifPresent(parser::sections);
         List<String> problems = parser.yaml.problems();
         return new AccessRules.Parsed(
-                problems.isEmpty() ? Optional.of(new AccessRules(parser.roles, parser.rules)) : Optional.empty(),
+                problems.isEmpty()
+                        ? Optional.of(new AccessRules(parser.roles, parser.rules, parser.quotas))
+                        : Optional.empty(),
                 problems,
                 parser.unlistedRoles,
                 parser.warnings);
@@ -111,9 +116,14 @@ final class AccessRulesParser {
         actions.addAll(actions("deny", keys));
         reportMissingAndNeedlessKeys(node, keys.keySet(), actions);
         List<ScalarNode> who = warned(entries("who", keys), this::warningOfRoleName);
+        String place = fileName + ":" + YamlReader.line(node);
+        List<CallerPattern> callers = callers(who, this::problemWithCaller);
+        if (keys.containsKey("limits")) {
+            quotas.add(new LimitRule(place, callers, limits(keys.get("limits"))));
+        }
         return new AccessRule(
-                fileName + ":" + YamlReader.line(node),
-                callers(who, this::problemWithCaller),
+                place,
+                callers,
                 keys.containsKey("allow"),
                 actions,
                 valid(warned(entries("topics", keys), RuleWarnings::ofTopic), AccessRule::problemWithTopics),
@@ -125,7 +135,7 @@ final class AccessRulesParser {
         boolean isAllowing = keys.contains("allow");
         if (isAllowing && keys.contains("deny")) {
             yaml.problem(rule, "the rule has both 'allow' and 'deny'; write a rule for each");
-        } else if (!isAllowing && !keys.contains("deny")) {
+        } else if (!isAllowing && !keys.contains("deny") && !keys.contains("limits")) {
             yaml.problem(rule, "the rule has neither 'allow' nor 'deny'; list its actions in one of them");
         }
         if (!keys.contains("who")) {
@@ -134,9 +144,37 @@ final class AccessRulesParser {
         if (!keys.contains("topics") && actions.stream().anyMatch(action -> action != Action.ADMIN)) {
             yaml.problem(rule, "the rule has no 'topics'; list filters, or write [\"#\"] for all topics");
         }
+        if (keys.contains("limits") && keys.contains("topics") && !isAllowing && !keys.contains("deny")) {
+            yaml.problem(rule, "the rule has 'topics' but no action, and limits count all topics; remove 'topics'");
+        }
         if (keys.contains("groups") && !(isAllowing && actions.contains(Action.SUBSCRIBE))) {
             yaml.problem(rule, "the rule has 'groups' but does not allow subscribe; remove 'groups'");
         }
+    }
+
+    private Map<Quota, Long> limits(Node node) {
+        Map<Quota, Long> limits = new EnumMap<>(Quota.class);
+        if (node instanceof MappingNode mapping && mapping.getValue().isEmpty()) {
+            yaml.problem(node, "'limits' is empty; write at least one limit");
+        }
+        Map<String, Node> values = yaml.mapping(
+                        "'limits'",
+                        node,
+                        Arrays.stream(Quota.values()).map(Quota::text).toList())
+                .orElse(Map.of());
+        for (Quota quota : Quota.values()) {
+            Node value = values.get(quota.text());
+            String name = "the limit '" + quota.text() + "'";
+            if (value != null && yaml.isText(name, value)) {
+                String text = ((ScalarNode) value).getValue();
+                quota.parse(text)
+                        .ifPresentOrElse(
+                                parsed -> limits.put(quota, parsed),
+                                () -> yaml.problem(
+                                        value, name + " is " + YamlReader.quoted(text) + "; write " + quota.rule()));
+            }
+        }
+        return limits;
     }
 
     private List<Action> actions(String key, Map<String, Node> keys) {

@@ -29,10 +29,12 @@ public final class Audit {
     private static final String OTHERS = "(others)";
 
     private final SecurityMeters meters;
+    private final Usage usage = new Usage();
     private final AtomicReference<Minute> current = new AtomicReference<>(new Minute(minute()));
 
     private enum Kind {
         DENIED,
+        LIMITED,
         GRANTED,
         REVOKED,
         UNAUTHENTICATED,
@@ -59,10 +61,20 @@ public final class Audit {
                         .map(Caller.Proof::name)
                         .toList(),
                 Stream.of(Action.values()).map(Action::text).toList());
+        meters.quotas(Stream.of(Quota.values()).map(Quota::text).toList());
     }
 
-    /** A caller was refused because it lacks a right or a valid credential. */
+    /** What the callers of this log use of their limits. */
+    public Usage usage() {
+        return usage;
+    }
+
+    /** A caller was refused because it lacks a right or a valid credential, or was refused or delayed by a limit. */
     public void refused(Caller caller, Refusal refusal) {
+        if (refusal.kind() == Refusal.Kind.LIMITED) {
+            limited(caller, refusal);
+            return;
+        }
         if (refusal.kind() != Refusal.Kind.DENIED) {
             unauthenticated(caller, refusal, Caller.Proof.NONE.name());
             return;
@@ -76,6 +88,19 @@ public final class Audit {
                     by(caller),
                     caller.address(),
                     new LogValue(SafeText.excerpt(refusal.subject())),
+                    refusal.rule());
+        }
+    }
+
+    private void limited(Caller caller, Refusal refusal) {
+        meters.quotaExceeded(refusal.action());
+        if (isLogged(Kind.LIMITED, refusal.action() + " " + caller.principal())) {
+            LOG.warn(
+                    "limited limit={} principal={} by={} from={} rule={}",
+                    refusal.action(),
+                    shown(caller),
+                    by(caller),
+                    caller.address(),
                     refusal.rule());
         }
     }

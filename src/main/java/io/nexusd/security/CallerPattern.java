@@ -33,6 +33,14 @@ record CallerPattern(String text) {
         return text.startsWith(ROLE);
     }
 
+    /** 2 for the name of one principal, 1 for a role or a name with a wildcard, 0 for every caller. */
+    int specificity() {
+        if (text.equals(AUTHENTICATED)) {
+            return 0;
+        }
+        return isRole() || text.indexOf('*') >= 0 ? 1 : 2;
+    }
+
     /** The name of the role, if this is one. */
     String role() {
         return text.substring(ROLE.length());

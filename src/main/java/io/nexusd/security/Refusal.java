@@ -4,7 +4,7 @@ package io.nexusd.security;
  * The refusal of a call.
  *
  * @param text for the caller, without the rule that decided
- * @param action the denied action, for metrics and logs; empty for a credential that is missing or invalid
+ * @param action the denied action or the reached limit, for metrics and logs; empty for a credential that is missing or invalid
  * @param subject the topic, filter or method that was denied
  * @param rule the rule that decided, for logs only
  */
@@ -15,6 +15,8 @@ public record Refusal(Kind kind, String text, String action, String subject, Str
         UNAUTHENTICATED,
         /** The caller is known and lacks a right. */
         DENIED,
+        /** The caller has reached a limit of the access rules. */
+        LIMITED,
         /** Another attempt may succeed: on a new connection with a valid certificate, or when the node has fetched its keys. */
         DISCONNECTED
     }

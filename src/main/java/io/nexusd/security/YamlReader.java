@@ -132,7 +132,7 @@ final class YamlReader {
     }
 
     /** Whether a node is a text that can be used; reports a problem if not. */
-    private boolean isText(String name, Node node) {
+    boolean isText(String name, Node node) {
         if (!(node instanceof ScalarNode scalar)) {
             problem(node, name + " is " + shown(node) + "; write a text, without a blank after a colon");
         } else if (isEmpty(scalar) || scalar.getValue().isEmpty()) {

@@ -170,6 +170,11 @@ public enum MeterId {
             Kind.GAUGE,
             "0 while the keys of the identity provider cannot be fetched, otherwise 1"),
     ACCESS_DENIED("nexusd.access.denied", Kind.COUNTER, "Actions that the access rules denied", "action"),
+    QUOTA_EXCEEDED(
+            "nexusd.quota.exceeded",
+            Kind.COUNTER,
+            "Times that a principal reached a limit of the access rules, by limit",
+            "limit"),
     ACCESS_RULES("nexusd.access.rules", Kind.GAUGE, "Access rules in force"),
     ACCESS_RULES_LAST_RELOAD(
             "nexusd.access.rules.last.reload.successful",

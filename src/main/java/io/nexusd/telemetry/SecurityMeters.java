@@ -1,13 +1,17 @@
 package io.nexusd.telemetry;
 
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /** The meters of TLS, authentication and access rules. Thread-safe. */
 public final class SecurityMeters {
     private final MeterRegistry registry;
+    private final Map<String, Counter> exceededByQuota = new ConcurrentHashMap<>();
 
     SecurityMeters(MeterRegistry registry) {
         this.registry = registry;
@@ -48,6 +52,16 @@ public final class SecurityMeters {
     /** Counts an action that the access rules denied. */
     public void denied(String action) {
         MeterId.ACCESS_DENIED.counter(registry, lower(action)).increment();
+    }
+
+    /** Registers the counters of the limits that rules can set. */
+    public void quotas(List<String> names) {
+        names.forEach(name -> exceededByQuota.put(name, MeterId.QUOTA_EXCEEDED.counter(registry, name)));
+    }
+
+    /** Counts that a principal has reached one of these limits. */
+    public void quotaExceeded(String name) {
+        exceededByQuota.get(name).increment();
     }
 
     private static String lower(String name) {

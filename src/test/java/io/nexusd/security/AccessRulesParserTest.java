@@ -35,7 +35,7 @@ class AccessRulesParserTest {
             {who: [' a'], allow: [admin]}                         | ' a' begins or ends with a blank or has a control character; remove it
             {who: ["a\\0b"], allow: [admin]}                      | 'a?b' begins or ends with a blank or has a control character; remove it
             {who: [gw-*], allow: [admin]}                         | 'gw-*' has a '*', which is a wildcard only in names with '/' or ':'; list the names, or use a role
-            {who: [a], allow: [admin], topic: [a]}                | 'topic' is not a key of a rule; the keys are who, allow, deny, topics, groups
+            {who: [a], allow: [admin], topic: [a]}                | 'topic' is not a key of a rule; the keys are who, allow, deny, topics, groups, limits
             {who: [a], allow: [admin], allow: [watch]}            | 'allow' is set twice, first in line 2; remove one
             {who: [a], allow: [watch], topics: [a/#/b]}           | filter 'a/#/b' has '#' before its end; '#' is only allowed as the last level
             {who: [a], allow: [watch], topics: [$SYS/#]}          | filter '$SYS/#' begins with '$'; no rule applies to the daemon's own topics, remove it
@@ -43,7 +43,7 @@ class AccessRulesParserTest {
             {who: [a], allow: [watch], topics: ["{client}/#"]}    | filter '{client}/#' has a brace; braces are only allowed in {principal}, which stands alone in its level
             {who: [a], allow: [subscribe], topics: [a], groups: [a/b]} | 'a/b': group contains '/', '+', '#' or a control character; none of them is allowed
             {who: [a], allow: [subscribe], topics: [a], groups: }  | 'groups' is empty; write at least one entry
-            publish                                               | a rule is 'publish'; write a mapping with the keys who, allow, deny, topics, groups
+            publish                                               | a rule is 'publish'; write a mapping with the keys who, allow, deny, topics, groups, limits
             """)
     void shouldReportAProblemOfARule(String rule, String expected) {
         assertThat(problems("rules:\n  - " + rule + "\n")).containsExactly("line 2: " + expected);

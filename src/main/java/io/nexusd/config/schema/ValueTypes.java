@@ -1,7 +1,7 @@
 package io.nexusd.config.schema;
 
 import io.nexusd.model.IpAddress;
-import java.math.BigInteger;
+import io.nexusd.model.Sizes;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Arrays;
@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -17,11 +16,7 @@ import java.util.stream.Collectors;
 public final class ValueTypes {
     private static final int MAX_INTEGER_LENGTH = 18;
     private static final Pattern PLAIN_INTEGER = Pattern.compile("-?(0|[1-9][0-9]*)");
-    /** The number of digits is limited to bound the cost of the arithmetic. */
-    private static final Pattern SIZE =
-            Pattern.compile("(-?(?:0|[1-9][0-9]{0,99})) ?(?:([KMGT])(?:I?B|I)?|B)?", Pattern.CASE_INSENSITIVE);
 
-    private static final String UNITS = "KMGT";
     private static final Pattern INTERFACE = Pattern.compile("[^\\s\\p{Cntrl}/,]{1,64}");
 
     private static final Pattern NAME = Pattern.compile("(?=.{1,64}$)[A-Za-z0-9_]+(-[A-Za-z0-9_]+)*");
@@ -62,17 +57,11 @@ public final class ValueTypes {
         return new ValueType<>() {
             @Override
             public ParseResult<T> parse(String text) {
-                Matcher size = SIZE.matcher(text);
-                if (!size.matches()) {
-                    return ParseResult.failed(
-                            "is not a size (digits only: no sign '+', underscore, fraction or leading zero; with at"
-                                    + " most one of the units B, K, M, G and T)");
-                }
-                int power = size.group(2) == null
-                        ? 0
-                        : 1 + UNITS.indexOf(size.group(2).toUpperCase(Locale.ROOT));
-                return bytes.parse(
-                        new BigInteger(size.group(1)).shiftLeft(10 * power).toString());
+                return Sizes.bytes(text)
+                        .map(size -> bytes.parse(size.toString()))
+                        .orElseGet(() -> ParseResult.failed(
+                                "is not a size (digits only: no sign '+', underscore, fraction or leading zero; with at"
+                                        + " most one of the units B, K, M, G and T)"));
             }
 
             @Override

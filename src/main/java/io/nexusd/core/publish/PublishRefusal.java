@@ -10,6 +10,8 @@ public record PublishRefusal(Reason reason, String text) {
     public enum Reason {
         INVALID,
         TOO_LARGE,
-        DENIED
+        DENIED,
+        /** The publisher has reached its rate. */
+        LIMITED
     }
 }

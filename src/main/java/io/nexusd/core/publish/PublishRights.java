@@ -5,7 +5,9 @@ import io.nexusd.security.Access;
 import io.nexusd.security.AccessRules.Rights;
 import io.nexusd.security.Audit;
 import io.nexusd.security.Caller;
+import io.nexusd.security.Quota;
 import io.nexusd.security.Refusal;
+import io.nexusd.security.Usage;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -21,12 +23,18 @@ final class PublishRights {
     private static final class Known {
         private final Caller caller;
         private final Rights rights;
+        /** Both null without a limit of the publish rate. */
+        private final Quota.Limit rate;
+
+        private final Refusal tooFast;
         private String topic;
         private boolean retain;
 
-        Known(Caller caller, Rights rights) {
+        Known(Caller caller, Access access) {
             this.caller = caller;
-            this.rights = rights;
+            rights = access.rights(caller).orElseThrow();
+            rate = access.limit(caller, Quota.PUBLISH_RATE).orElse(null);
+            tooFast = rate == null ? null : rate.refusal(caller);
         }
     }
 
@@ -50,16 +58,7 @@ final class PublishRights {
 
     /** Returns the reason to refuse a message on a valid topic; empty if it is allowed. There have to be access rules. */
     Optional<PublishRefusal> problemWith(Caller caller, String topic, boolean retain, Map<String, String> headers) {
-        Access now = access.get();
-        if (now != current) {
-            current = now;
-            last = null;
-            knownByCaller.clear();
-        }
-        if (last == null || last.caller != caller) {
-            last = knownByCaller.computeIfAbsent(
-                    caller, key -> new Known(key, now.rights(key).orElseThrow()));
-        }
+        select(caller);
         boolean isKnown = topic.equals(last.topic) && (last.retain || !retain);
         if (isKnown && headers.isEmpty()) {
             return Optional.empty();
@@ -75,5 +74,40 @@ final class PublishRights {
         }
         audit.refused(caller, refusal.get());
         return refusal.map(denied -> new PublishRefusal(PublishRefusal.Reason.DENIED, denied.text()));
+    }
+
+    /**
+     * Counts a message against the rate of its publisher. There have to be access rules.
+     *
+     * @return as {@link Usage#publish}
+     */
+    long count(Caller caller, long maxWaitNs) {
+        select(caller);
+        if (last.rate == null) {
+            return 0;
+        }
+        long waitNs = audit.usage().publish(caller.principal(), last.rate.value(), 1, maxWaitNs, System.nanoTime());
+        if (waitNs != 0) {
+            audit.refused(caller, last.tooFast);
+        }
+        return waitNs;
+    }
+
+    /** The refusal of a caller whose message {@link #count} has refused. */
+    PublishRefusal tooFast(Caller caller) {
+        select(caller);
+        return new PublishRefusal(PublishRefusal.Reason.LIMITED, last.tooFast.text());
+    }
+
+    private void select(Caller caller) {
+        Access now = access.get();
+        if (now != current) {
+            current = now;
+            last = null;
+            knownByCaller.clear();
+        }
+        if (last == null || last.caller != caller) {
+            last = knownByCaller.computeIfAbsent(caller, key -> new Known(key, now));
+        }
     }
 }

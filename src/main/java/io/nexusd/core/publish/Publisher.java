@@ -8,6 +8,7 @@ import io.nexusd.model.Settings;
 import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
 import io.nexusd.security.Caller;
+import io.nexusd.security.Usage;
 import io.nexusd.telemetry.Spans;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -51,6 +52,26 @@ public final class Publisher {
     /** Returns the reason to refuse a request; empty if it may be accepted. A denial is written to the audit log. */
     public Optional<PublishRefusal> refusal(Caller caller, Publication request) {
         return refusal(caller, request, request.headers());
+    }
+
+    /** As {@link #refusal(Caller, Publication)}, and counts the message against the rate of its publisher. */
+    public Optional<PublishRefusal> admit(Caller caller, Publication request) {
+        Optional<PublishRefusal> refusal = refusal(caller, request);
+        return refusal.isEmpty() && pace(caller, 0) == Usage.REFUSED ? Optional.of(tooFast(caller)) : refusal;
+    }
+
+    /**
+     * Counts a message against the rate of its publisher.
+     *
+     * @return the time for which the publisher has to wait afterwards; {@link Usage#REFUSED} if that is more than {@code maxWaitNs}
+     */
+    public long pace(Caller caller, long maxWaitNs) {
+        return rights.areLimited() ? rights.count(caller, maxWaitNs) : 0;
+    }
+
+    /** The refusal of a message that {@link #pace} has refused. */
+    public PublishRefusal tooFast(Caller caller) {
+        return rights.tooFast(caller);
     }
 
     /** As {@link #refusal(Caller, Publication)}, for a dead letter. Its headers were judged by the rights of the first publisher. */

@@ -40,6 +40,7 @@ final class SessionLifecycle {
 
     /** Creates a session with a new handle. At the maximum number of sessions, a lingering one ends. */
     Session create(Caller caller, String id, SubscribeOptions options) {
+        registry.quotas().admit(caller, registry::remove);
         int limit = settings.get().app().maxSubscriptions();
         if (registry.limited() >= limit) {
             registry.all().stream()

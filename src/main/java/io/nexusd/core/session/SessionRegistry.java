@@ -58,6 +58,7 @@ final class SessionRegistry {
     private final SubscriberGauges.Counts gauges;
     private final Supplier<Settings> settings;
     private final FlushListener flushListener;
+    private final SessionQuotas quotas;
     private final Settlements settlements;
     private final LeaseReports leases;
     private final BackpressureMonitor backpressure;
@@ -97,7 +98,7 @@ final class SessionRegistry {
             Bus bus,
             SessionOwner owner,
             Meters meters,
-            Supplier<Settings> settings,
+            Sessions.Rules rules,
             FlushListener flushListener,
             Settlements settlements) {
         this.settlements = settlements;
@@ -105,7 +106,8 @@ final class SessionRegistry {
         this.bus = bus;
         this.owner = owner;
         this.meters = meters;
-        this.settings = settings;
+        this.settings = rules.settings();
+        this.quotas = new SessionQuotas(rules);
         this.flushListener = flushListener;
         leases = new LeaseReports(vertx, bus);
         backpressure = new BackpressureMonitor(vertx);
@@ -222,7 +224,7 @@ final class SessionRegistry {
         }
     }
 
-    /** Updates the number of sessions with a sink. To be called whenever a session is attached or detached. */
+    /** Updates the numbers of sessions with a sink and of each principal. To be called whenever a session is attached or detached. */
     void onStateChanged(Session session) {
         if (session.sink() == null) {
             attached.remove(session);
@@ -230,6 +232,15 @@ final class SessionRegistry {
             attached.add(session);
         }
         gauges.setStreaming(attached.size());
+        if (has(session)) {
+            quotas.put(session);
+        } else {
+            quotas.remove(session);
+        }
+    }
+
+    SessionQuotas quotas() {
+        return quotas;
     }
 
     /** Queues messages of the router. For messages of a peer, the reply waits until the streams have accepted as much as they can now. */

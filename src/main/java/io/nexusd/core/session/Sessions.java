@@ -82,7 +82,7 @@ public final class Sessions {
         this.settings = rules.settings();
         ids = new SubscriptionIds(random);
         Settlements settlements = new Settlements(vertx, bus);
-        registry = new SessionRegistry(vertx, bus, owner, meters, settings, flushListener, settlements);
+        registry = new SessionRegistry(vertx, bus, owner, meters, rules, flushListener, settlements);
         DeadLetters deadLetters = new DeadLetters(vertx, bus, self, meters, rules);
         lifecycle = new SessionLifecycle(
                 bus, meters, settings, registry, new SessionOutlet(bus, registry, settlements, deadLetters));
@@ -293,6 +293,7 @@ public final class Sessions {
      * revoked can be resumed with another credential of the same principal.
      */
     public void applyAccess() {
+        registry.quotas().reset(registry.all());
         judge(new ArrayDeque<>(registry.all()));
     }
 

@@ -54,7 +54,7 @@ final class PublishIntake {
                         ? PublishRules.problemWithWait(waitFor, waitTimeoutMs)
                         : Optional.of(TOO_MANY_HEADERS);
         if (problem.isEmpty()) {
-            problem = publisher.refusal(caller, publication).map(PublishRules::status);
+            problem = publisher.admit(caller, publication).map(PublishRules::status);
         }
         if (problem.isPresent()) {
             return problem;

@@ -14,13 +14,12 @@ final class PublishRules {
     private PublishRules() {}
 
     static GrpcStatusException status(PublishRefusal refusal) {
-        GrpcStatus status =
-                switch (refusal.reason()) {
-                    case INVALID -> GrpcStatus.INVALID_ARGUMENT;
-                    case TOO_LARGE -> GrpcStatus.RESOURCE_EXHAUSTED;
-                    case DENIED -> GrpcStatus.PERMISSION_DENIED;
-                };
-        return new GrpcStatusException(status, refusal.text());
+        return switch (refusal.reason()) {
+            case INVALID -> new GrpcStatusException(GrpcStatus.INVALID_ARGUMENT, refusal.text());
+            case TOO_LARGE -> new GrpcStatusException(GrpcStatus.RESOURCE_EXHAUSTED, refusal.text());
+            case DENIED -> new GrpcStatusException(GrpcStatus.PERMISSION_DENIED, refusal.text());
+            case LIMITED -> GrpcStatusException.overQuota(refusal.text());
+        };
     }
 
     static Optional<GrpcStatusException> problemWithWait(int waitFor, int waitTimeoutMs) {

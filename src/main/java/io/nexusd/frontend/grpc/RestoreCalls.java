@@ -17,7 +17,9 @@ import io.nexusd.security.Access;
 import io.nexusd.security.AccessRules.Rights;
 import io.nexusd.security.Audit;
 import io.nexusd.security.Caller;
+import io.nexusd.security.Quota;
 import io.nexusd.security.Refusal;
+import io.nexusd.security.Usage;
 import io.vertx.core.Future;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.ArrayList;
@@ -65,6 +67,15 @@ final class RestoreCalls {
                 return Future.failedFuture(problem.get());
             }
             envelopes.add(envelope(message, nowMs, nowNs));
+        }
+        Optional<Refusal> tooFast = access.get()
+                .limit(caller, Quota.PUBLISH_RATE)
+                .filter(rate -> audit.usage().publish(caller.principal(), rate.value(), envelopes.size(), 0, nowNs)
+                        == Usage.REFUSED)
+                .map(rate -> rate.refusal(caller));
+        if (tooFast.isPresent()) {
+            audit.refused(caller, tooFast.get());
+            return Future.failedFuture(GrpcStatusException.of(tooFast.get()));
         }
         return bus.request(Retention.RESTORE, new Retention.Restore(envelopes)).map(RestoreCalls::response);
     }

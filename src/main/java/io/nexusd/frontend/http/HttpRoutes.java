@@ -105,9 +105,11 @@ final class HttpRoutes {
         return stated;
     }
 
-    /** The limits for a message are limits of its size. */
+    /** The limits for a message are limits of its size, except for the rate of its publisher. */
     private static void refusePublish(HttpExchange exchange, Throwable failure) {
-        if (failure instanceof GrpcStatusException refusal && refusal.status() == GrpcStatus.RESOURCE_EXHAUSTED) {
+        if (failure instanceof GrpcStatusException refusal
+                && refusal.status() == GrpcStatus.RESOURCE_EXHAUSTED
+                && !refusal.isOverQuota()) {
             exchange.refuse(new Problem(PAYLOAD_TOO_LARGE, refusal.status(), refusal.getMessage()));
         } else {
             exchange.fail(failure);

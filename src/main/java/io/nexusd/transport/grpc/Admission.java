@@ -1,16 +1,20 @@
 package io.nexusd.transport.grpc;
 
+import io.netty.channel.Channel;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Refusal;
 import io.nexusd.security.Requirement;
+import io.nexusd.transport.NettyChannels;
 import io.nexusd.transport.listen.Callers;
+import io.nexusd.transport.listen.ConnectionQuota;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.SocketAddress;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -53,7 +57,8 @@ public final class Admission {
         }
         Optional<Refusal> refusal = now.refusal(caller, requirement);
         if (refusal.isEmpty()) {
-            return caller;
+            boolean isCounted = now.hasRules() && requirement != Requirement.NONE && requirement != Requirement.PEER;
+            return !isCounted || admitConnection(request, caller, now, refuser) ? caller : null;
         }
         audit.refused(caller, refusal.get());
         if (refusal.get().kind() != Refusal.Kind.DENIED) {
@@ -61,6 +66,21 @@ public final class Admission {
         }
         refuser.refuse(refusal.get());
         return null;
+    }
+
+    /** Refuses a caller with too many connections, and closes this one unless others use it. */
+    private boolean admitConnection(HttpServerRequest request, Caller caller, Access now, Refuser refuser) {
+        Channel channel = NettyChannels.of(request.connection());
+        Optional<Refusal> refusal =
+                channel == null ? Optional.empty() : ConnectionQuota.admit(channel, caller, now, audit.usage(), 0);
+        if (refusal.isPresent()) {
+            audit.refused(caller, refusal.get());
+            refuser.refuse(refusal.get());
+            if (!ConnectionQuota.isCounted(channel)) {
+                request.connection().shutdown(1, TimeUnit.SECONDS);
+            }
+        }
+        return refusal.isEmpty();
     }
 
     /** Returns the reason to refuse a request whose caller was admitted before its body came; empty if the caller may still use the method. */

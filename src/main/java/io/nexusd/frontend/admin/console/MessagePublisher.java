@@ -59,7 +59,7 @@ final class MessagePublisher {
         return bus.request(Membership.PEERS).compose(members -> {
             Publisher publisher =
                     new Publisher(members.self().id(), ids, settings, request::access, audit, bus.spans());
-            Optional<PublishRefusal> refusal = publisher.refusal(request.caller(), publication);
+            Optional<PublishRefusal> refusal = publisher.admit(request.caller(), publication);
             return refusal.isPresent()
                     ? Future.failedFuture(failure(refusal.get()))
                     : publisher.acceptOne(publication, envelope -> route(envelope, message.waitMs()));
@@ -71,6 +71,7 @@ final class MessagePublisher {
             case INVALID -> ApiException.invalid(refusal.text());
             case TOO_LARGE -> new ApiException(413, refusal.text());
             case DENIED -> new ApiException(403, refusal.text());
+            case LIMITED -> new ApiException(429, refusal.text());
         };
     }
 

@@ -1,0 +1,63 @@
+package io.nexusd.security;
+
+import java.util.Locale;
+import java.util.Optional;
+
+/** What a rule can limit for each principal on one node. */
+public enum Quota {
+    CONNECTIONS("connections", "close one"),
+    SUBSCRIPTIONS("subscriptions", "end one"),
+    PUBLISH_RATE("messages a second", "publish more slowly");
+
+    /** The value of a limit that lifts those of less specific rules. */
+    static final long UNLIMITED = Long.MAX_VALUE;
+
+    private static final long MAX_COUNT = 1_000_000_000;
+
+    private final String unit;
+    private final String remedy;
+
+    Quota(String unit, String remedy) {
+        this.unit = unit;
+        this.remedy = remedy;
+    }
+
+    /** The name in rules, logs and metrics. */
+    public String text() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Parses the value of a limit; empty if it breaks the {@link #rule}. */
+    Optional<Long> parse(String value) {
+        if (value.equals("unlimited")) {
+            return Optional.of(UNLIMITED);
+        }
+        return Optional.of(value)
+                .filter(text -> text.matches("[1-9][0-9]{0,9}"))
+                .map(Long::valueOf)
+                .filter(count -> count <= MAX_COUNT);
+    }
+
+    String rule() {
+        return "a number of " + unit + " from 1 to " + MAX_COUNT + ", in digits only, or unlimited";
+    }
+
+    /**
+     * The limit of a principal.
+     *
+     * @param rule the file and line that set it
+     */
+    public record Limit(Quota quota, long value, String rule) {
+        /** The refusal of a caller who has reached this limit. */
+        public Refusal refusal(Caller caller) {
+            return new Refusal(
+                    Refusal.Kind.LIMITED,
+                    "'" + caller.principal() + "' has reached its limit of " + value + " " + quota.unit
+                            + " on this node (" + quota.text() + "); " + quota.remedy
+                            + ", or ask who keeps the ACL of this node",
+                    quota.text(),
+                    "",
+                    rule);
+        }
+    }
+}

@@ -1,0 +1,216 @@
+package io.nexusd.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.grpc.Status;
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
+import io.nexusd.client.Collector;
+import io.nexusd.client.ForeignClient;
+import io.nexusd.client.ForeignSubscription;
+import io.nexusd.proto.sidecar.PublishRequest;
+import io.nexusd.proto.sidecar.PublishResponse;
+import io.nexusd.proto.sidecar.SubscribeRequest;
+import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LiveFile;
+import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.ShowLogs;
+import io.nexusd.testkit.TestDaemon;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Principals that reach their limits, beside one that has none. */
+@ExtendWith(ShowLogs.class)
+@LongRun
+class QuotasIT {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final String RULES = """
+            rules:
+              - {who: ["*"], allow: [publish, subscribe], topics: ["#"]}
+              - {who: [connector], limits: {connections: 2}}
+              - {who: [subscriber], limits: {subscriptions: 2}}
+              - {who: [publisher], limits: {publish-rate: 5}}
+            """;
+
+    @TempDir
+    static Path dir;
+
+    private static TestDaemon daemon;
+
+    @BeforeAll
+    static void start() throws IOException {
+        String tokens = Stream.of("free", "connector", "subscriber", "publisher", "later")
+                .map(name -> name + ": [" + TokenFile.hash("nxd_" + name) + "]\n")
+                .collect(Collectors.joining());
+        daemon = LiveFile.alone(dir.resolve("nexusd.yaml"), FreePort.tcp(), FreePort.tcp(), FreePort.tcp())
+                .set("auth.tokens", Files.writeString(dir.resolve("tokens.yaml"), tokens))
+                .set("acl.file", Files.writeString(dir.resolve("acl.yaml"), RULES))
+                .write()
+                .startDaemon("quotas");
+    }
+
+    @AfterAll
+    static void stop() {
+        daemon.close();
+    }
+
+    @Test
+    void shouldLimitConnectionsOfAllProtocolsTogether() {
+        try (ForeignClient first = connect();
+                ForeignClient third = connect()) {
+            try (ForeignClient second = connect()) {
+                assertThat(publish(first, "connector").getCode()).isEqualTo(Code.OK);
+                assertThat(publish(second, "connector").getCode()).isEqualTo(Code.OK);
+                assertLimited(
+                        publish(third, "connector"),
+                        "connections",
+                        "'connector' has reached its limit of 2 connections");
+                assertThat(post("connector").statusCode()).isEqualTo(429);
+                assertThat(publish(first, "connector").getCode()).isEqualTo(Code.OK);
+                assertThat(post("free").statusCode()).isEqualTo(200);
+            }
+            await().atMost(LIMIT).until(() -> publish(third, "connector").isOk());
+        }
+    }
+
+    @Test
+    void shouldLimitSubscriptions() {
+        ForeignClient client = as("subscriber");
+        ForeignSubscription first = client.subscribe("a");
+        ForeignSubscription paused = client.subscribe("b");
+        assertThat(client.pause(paused.id()).getSuccess()).isTrue();
+        assertLimited(refusedSubscription(client), "subscriptions", "limit of 2 subscriptions");
+        assertThat(send(request("/v1/subscribe?filter=a"), "subscriber").statusCode())
+                .isEqualTo(429);
+        as("free").subscribe("a").close();
+
+        // A cancelled subscription lingers, and gives way.
+        first.close();
+        await().atMost(LIMIT).until(() -> daemon.metric("nexusd_active_subscriptions") == 0);
+        try (ForeignSubscription next = client.subscribe("c")) {
+            assertThat(client.unsubscribe(first.id()).getSuccess()).isFalse();
+            assertThat(client.unsubscribe(next.id()).getSuccess()).isTrue();
+        }
+    }
+
+    @Test
+    void shouldLimitThePublishRateOfAllCallsTogether() {
+        int count = 1000;
+        try (ForeignSubscription all = as("free").subscribe("rate")) {
+            long startNs = System.nanoTime();
+            Collector<PublishResponse> limited = stream("publisher", count);
+            double seconds = (System.nanoTime() - startNs) / 1e9;
+            int accepted = (int) limited.values().stream()
+                    .filter(PublishResponse::getSuccess)
+                    .count();
+            assertThat(accepted).isBetween(5, (int) (5 + 5 * seconds));
+            assertThat(limited.values())
+                    .anyMatch(response -> response.getErrorMessage().contains("5 messages a second"));
+            assertThat(stream("free", count).values()).allMatch(PublishResponse::getSuccess);
+            all.awaitMessages(accepted + count);
+            assertThat(all.messages()).hasSize(accepted + count);
+        }
+        await().atMost(LIMIT)
+                .pollInterval(Duration.ofMillis(1))
+                .until(() -> post("publisher").statusCode() == 429);
+        assertLimited(
+                await().atMost(LIMIT)
+                        .pollInterval(Duration.ofMillis(1))
+                        .until(() -> publish(daemon.client(), "publisher"), status -> !status.isOk()),
+                "publish-rate",
+                "publish more slowly");
+        await().atMost(LIMIT).until(() -> post("publisher").statusCode() == 200);
+    }
+
+    @Test
+    void shouldCountWhatIsOpenWhenALimitIsSet() throws IOException {
+        try (ForeignSubscription open = as("later").subscribe("later");
+                ForeignClient other = connect()) {
+            double rules = daemon.metric("nexusd_access_rules");
+            Path changed = Files.writeString(
+                    dir.resolve("acl.new"), RULES + "  - {who: [later], limits: {connections: 1, subscriptions: 1}}\n");
+            Files.move(changed, dir.resolve("acl.yaml"), StandardCopyOption.ATOMIC_MOVE);
+            await().atMost(LIMIT).until(() -> daemon.metric("nexusd_access_rules") > rules);
+            assertLimited(refusedSubscription(as("later")), "subscriptions", "limit of 1");
+            assertLimited(publish(other, "later"), "connections", "limit of 1");
+            as("free").publish("later", "x");
+            open.awaitMessages(1);
+        }
+    }
+
+    private static void assertLimited(Status status, String limit, String text) {
+        assertThat(status.getCode()).isEqualTo(Code.RESOURCE_EXHAUSTED);
+        assertThat(status.getDescription()).contains(text, "(" + limit + ")");
+        assertThat(daemon.metric("nexusd_quota_exceeded_total", "limit=\"" + limit + "\""))
+                .isPositive();
+        await().atMost(LIMIT)
+                .until(() -> daemon.logLines().stream().anyMatch(line -> line.contains("limited limit=" + limit)));
+    }
+
+    private static Collector<PublishResponse> stream(String principal, int count) {
+        Collector<PublishResponse> responses = new Collector<>();
+        var requests = as(principal).publishStream(responses);
+        for (int i = 0; i < count; i++) {
+            requests.onNext(PublishRequest.newBuilder().setTopic("rate").build());
+        }
+        responses.awaitValues(count);
+        requests.onCompleted();
+        return responses;
+    }
+
+    private static Status refusedSubscription(ForeignClient client) {
+        return client.trySubscribe(SubscribeRequest.newBuilder().addTopics("c").build())
+                .awaitEnd();
+    }
+
+    private static ForeignClient as(String principal) {
+        return daemon.client().withToken("nxd_" + principal);
+    }
+
+    private static ForeignClient connect() {
+        return new ForeignClient("127.0.0.1", daemon.appPort());
+    }
+
+    private static Status publish(ForeignClient connection, String principal) {
+        try {
+            connection.withToken("nxd_" + principal).publish("x", "x");
+            return Status.OK;
+        } catch (StatusRuntimeException e) {
+            return e.getStatus();
+        }
+    }
+
+    private static HttpResponse<String> post(String principal) {
+        return send(request("/v1/publish/x").POST(HttpRequest.BodyPublishers.ofString("x")), principal);
+    }
+
+    private static HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + daemon.appPort() + path));
+    }
+
+    private static HttpResponse<String> send(HttpRequest.Builder request, String principal) {
+        return HTTP.sendAsync(
+                        request.header("authorization", "Bearer nxd_" + principal)
+                                .timeout(LIMIT)
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString())
+                .join();
+    }
+}
