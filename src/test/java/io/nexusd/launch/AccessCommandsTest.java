@@ -48,6 +48,14 @@ class AccessCommandsTest {
     }
 
     @Test
+    void shouldShowTheLimitsOfTheCaller() throws IOException {
+        Path file = Files.writeString(dir.resolve("acl.yaml"), RULES + "  - {who: [gw-1], limits: {connections: 3}}\n");
+        assertThat(acl("test", "--file", file.toString(), "--as", "gw-1", "publish", "a/b"))
+                .isZero();
+        assertThat(text(out)).isEqualTo("allowed by acl.yaml:2\nlimit connections 3 by acl.yaml:5\n");
+    }
+
+    @Test
     void shouldKnowTheRolesThatTokensGrant() throws IOException {
         Path rules = Files.writeString(dir.resolve("acl.yaml"), RULES);
         Path tokens = Files.writeString(

@@ -3,6 +3,8 @@ package io.nexusd.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.hivemq.client.mqtt.mqtt3.Mqtt3BlockingClient;
+import com.hivemq.client.mqtt.mqtt3.Mqtt3Client;
 import io.grpc.Status.Code;
 import io.nexusd.client.ForeignSubscription;
 import io.nexusd.testkit.FreePort;
@@ -23,6 +25,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -130,6 +133,21 @@ class IdentityProviderIT {
                 .join();
         assertThat(socket.isOutputClosed()).isFalse();
         socket.abort();
+        refetch();
+        Mqtt3BlockingClient device = Mqtt3Client.builder()
+                .serverHost("127.0.0.1")
+                .serverPort(Integer.parseInt(config.get("mqtt.port")))
+                .buildBlocking();
+        assertThat(device.connectWith()
+                        .simpleAuth()
+                        .username("any")
+                        .password(tokenOfANewKey().getBytes(StandardCharsets.UTF_8))
+                        .applySimpleAuth()
+                        .send()
+                        .getReturnCode()
+                        .isError())
+                .isFalse();
+        device.disconnect();
     }
 
     @Test

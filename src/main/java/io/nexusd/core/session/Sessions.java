@@ -203,6 +203,15 @@ public final class Sessions {
         }
     }
 
+    /**
+     * Checks that a caller may {@link #hold} a further subscription. One that arrives from another node needs no check.
+     *
+     * @throws SessionException if the caller has reached its limit
+     */
+    public void admitHeld(Caller caller) {
+        registry.quotas().admit(caller, registry::remove);
+    }
+
     /** Ends a session that is outdated, because its subscription has been on another node since. */
     private void replace(Session session) {
         SubscriberSink before = session.sink();

@@ -2,6 +2,7 @@ package io.nexusd.frontend.mqtt;
 
 import io.nexusd.core.session.AcknowledgementRules;
 import io.nexusd.core.session.HeldSubscription;
+import io.nexusd.core.session.SessionException;
 import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.model.SharedFilter;
 import io.vertx.core.Future;
@@ -74,6 +75,9 @@ final class ClientFilters {
                     Reason.QUOTA_EXCEEDED,
                     "the client has " + limit + " filters, as many as are allowed (app.max-topics-per-subscription)");
         }
+        if (filter.isShared() ? before == null : feed == null) {
+            admitFeed();
+        }
         if (filter.isShared()) {
             putShared(filter, before);
         } else {
@@ -83,6 +87,14 @@ final class ClientFilters {
             own.put(before == null ? filter : filter.since(before.since()).requestedBy(before.request()));
         }
         return before == null;
+    }
+
+    private void admitFeed() {
+        try {
+            session.node().sessions().admitHeld(session.caller());
+        } catch (SessionException refused) {
+            throw new Violation(Reason.QUOTA_EXCEEDED, refused.getMessage());
+        }
     }
 
     private void putShared(Filter filter, Filter before) {

@@ -2,6 +2,7 @@ package io.nexusd.frontend.mqtt;
 
 import io.netty.channel.Channel;
 import io.nexusd.bus.Bus;
+import io.nexusd.bus.Configuration;
 import io.nexusd.bus.Lifecycle.ListenerRole;
 import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.core.publish.Publisher;
@@ -17,6 +18,7 @@ import io.nexusd.telemetry.Meters.Closed;
 import io.nexusd.transport.grpc.FailedAuthentications;
 import io.nexusd.transport.listen.Callers;
 import io.nexusd.transport.listen.ConnectionLimits;
+import io.nexusd.transport.listen.ConnectionQuota;
 import io.nexusd.transport.listen.RebindableListener;
 import io.nexusd.transport.tls.TlsContexts;
 import io.vertx.core.Future;
@@ -132,7 +134,10 @@ public final class MqttFrontend {
             connection.fail(Closed.PLAINTEXT, Reason.NOT_AUTHORIZED, tlsProblem.get() + " (app.tls.mode)");
             return;
         }
-        logins.identify(channel, connection.request().login())
+        Logins.Login login = connection.request().login();
+        boolean lacksKey = login.token() != null && node.access().lacksKeyOf("Bearer " + login.token());
+        Future<Void> keys = lacksKey ? node.bus().request(Configuration.REFRESH_KEYS) : Future.succeededFuture();
+        keys.transform(fetched -> logins.identify(channel, login))
                 .onSuccess(identified -> admit(connection, identified))
                 .onFailure(e -> connection.fail(Closed.TOO_MANY, Reason.BUSY, String.valueOf(e.getMessage())));
     }
@@ -165,15 +170,32 @@ public final class MqttFrontend {
                     "the will is refused: " + ofWill.get().text());
         } else if (isDraining) {
             connection.close(Reason.UNAVAILABLE, DRAINING);
-        } else if (!connection.isClosed()) {
+        } else if (!connection.isClosed() && isWithinQuota(connection, caller)) {
             connection.setCaller(caller);
             sessions.claim(connection);
         }
     }
 
+    /** Refuses a caller with too many connections. A client may replace its own one, which may be broken without this node knowing. */
+    private boolean isWithinQuota(Connection connection, Caller caller) {
+        int replaced = node.access().hasRules()
+                        && sessions.isConnected(connection.request().clientId(), caller)
+                ? 1
+                : 0;
+        Optional<Refusal> refusal = ConnectionQuota.admit(
+                connection.wire().channel(), caller, node.access(), node.audit().usage(), replaced);
+        refusal.ifPresent(reached -> {
+            node.audit().refused(caller, reached);
+            connection.dismiss(Reason.QUOTA_EXCEEDED, reached.text());
+        });
+        return refusal.isEmpty();
+    }
+
     /** Delays the answer to other hosts that have sent many invalid credentials, so that they cannot try them fast. */
     private void refuseCredential(Connection connection, Callers.Result identified) {
-        Reason reason = connection.request().login().token() == null ? Reason.NOT_AUTHORIZED : Reason.BAD_PASSWORD;
+        Reason ofToken =
+                identified.refusal().kind() == Refusal.Kind.DISCONNECTED ? Reason.UNAVAILABLE : Reason.BAD_PASSWORD;
+        Reason reason = connection.request().login().token() == null ? Reason.NOT_AUTHORIZED : ofToken;
         InetSocketAddress from = (InetSocketAddress) connection.wire().channel().remoteAddress();
         boolean isDelayed = !identified.caller().local()
                 && failures.add(from.getAddress().getHostAddress(), MonotonicClock.nowMs());

@@ -11,6 +11,7 @@ import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Topic;
+import io.nexusd.security.Usage;
 import io.nexusd.telemetry.Spans;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The PUBLISH packets of one connection. Those that arrive together go to the router together, and are acknowledged in order when it has
@@ -26,6 +28,7 @@ import java.util.Optional;
 final class Publishes {
     private static final int MAX_UNROUTED_BYTES = 1024 * 1024;
     private static final int ANSWER_BYTES = 100;
+    private static final long MAX_RATE_WAIT_NS = 10_000_000_000L;
 
     /** The answer to a packet; for an accepted one, {@code index} is that of its message in the burst. */
     private record Answer(int packetId, int qos, int index, Reason reason, String text) {}
@@ -94,6 +97,9 @@ final class Publishes {
                 header.properties(),
                 session.filters().hasNoLocal() || connection.wire().dialect().isBridge() ? session.sender() : "");
         Optional<PublishRefusal> refusal = node.refusal(connection.caller(), publication);
+        if (refusal.isEmpty()) {
+            refusal = pace();
+        }
         if (refusal.isPresent()) {
             refuse(id, qos, publication.topic(), refusal.get());
             return;
@@ -106,6 +112,22 @@ final class Publishes {
             unreleased++;
         }
         node.publisher().accept(publication, System.currentTimeMillis(), System.nanoTime(), this::onAccepted);
+    }
+
+    /** Stops reading while the principal is above its rate. A refusal would close most connections, so it is the last resort. */
+    private Optional<PublishRefusal> pace() {
+        long waitNs = node.publisher().pace(connection.caller(), MAX_RATE_WAIT_NS);
+        if (waitNs == Usage.REFUSED) {
+            return Optional.of(node.publisher().tooFast(connection.caller()));
+        }
+        if (waitNs > 0) {
+            connection.wire().pause(Wire.Pause.RATE);
+            node.vertx()
+                    .setTimer(
+                            1 + TimeUnit.NANOSECONDS.toMillis(waitNs),
+                            id -> connection.wire().resume(Wire.Pause.RATE));
+        }
+        return Optional.empty();
     }
 
     private void refuse(int packetId, int qos, String topic, PublishRefusal refusal) {

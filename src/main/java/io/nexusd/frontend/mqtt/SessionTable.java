@@ -5,6 +5,7 @@ import io.nexusd.bus.Roaming;
 import io.nexusd.model.note.RoamingNote.Parcel;
 import io.nexusd.model.note.RoamingNote.Title;
 import io.nexusd.security.Action;
+import io.nexusd.security.Caller;
 import io.nexusd.security.Refusal;
 import io.nexusd.security.Sha256;
 import io.nexusd.telemetry.Meters;
@@ -55,6 +56,14 @@ final class SessionTable {
                                 digest(connection.caller().principal()),
                                 request.isClean(),
                                 request.isAssigned()));
+    }
+
+    /** Whether a principal has a connection with a client id. */
+    boolean isConnected(String clientId, Caller caller) {
+        ClientSession session = byKey.get(digest(clientId));
+        return session != null
+                && session.connection() != null
+                && session.caller().principal().equals(caller.principal());
     }
 
     private static String digest(String text) {

@@ -32,6 +32,8 @@ final class Wire extends ChannelInboundHandlerAdapter {
         /** A packet was refused, and the connection ends when the earlier ones are answered. */
         REFUSAL,
         PUBLISHES,
+        /** The principal has reached its publish rate. */
+        RATE,
         UNREAD_ANSWERS
     }
 
@@ -155,8 +157,10 @@ final class Wire extends ChannelInboundHandlerAdapter {
 
     /** The time for which the client has sent nothing although this side would have read it, or has not read its answers. */
     long silentNs(long nowNs) {
-        boolean isHeldBack =
-                pauses.contains(Pause.REQUEST) || pauses.contains(Pause.REFUSAL) || pauses.contains(Pause.PUBLISHES);
+        boolean isHeldBack = pauses.contains(Pause.REQUEST)
+                || pauses.contains(Pause.REFUSAL)
+                || pauses.contains(Pause.PUBLISHES)
+                || pauses.contains(Pause.RATE);
         return isHeldBack ? 0 : nowNs - heardNs;
     }
 
