@@ -40,7 +40,7 @@ ENV PATH=/opt/java/bin:/usr/local/bin:/usr/bin:/bin \
     LANG=C.UTF-8 \
     # A container has its own network, so access is controlled outside of it.
     NEXUSD_APP_BIND=0.0.0.0 \
-    NEXUSD_JAVA_OPTS="-XX:MaxRAMPercentage=45 -XX:MaxDirectMemorySize=64m -XX:MaxMetaspaceSize=80m -XX:ReservedCodeCacheSize=48m -Xss512k -XX:+UseSerialGC -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError"
+    NEXUSD_JAVA_OPTS="-XX:MaxRAMPercentage=50 -XX:NewRatio=5 -XX:MaxDirectMemorySize=64m -XX:MaxMetaspaceSize=80m -XX:ReservedCodeCacheSize=48m -Xss512k -XX:+UseSerialGC -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError"
 WORKDIR /app
 USER 65532:65532
 # Beacons, other nodes, applications, probes and metrics.

@@ -51,8 +51,8 @@ mesh:
     # Value: a list of DNS names such as *.mesh.example and URIs such as spiffe://example/node/*. Not set: any certificate of
     # tls.ca.
     peers:
-  # Maximum size of the queues of all peers together; the largest ones are full first. At most half of the heap applies, and at
-  # least 1.5 times mesh.outbound-queue-bytes.
+  # Maximum size of the queues of all peers together; the largest ones are full first. At least 1.5 times
+  # mesh.outbound-queue-bytes applies, and at most half of the memory limit.
   # Value: an integer from 1024 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
   outbound-total-bytes: 268435456
   # In a sparse mesh, the time without use after which the link to a member that is no neighbour is closed.
@@ -197,8 +197,8 @@ connections:
   # Maximum size of the headers of one call, with 32 bytes added for each header as in HTTP/2; larger calls are rejected.
   # Value: an integer from 1024 to 262144 or a size such as 64K, 50M or 1G (powers of 1024).
   max-metadata-bytes: 8192
-  # Maximum memory for the requests of all connections: headers of open calls, incomplete and unanswered messages; 0 is a quarter
-  # of the heap. One connection can use all that the others leave free. Less than 1 MiB counts as 1 MiB.
+  # Maximum memory for the requests of all connections: headers of open calls, incomplete and unanswered messages; 0 is a third of
+  # the memory limit. One connection can use all that the others leave free. Less than 1 MiB counts as 1 MiB.
   # Value: an integer from 0 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
   max-request-bytes: 0
 
@@ -376,8 +376,7 @@ history:
   # Time for which a subscription can be resumed after its stream broke.
   # Value: an integer from 0 to 86400000.
   linger-ms: 30000
-  # Maximum size of the origin log, from which subscribers on any node recover messages; at most a quarter of the heap. With 0
-  # there is no log.
+  # Maximum size of the origin log, from which subscribers on any node recover messages. With 0 there is no log.
   # Value: an integer from 0 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
   log-bytes: 58720256
 
@@ -392,7 +391,7 @@ retained:
 
 # Messages for acknowledged groups.
 jobs:
-  # Maximum size of the open jobs that were published on this node; at most a third of the heap.
+  # Maximum size of the open jobs that were published on this node; at most a third of the memory limit.
   # Value: an integer from 1024 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
   backlog-bytes: 67108864
   # Whether another node gets a copy of each job before its publish is confirmed.
@@ -407,6 +406,12 @@ jobs:
   # Handling of a job of a declared group when the backlog is full.
   # Value: one of drop-oldest, drop-newest, block, refuse.
   when-full: refuse
+
+memory:
+  # Maximum memory of everything that grows with clients, topics and messages; 0 follows the heap and the limit of the container.
+  # All other sizes are upper limits within it.
+  # Value: an integer from 0 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
+  limit-bytes: 0
 
 metrics:
   # Number of topics with metrics of their own, in the order of their first message; 0 is none. The other topics are counted

@@ -70,7 +70,22 @@ groups:
           severity: warning
         annotations:
           summary: "The origin log of {{ $labels.instance }} covers only {{ $value }} s"
-          description: "A subscriber of its busiest topics that is away for longer gets a gap. Raise history.log-bytes, and the heap to four times that."
+          description: "A subscriber of its busiest topics that is away for longer gets a gap. Raise history.log-bytes, or the memory limit if nexusd_memory_held_bytes shows that others take the room."
+      - alert: NexusdMemoryNearlyCommitted
+        expr: nexusd_memory_committed_ratio > 0.8
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} holds {{ $value | humanizePercentage }} of the memory from which it refuses jobs"
+          description: "nexusd_memory_held_bytes shows who holds it. Start more workers, spread the clients, or raise the memory limit."
+      - alert: NexusdMemoryPressure
+        expr: increase(nexusd_memory_pressure_total[5m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is short of memory ({{ $labels.action }})"
+          description: "The subscribers that hold the most lose messages or their streams, or new work is refused. See docs/memory.md."
       - alert: NexusdJobBacklogHigh
         expr: nexusd_jobs_bytes / nexusd_jobs_limit_bytes > 0.5
         for: 1m

@@ -58,11 +58,11 @@ spec:
             # Empty counts as not set. The image sets it to 0.0.0.0, which would override app.bind of the ConfigMap.
             - name: NEXUSD_APP_BIND
               value: ""
-            # Keeps the JVM below the memory limit: heap 45%, limits for buffers, classes and code, and about 60 MB for threads and
-            # the JVM itself. When out of memory, the JVM exits and the container is restarted.
+            # Keeps the JVM below the memory limit: heap 50%, limits for buffers, classes and code, and about 60 MB for threads and
+            # the JVM itself. The daemon fits its memory budget into the old generation, which has five sixths of the heap.
             - name: NEXUSD_JAVA_OPTS
               value: >-
-                -XX:MaxRAMPercentage=45 -XX:MaxDirectMemorySize=64m -XX:MaxMetaspaceSize=80m
+                -XX:MaxRAMPercentage=50 -XX:NewRatio=5 -XX:MaxDirectMemorySize=64m -XX:MaxMetaspaceSize=80m
                 -XX:ReservedCodeCacheSize=48m -Xss512k -XX:+UseSerialGC -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError
           ports:
             - name: mesh

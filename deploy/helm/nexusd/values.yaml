@@ -58,7 +58,7 @@ env: []
 extraArgs: []
 # Options of the JVM, which keep it below the memory limit.
 javaOpts: >-
-  -XX:MaxRAMPercentage=45 -XX:MaxDirectMemorySize=64m -XX:MaxMetaspaceSize=80m
+  -XX:MaxRAMPercentage=50 -XX:NewRatio=5 -XX:MaxDirectMemorySize=64m -XX:MaxMetaspaceSize=80m
   -XX:ReservedCodeCacheSize=48m -Xss512k -XX:+UseSerialGC -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError
 
 # Resource requests and limits of the container.

@@ -49,7 +49,7 @@ spec:
             # Keeps the JVM below the memory limit, as for the daemon.
             - name: NEXUSD_JAVA_OPTS
               value: >-
-                -XX:MaxRAMPercentage=45 -XX:MaxDirectMemorySize=64m -XX:MaxMetaspaceSize=80m
+                -XX:MaxRAMPercentage=50 -XX:NewRatio=5 -XX:MaxDirectMemorySize=64m -XX:MaxMetaspaceSize=80m
                 -XX:ReservedCodeCacheSize=48m -Xss512k -XX:+UseSerialGC -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError
           ports:
             - name: admin

@@ -13,6 +13,8 @@ tests:
       - {series: 'nexusd_jobs_bytes', values: 50x8}
       - {series: 'nexusd_jobs_limit_bytes', values: 100x8}
       - {series: 'nexusd_jobs_copies', values: 2x8}
+      - {series: 'nexusd_memory_committed_ratio', values: 0.8x8}
+      - {series: 'nexusd_memory_pressure_total{action="dropped"}', values: 7x8}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 8m
@@ -42,6 +44,8 @@ tests:
       - {series: 'nexusd_messages_dropped_total{reason="undeliverable"}', values: 0x4 1x3}
       - {series: 'nexusd_gaps_total{reason="evicted"}', values: 0x4 1x3}
       - {series: 'nexusd_origin_log_covered_seconds', values: 29x8}
+      - {series: 'nexusd_memory_committed_ratio', values: 0.81x8}
+      - {series: 'nexusd_memory_pressure_total{action="dropped"}', values: 0x4 1x3}
       - {series: 'nexusd_jobs_bytes', values: 51x8}
       - {series: 'nexusd_jobs_limit_bytes', values: 100x8}
       - {series: 'nexusd_jobs_copies', values: 1x8}
@@ -51,6 +55,8 @@ tests:
         exp_samples:
           - {labels: '{alertname="NexusdGaps"}', value: 1}
           - {labels: '{alertname="NexusdOriginLogShort"}', value: 1}
+          - {labels: '{alertname="NexusdMemoryNearlyCommitted"}', value: 1}
+          - {labels: '{alertname="NexusdMemoryPressure"}', value: 1}
           - {labels: '{alertname="NexusdJobBacklogHigh"}', value: 1}
           - {labels: '{alertname="NexusdJobsWithoutCopy"}', value: 1}
           - {labels: '{alertname="NexusdDeadLettersLost"}', value: 1}

@@ -298,6 +298,7 @@ export interface Sample {
   reasons: string[];
   ledger: Ledger;
   delivery: Delivery;
+  memory?: { limit_bytes: number; held_bytes: Record<string, number> };
   membership: { alive: number; suspected: number; gone: Record<string, number>; reconnects: number };
   config_differs: number;
   peers: LivePeer[];

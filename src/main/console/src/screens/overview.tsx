@@ -12,6 +12,7 @@ import { config, health, mesh } from "../state/resources";
 import { Levels } from "../ui/levels";
 import { Mark } from "../ui/mark";
 import { Bar, Empty, Loaded, Problems } from "../ui/notes";
+import { Memory } from "./memory";
 import { WorstNodes } from "./nodes";
 import { Recovery } from "./recovery";
 import { Totals } from "./totals";
@@ -41,6 +42,7 @@ export function Overview() {
       </Question>
       <Question title="Slow receivers of this node" screen="clients" answer={speedAnswer(now)}>
         {now !== undefined && <Slowest sample={now} />}
+        {now?.memory !== undefined && <Memory limit={now.memory.limit_bytes} held={now.memory.held_bytes} />}
       </Question>
       <Question title="Changes" screen="config" answer={changeAnswer(now, config.value.data, found, nowMs)}>
         {found.length === 0 ? (

@@ -67,6 +67,7 @@ class ArchitectureTest {
         "io.nexusd.codec..",
         "io.nexusd.transport..",
         "io.nexusd.core.flow..",
+        "io.nexusd.core.memory..",
         "io.nexusd.proto.."
     };
 
@@ -141,7 +142,7 @@ class ArchitectureTest {
             .resideInAnyPackage("io.nexusd..core.session..", "io.nexusd..core.flow..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("io.nexusd.core.routing..", "io.nexusd.core.history..", "io.nexusd.core.retained..");
+            .resideInAnyPackage("io.nexusd.core.routing..", "io.nexusd.core.store..", "io.nexusd.core.retained..");
 
     /** The package is shared by subscribers and peers. */
     @ArchTest

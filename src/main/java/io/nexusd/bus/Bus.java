@@ -1,5 +1,7 @@
 package io.nexusd.bus;
 
+import io.nexusd.core.memory.Heap;
+import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.telemetry.Spans;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -50,8 +52,15 @@ public final class Bus {
     private final Map<String, Set<SessionOwner>> ownersByQuery = new ConcurrentHashMap<>();
 
     private final Spans spans = new Spans();
+    private final MemoryBudget memory;
 
+    /** Creates the bus of a process that may use all of its heap. */
     public Bus(Vertx vertx) {
+        this(vertx, new MemoryBudget(Heap.capacity()));
+    }
+
+    public Bus(Vertx vertx, MemoryBudget memory) {
+        this.memory = memory;
         eventBus = vertx.eventBus();
         eventBus.registerCodec(new ReferenceCodec());
     }
@@ -186,6 +195,11 @@ public final class Bus {
     /** The tracing of spans, which bypasses the bus. */
     public Spans spans() {
         return spans;
+    }
+
+    /** The memory budget of the node, whose counters bypass the bus. */
+    public MemoryBudget memory() {
+        return memory;
     }
 
     /** The number of exceptions of handlers since the start. */

@@ -150,8 +150,16 @@ public final class Interests {
      *
      * @param exact whether this node knows every position that the application states; if not, the whole history of those topics
      *     is included, and the number of missing messages is unknown
+     * @param bytes the memory of the messages of the topics
+     * @param isTruncated whether messages that the history has are left out for lack of memory
      */
-    public record Replayed(List<TopicReplay> topics, List<Envelope> retained, boolean exact) {
+    public record Replayed(
+            List<TopicReplay> topics, List<Envelope> retained, boolean exact, long bytes, boolean isTruncated) {
+        /** A reply that leaves nothing out, and whose memory is not charged. */
+        public Replayed(List<TopicReplay> topics, List<Envelope> retained, boolean exact) {
+            this(topics, retained, exact, 0, false);
+        }
+
         public Replayed {
             topics = List.copyOf(topics);
             retained = List.copyOf(retained);

@@ -118,7 +118,8 @@ public final class ConfigLoader {
     }
 
     private static String listing(EffectiveConfig config) {
-        return Listing.of(
-                config.file(), Keys.TABLE, config.entries(), config.digest(), securityLines(config.security()));
+        List<String> lines = new ArrayList<>(securityLines(config.security()));
+        lines.addAll(MemoryPlan.lines(config.settings()));
+        return Listing.of(config.file(), Keys.TABLE, config.entries(), config.digest(), lines);
     }
 }

@@ -52,6 +52,7 @@ public final class Evaluation {
         Layers layers = evaluation.layers;
         layers.add(CrossRules.check(values));
         List<Problem> warnings = new ArrayList<>(layers.warnings());
+        MemoryPlan.warning(values).ifPresent(warnings::add);
         if (values.isComplete()) {
             SecurityLoader.Result security = SecurityLoader.load(values, snapshot.named(), inForce);
             layers.add(security.problems());

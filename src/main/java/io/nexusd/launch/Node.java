@@ -9,6 +9,8 @@ import io.nexusd.bus.Lifecycle.ListenerRole;
 import io.nexusd.bus.LogControl;
 import io.nexusd.config.ConfigVerticle;
 import io.nexusd.config.EffectiveConfig;
+import io.nexusd.core.memory.Heap;
+import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.core.routing.RouterVerticle;
 import io.nexusd.frontend.admin.AdminVerticle;
 import io.nexusd.frontend.grpc.SidecarVerticle;
@@ -54,7 +56,6 @@ import org.slf4j.LoggerFactory;
 public final class Node implements ProcessSignals.Running {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-    private static final int REQUESTS_PART_OF_HEAP = 4;
     /** With less memory for requests, the node would refuse even the calls by which it is inspected. */
     private static final long MIN_REQUEST_BYTES = 1 << 20;
 
@@ -85,6 +86,7 @@ public final class Node implements ProcessSignals.Running {
             Settings settings,
             PrometheusMeterRegistry registry,
             Meters meters,
+            MemoryBudget memory,
             GuardedTransport connections,
             ListenerTls tls) {
         this.vertx = vertx;
@@ -93,7 +95,7 @@ public final class Node implements ProcessSignals.Running {
         this.connections = connections;
         this.tls = tls;
         this.settings = settings;
-        bus = new Bus(vertx);
+        bus = new Bus(vertx, memory);
         id = NodeId.random();
     }
 
@@ -119,7 +121,8 @@ public final class Node implements ProcessSignals.Running {
         CoarseClock clock = new CoarseClock();
         PrometheusMeterRegistry registry = ProcessMeters.registry(clock);
         Meters meters = new Meters(registry);
-        GuardedTransport connections = new GuardedTransport(transport, limits(settings), meters);
+        MemoryBudget memory = new MemoryBudget(memoryLimit(settings));
+        GuardedTransport connections = new GuardedTransport(transport, limits(settings), memory, meters);
         Vertx vertx = Vertx.builder()
                 .with(new VertxOptions()
                         .setEventLoopPoolSize(Math.max(2, Runtime.getRuntime().availableProcessors()))
@@ -131,7 +134,7 @@ public final class Node implements ProcessSignals.Running {
                 .withTransport(connections)
                 .build();
         vertx.setPeriodic(CoarseClock.TICK_MS, timer -> clock.tick());
-        Node node = new Node(vertx, settings, registry, meters, connections, tls);
+        Node node = new Node(vertx, settings, registry, meters, memory, connections, tls);
         return tls.applyFirst(connections)
                 .compose(v -> node.deploy(config, manager))
                 .map(node)
@@ -209,6 +212,10 @@ public final class Node implements ProcessSignals.Running {
         return Future.succeededFuture(new LogControl.LevelInForce(levelOverride.orElse(configured), configured));
     }
 
+    private static long memoryLimit(Settings settings) {
+        return Heap.limit(settings.memory().limitBytes());
+    }
+
     private static ConnectionLimits limits(Settings all) {
         Settings.Connections settings = all.connections();
         Settings.App app = all.app();
@@ -219,9 +226,7 @@ public final class Node implements ProcessSignals.Running {
                 TimeUnit.MILLISECONDS.toNanos(settings.idleTimeoutMs()),
                 settings.maxPerPort(),
                 settings.maxControlFramesPerSecond(),
-                settings.maxRequestBytes() > 0
-                        ? Math.max(MIN_REQUEST_BYTES, settings.maxRequestBytes())
-                        : Runtime.getRuntime().maxMemory() / REQUESTS_PART_OF_HEAP,
+                settings.maxRequestBytes() > 0 ? Math.max(MIN_REQUEST_BYTES, settings.maxRequestBytes()) : 0,
                 new ConnectionLimits.Port(
                         TimeUnit.MILLISECONDS.toNanos(all.mesh().handshakeTimeoutMs()),
                         settings.maxPerPort(),
@@ -238,6 +243,7 @@ public final class Node implements ProcessSignals.Running {
 
     private Future<Void> deploy(EffectiveConfig config, Optional<ServiceManager> manager) {
         ProcessMeters.bind(registry, bus);
+        MemoryMeters.bind(registry, bus.memory());
         SecuritySettings security = config.security();
         Promise<Void> meshBound = Promise.promise();
         long startedAtMs = System.currentTimeMillis();
@@ -251,6 +257,7 @@ public final class Node implements ProcessSignals.Running {
             boolean sameLevel =
                     changed.before().log().level() == changed.after().log().level();
             settings = changed.after();
+            bus.memory().setLimit(memoryLimit(settings));
             connections.limits(limits(settings));
             tls.onChanged(changed.security().tls(), connections, vertx, bus);
             onSettings.accept(changed.after());

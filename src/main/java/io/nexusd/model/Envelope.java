@@ -184,6 +184,25 @@ public record Envelope(
                 EncodedForm.NONE);
     }
 
+    /** The message with another id. */
+    public Envelope withId(String otherId) {
+        return new Envelope(
+                otherId,
+                topic,
+                payload,
+                contentType,
+                timestampMs,
+                source,
+                retain,
+                correlationId,
+                ttlMs,
+                headers,
+                expiresNs,
+                publishedNs,
+                EncodedForm.NONE,
+                number);
+    }
+
     /** The message with its number in the log of its source. */
     public Envelope numbered(long newNumber) {
         return new Envelope(

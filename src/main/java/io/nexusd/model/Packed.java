@@ -113,6 +113,18 @@ public record Packed(String source, String topic, Bytes records, long shiftNs) {
         return payloadAt + lengthAt(array, payloadAt - Integer.BYTES);
     }
 
+    /** Each message on its own. The bytes are not copied. */
+    public List<Packed> split() {
+        List<Packed> messages = new ArrayList<>();
+        int at = 0;
+        while (at < records.size()) {
+            int end = at + lengthAt(records.array(), records.offset() + at);
+            messages.add(new Packed(source, topic, records.slice(at, end), shiftNs));
+            at = end;
+        }
+        return messages;
+    }
+
     /** The number of the first message. */
     public long number() {
         return numberAt(records.array(), records.offset());

@@ -21,9 +21,17 @@ public record Settings(
         History history,
         Retained retained,
         Jobs jobs,
+        Memory memory,
         Metrics metrics,
         Tracing tracing,
         Log log) {
+
+    /**
+     * Section {@code memory}.
+     *
+     * @param limitBytes 0: as much as the heap and the container allow
+     */
+    public record Memory(long limitBytes) {}
 
     /** Section {@code cluster}. */
     public record Cluster(String id) {}

@@ -1,6 +1,7 @@
 package io.nexusd.model;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 
 /** The rules of topics and filters: levels separated by {@code /}, UTF-8, case-sensitive. */
@@ -10,6 +11,9 @@ public final class Topic {
 
     /** Maximum number of levels of a topic or filter. */
     public static final int MAX_LEVELS = 32;
+
+    private static final int FILTER_BYTES = 200;
+    private static final int LEVEL_BYTES = 96;
 
     private Topic() {}
 
@@ -58,22 +62,46 @@ public final class Topic {
 
     /** Whether a valid filter matches a valid topic. */
     public static boolean matches(String filter, String topic) {
-        String[] wanted = filter.split("/", -1);
-        String[] levels = topic.split("/", -1);
-        boolean own = topic.charAt(0) == '$';
-        for (int i = 0; i < wanted.length; i++) {
-            if (wanted[i].equals("#")) {
-                return !(own && i == 0);
-            }
-            if (i == levels.length) {
-                return false;
-            }
-            boolean any = wanted[i].equals("+") && !(own && i == 0);
-            if (!any && !wanted[i].equals(levels[i])) {
+        if (topic.charAt(0) == '$' && (filter.charAt(0) == '+' || filter.charAt(0) == '#')) {
+            return false;
+        }
+        int at = 0;
+        for (int i = 0; i < filter.length(); i++) {
+            char wanted = filter.charAt(i);
+            if (wanted == '#') {
+                return true;
+            } else if (wanted == '+') {
+                int slash = topic.indexOf('/', at);
+                at = slash < 0 ? topic.length() : slash;
+            } else if (at == topic.length()) {
+                return filter.startsWith("/#", i);
+            } else if (topic.charAt(at++) != wanted) {
                 return false;
             }
         }
-        return wanted.length == levels.length;
+        return at == topic.length();
+    }
+
+    /** The levels of a filter before its first wildcard; the whole filter if it has none. */
+    public static String literalPrefix(String filter) {
+        for (int i = 0; i < filter.length(); i++) {
+            if (filter.charAt(i) == '+' || filter.charAt(i) == '#') {
+                return filter.substring(0, Math.max(0, i - 1));
+            }
+        }
+        return filter;
+    }
+
+    /** The approximate memory of filters in the tables of a node, of which each level is an entry. */
+    public static long memoryOfFilters(List<String> filters) {
+        long bytes = 0;
+        for (String filter : filters) {
+            bytes += FILTER_BYTES + 2L * filter.length();
+            for (int slash = filter.indexOf('/'); slash >= 0; slash = filter.indexOf('/', slash + 1)) {
+                bytes += LEVEL_BYTES;
+            }
+        }
+        return bytes;
     }
 
     /** Whether the filter has a wildcard. */

@@ -132,6 +132,18 @@ public enum MeterId {
             "nexusd.mqtt.publishes.dropped",
             Kind.COUNTER,
             "Refused MQTT messages that were dropped without a notice to their publishers"),
+    MEMORY_HELD_BYTES(
+            "nexusd.memory.held.bytes", Kind.GAUGE, "Memory that is charged to the budget, by holder", "holder"),
+    MEMORY_LIMIT_BYTES("nexusd.memory.limit.bytes", Kind.GAUGE, "The limit of the memory of all holders"),
+    MEMORY_COMMITTED_RATIO(
+            "nexusd.memory.committed.ratio",
+            Kind.GAUGE,
+            "Memory that the node cannot give back, as a part of that from which it refuses jobs"),
+    MEMORY_PRESSURE(
+            "nexusd.memory.pressure",
+            Kind.COUNTER,
+            "Messages, streams and requests that gave way because memory was short, by action",
+            "action"),
     TLS_HANDSHAKES(
             "nexusd.tls.handshakes",
             Kind.COUNTER,

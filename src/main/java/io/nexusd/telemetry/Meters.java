@@ -88,7 +88,19 @@ public final class Meters {
         /** A failed TLS handshake, or a certificate that is no longer accepted. */
         UNTRUSTED,
         /** An MQTT packet that is malformed, too large, out of order or refused. */
-        PROTOCOL
+        PROTOCOL,
+        /** The node has no memory for the connection, or for what its client does not read. */
+        MEMORY
+    }
+
+    /** What a node has done because its memory was short. */
+    public enum Pressure {
+        /** A message was dropped for one of the subscribers that hold the most. */
+        DROPPED,
+        /** The stream of a subscriber that does not read was ended. */
+        DISCONNECTED,
+        /** A job, a subscription, a filter or a connection was refused. */
+        REFUSED
     }
 
     /** The reason why a message of another node was refused. */
@@ -137,6 +149,7 @@ public final class Meters {
     private final Map<Sync, Counter> synced;
     private final Map<Closed, Counter> connectionsClosed;
     private final Map<Refused, Counter> refused;
+    private final Map<Pressure, Counter> pressure;
     private final Map<Fetched, Counter> fetched = new EnumMap<>(Fetched.class);
     private final Map<Fetched, Counter> notFetched = new EnumMap<>(Fetched.class);
     private final Map<RemovalReason, Counter> removedMembers;
@@ -178,6 +191,7 @@ public final class Meters {
             fetched.put(what, MeterId.MESH_FETCHES.counter(registry, lower(what), "success"));
             notFetched.put(what, MeterId.MESH_FETCHES.counter(registry, lower(what), "failure"));
         }
+        pressure = counters(MeterId.MEMORY_PRESSURE, Pressure.class);
         subscribers = new SubscriberGauges(registry);
     }
 
@@ -199,6 +213,11 @@ public final class Meters {
     /** Counts a message of another node that was refused. */
     public void refused(Refused reason) {
         refused.get(reason).increment();
+    }
+
+    /** Counts what was done because memory was short. */
+    public void memoryPressure(Pressure action, long count) {
+        pressure.get(action).increment((double) count);
     }
 
     /** A reason or result as text, for labels and logs. */

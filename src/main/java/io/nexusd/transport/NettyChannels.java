@@ -11,6 +11,9 @@ public final class NettyChannels {
     /** The name of the TLS handler in a pipeline, which Vert.x uses for clients too. */
     public static final String SSL = "ssl";
 
+    /** The name of the handler that passes bytes to the socket of an application. It follows that of TLS. */
+    public static final String SOCKET_WRITES = "socket-writes";
+
     private NettyChannels() {}
 
     /** Returns the channel; null for a connection that has none, as tests make them. */
@@ -22,7 +25,9 @@ public final class NettyChannels {
 
     /** Adds a handler that reads first and writes last of those that see the bytes of HTTP. With TLS, it is behind the encryption. */
     public static void addOutermost(Channel channel, String name, ChannelHandler handler) {
-        if (channel.pipeline().get(SSL) == null) {
+        if (channel.pipeline().get(SOCKET_WRITES) != null) {
+            channel.pipeline().addAfter(SOCKET_WRITES, name, handler);
+        } else if (channel.pipeline().get(SSL) == null) {
             channel.pipeline().addFirst(name, handler);
         } else {
             channel.pipeline().addAfter(SSL, name, handler);

@@ -147,22 +147,27 @@ final class Info extends Subcommand {
     private void memory() {
         GetMemoryResponse memory =
                 daemon().admin("GetMemory", GetMemoryRequest.getDefaultInstance(), GetMemoryResponse.parser());
-        output(Section.MEMORY)
-                .fields(new Fields()
-                        .add("resident_bytes", Cell.bytes(memory.getResident()))
-                        .add("heap_used_bytes", Cell.bytes(memory.getHeapUsed()))
-                        .add("heap_committed_bytes", Cell.bytes(memory.getHeapCommitted()))
-                        .add("heap_max_bytes", Cell.bytes(memory.getHeapMax()))
-                        .add("non_heap_used_bytes", Cell.bytes(memory.getNonHeapUsed()))
-                        .add("direct_buffers_bytes", Cell.bytes(memory.getDirectBuffers()))
-                        .add("collections", memory.getCollectionsCount())
-                        .add("collections_duration_ms", Cell.duration(memory.getCollectionsDurationMs()))
-                        .add("history_bytes", Cell.bytes(memory.getHistory()))
-                        .add("history_messages", memory.getHistoryMessagesCount())
-                        .add("retained_bytes", Cell.bytes(memory.getRetained()))
-                        .add("retained_messages", memory.getRetainedMessagesCount())
-                        .add("waiting_for_subscribers", memory.getSubscriberQueueCount())
-                        .add("waiting_for_peers", memory.getLinkQueueCount()));
+        Fields fields = new Fields()
+                .add("resident_bytes", Cell.bytes(memory.getResident()))
+                .add("heap_used_bytes", Cell.bytes(memory.getHeapUsed()))
+                .add("heap_committed_bytes", Cell.bytes(memory.getHeapCommitted()))
+                .add("heap_max_bytes", Cell.bytes(memory.getHeapMax()))
+                .add("non_heap_used_bytes", Cell.bytes(memory.getNonHeapUsed()))
+                .add("direct_buffers_bytes", Cell.bytes(memory.getDirectBuffers()))
+                .add("collections", memory.getCollectionsCount())
+                .add("collections_duration_ms", Cell.duration(memory.getCollectionsDurationMs()))
+                .add("history_bytes", Cell.bytes(memory.getHistory()))
+                .add("history_messages", memory.getHistoryMessagesCount())
+                .add("retained_bytes", Cell.bytes(memory.getRetained()))
+                .add("retained_messages", memory.getRetainedMessagesCount())
+                .add("waiting_for_subscribers", memory.getSubscriberQueueCount())
+                .add("waiting_for_peers", memory.getLinkQueueCount());
+        if (memory.getBudgetLimit() > 0) {
+            fields.add("budget_limit_bytes", Cell.bytes(memory.getBudgetLimit()));
+            memory.getBudgetHeldMap()
+                    .forEach((holder, bytes) -> fields.add("budget_" + holder + "_bytes", Cell.bytes(bytes)));
+        }
+        output(Section.MEMORY).fields(fields);
     }
 
     private void config() {

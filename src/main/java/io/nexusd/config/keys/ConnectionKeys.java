@@ -74,7 +74,7 @@ final class ConnectionKeys {
                     "connections.max-request-bytes",
                     longInteger(0, ONE_TIB),
                     "launch",
-                    "Maximum memory for the requests of all connections: headers of open calls, incomplete and unanswered messages; 0 is a quarter of the heap.")
+                    "Maximum memory for the requests of all connections: headers of open calls, incomplete and unanswered messages; 0 is a third of the memory limit.")
             .defaultsTo(0L)
             .in("bytes")
             .explained("One connection can use all that the others leave free. Less than 1 MiB counts as 1 MiB.");

@@ -15,8 +15,8 @@ import io.nexusd.config.schema.Key;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.BackpressurePolicy;
 
-/** The configuration keys of delivery, history and retained messages. */
-final class DeliveryKeys {
+/** The configuration keys of delivery, history, retained messages and memory. */
+public final class DeliveryKeys {
     static final Key<Integer> SUBSCRIBER_QUEUE_LIMIT = Key.of(
                     "delivery.subscriber-queue-limit",
                     integer(1, MANY),
@@ -103,7 +103,7 @@ final class DeliveryKeys {
     static final Key<Long> HISTORY_MAX_BYTES = Key.of(
                     "history.max-bytes",
                     longInteger(0, ONE_TIB),
-                    "core.routing",
+                    "config, core.routing",
                     "Maximum size of the history of all topics; beyond it the least recently used topic is removed.")
             .defaultsTo(50 * MIB)
             .flag("--max-buffer-memory")
@@ -130,8 +130,8 @@ final class DeliveryKeys {
     static final Key<Long> LOG_BYTES = Key.of(
                     "history.log-bytes",
                     longInteger(0, ONE_TIB),
-                    "core.routing",
-                    "Maximum size of the origin log, from which subscribers on any node recover messages; at most a quarter of the heap.")
+                    "config, core.routing",
+                    "Maximum size of the origin log, from which subscribers on any node recover messages.")
             .defaultsTo(56 * MIB)
             .in("bytes")
             .explained("With 0 there is no log.");
@@ -147,11 +147,20 @@ final class DeliveryKeys {
     static final Key<Long> RETAINED_MAX_BYTES = Key.of(
                     "retained.max-bytes",
                     longInteger(0, ONE_TIB),
-                    "core.routing, frontend.admin, frontend.grpc",
+                    "config, core.routing, frontend.admin, frontend.grpc",
                     "Maximum size of all retained messages.")
             .defaultsTo(64 * MIB)
             .in("bytes")
             .explained("With 0 none are retained.");
+
+    public static final Key<Long> MEMORY_LIMIT_BYTES = Key.of(
+                    "memory.limit-bytes",
+                    longInteger(0, ONE_TIB),
+                    "config, launch",
+                    "Maximum memory of everything that grows with clients, topics and messages; 0 follows the heap and the limit of the container.")
+            .defaultsTo(0)
+            .in("bytes")
+            .explained("All other sizes are upper limits within it.");
 
     private DeliveryKeys() {}
 }

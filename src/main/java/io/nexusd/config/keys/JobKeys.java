@@ -17,8 +17,8 @@ public final class JobKeys {
     static final Key<Long> BACKLOG_BYTES = Key.of(
                     "jobs.backlog-bytes",
                     longInteger(1024, ONE_TIB),
-                    "core.routing",
-                    "Maximum size of the open jobs that were published on this node; at most a third of the heap.")
+                    "config, core.routing",
+                    "Maximum size of the open jobs that were published on this node; at most a third of the memory limit.")
             .defaultsTo(64 * MIB)
             .in("bytes");
 

@@ -95,7 +95,7 @@ public final class Keys {
                     "mesh.outbound-total-bytes",
                     longInteger(1024, ONE_TIB),
                     "mesh.dialer",
-                    "Maximum size of the queues of all peers together; the largest ones are full first. At most half of the heap applies, and at least 1.5 times mesh.outbound-queue-bytes.")
+                    "Maximum size of the queues of all peers together; the largest ones are full first. At least 1.5 times mesh.outbound-queue-bytes applies, and at most half of the memory limit.")
             .defaultsTo(256 * MIB)
             .in("bytes");
     static final Key<Integer> MESH_LINK_IDLE_MS = Key.of(
@@ -230,6 +230,7 @@ public final class Keys {
             SecurityKeys.APP_TLS_KEY,
             ADMIN_BIND,
             ADMIN_PORT,
+            DeliveryKeys.MEMORY_LIMIT_BYTES,
             SecurityKeys.TLS_CERT,
             SecurityKeys.TLS_KEY,
             SecurityKeys.JWT_TOKEN_FILE,

@@ -1,9 +1,9 @@
 package io.nexusd.core.flow;
 
 import io.nexusd.model.Settings.BackpressurePolicy;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -50,6 +50,18 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
         boolean recovers(E element, Loss loss);
     }
 
+    /** The memory that several queues share. */
+    public interface Ledger<E> {
+        default void onAdded(E element) {}
+
+        default void onRemoved(E element) {}
+
+        /** Whether a queue with this content holds more than its share of memory that is short. */
+        default boolean isCrowded(long bytes, int elements) {
+            return false;
+        }
+    }
+
     /** The outcome of an offer. */
     public enum Offered {
         QUEUED,
@@ -62,19 +74,28 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
     /** Numbers of lost elements. */
     public record Losses(long dropped, long expired) {}
 
-    private final ArrayDeque<E> queue = new ArrayDeque<>();
+    private final CompactDeque<E> queue = new CompactDeque<>();
     private final WaitingElements<E> waiting = new WaitingElements<>();
     private final LossCounter<E> losses = new LossCounter<>();
+    private final Ledger<E> ledger;
     private int limit;
     private long byteLimit;
     /** Those of the queue and in flight. */
     private long bytes;
 
     private int inFlight;
+
+    /** The number of elements with a lifetime. */
+    private int expiring;
     /** The number of steps that elements have made towards the receiver since the start. */
     private long progress;
 
     public BoundedQueue(int limit, long byteLimit) {
+        this(limit, byteLimit, new Ledger<>() {});
+    }
+
+    public BoundedQueue(int limit, long byteLimit, Ledger<E> ledger) {
+        this.ledger = ledger;
         this.limit = limit;
         this.byteLimit = byteLimit;
     }
@@ -121,14 +142,14 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
     /** Removes and returns the next element that has not expired, and admits waiting ones; null when the queue is empty. */
     public E poll(long nowNs) {
         while (true) {
-            if (queue.isEmpty()) {
+            if (queue.view().isEmpty()) {
                 admit(nowNs);
             }
-            E first = queue.poll();
+            E first = queue.view().poll();
             if (first == null) {
                 return null;
             }
-            bytes -= first.bytes();
+            uncount(first);
             admit(nowNs);
             if (!isExpired(first, nowNs)) {
                 progress++;
@@ -141,22 +162,22 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
     /** Returns the next element that has not expired, and admits waiting ones to an empty queue; null when there is none. */
     public E peek(long nowNs) {
         while (true) {
-            if (queue.isEmpty()) {
+            if (queue.view().isEmpty()) {
                 admit(nowNs);
             }
-            E first = queue.peek();
+            E first = queue.view().peek();
             if (first == null || !isExpired(first, nowNs)) {
                 return first;
             }
-            queue.poll();
-            bytes -= first.bytes();
+            queue.view().poll();
+            uncount(first);
             losses.countExpired(first);
         }
     }
 
     /** Removes the element that {@link #peek} has returned. It is in flight, and counts, until it is settled. */
     public E take() {
-        E first = queue.remove();
+        E first = queue.view().remove();
         inFlight++;
         progress++;
         return first;
@@ -166,7 +187,7 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
     public void settle(E element) {
         inFlight--;
         progress++;
-        bytes -= element.bytes();
+        uncount(element);
     }
 
     /** Frees the room of an element in flight, which has expired before it reached its receiver. */
@@ -221,11 +242,16 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
 
     /** Drops the expired elements, those in flight excepted, and admits waiting ones. */
     public void removeExpired(long nowNs) {
+        queue.compact();
+        if (expiring == 0) {
+            admit(nowNs);
+            return;
+        }
         // Not with an iterator, whose removals each move a part of the queue.
-        queue.removeIf(element -> {
+        queue.view().removeIf(element -> {
             boolean expired = isExpired(element, nowNs);
             if (expired) {
-                bytes -= element.bytes();
+                uncount(element);
                 losses.countExpired(element);
             }
             return expired;
@@ -236,11 +262,11 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
     /** Removes the elements that match, waiting ones included, and returns them in order. */
     public List<E> removeIf(Predicate<E> condition) {
         List<E> removed = new ArrayList<>();
-        queue.removeIf(element -> {
+        queue.view().removeIf(element -> {
             boolean matches = condition.test(element);
             if (matches) {
                 removed.add(element);
-                bytes -= element.bytes();
+                uncount(element);
             }
             return matches;
         });
@@ -253,9 +279,12 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
      * longer.
      */
     public List<E> drain() {
-        List<E> elements = new ArrayList<>(queue);
-        queue.clear();
+        List<E> elements = new ArrayList<>(queue.view());
+        elements.forEach(ledger::onRemoved);
+        queue.view().clear();
+        queue.compact();
         bytes = 0;
+        expiring = 0;
         inFlight = 0;
         waiting.moveTo(elements, element -> true);
         return elements;
@@ -269,14 +298,38 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
 
     /** Drops the oldest elements that are above the limits. */
     public void dropExcess() {
-        while (!queue.isEmpty() && (held() > limit || (bytes > byteLimit && held() > 1))) {
+        while (!queue.view().isEmpty() && (held() > limit || (bytes > byteLimit && held() > 1))) {
             dropOldest();
         }
     }
 
-    /** Whether more than half of the queue is full, with what is in flight. */
+    /** Drops elements by a policy until a condition is met or none is left; returns their number. */
+    public int shed(BackpressurePolicy policy, BooleanSupplier isEnough) {
+        int dropped = 0;
+        for (; !queue.view().isEmpty() && !isEnough.getAsBoolean(); dropped++) {
+            E element = policy == BackpressurePolicy.DROP_NEWEST
+                    ? queue.view().removeLast()
+                    : queue.view().remove();
+            uncount(element);
+            losses.countDropped(element);
+        }
+        queue.compact();
+        return dropped;
+    }
+
+    /** Counts an element that the receiver has lost elsewhere, so that it is reported with the others. */
+    public void countLost() {
+        losses.countLost();
+    }
+
+    /** The memory of the references to the elements. */
+    public long arrayBytes() {
+        return queue.arrayBytes();
+    }
+
+    /** Whether more than half of the queue is full, with what is in flight, or it holds more than its share of memory that is short. */
     public boolean isFilling() {
-        return held() > Math.max(1, limit / 2) || bytes > byteLimit / 2;
+        return held() > Math.max(1, limit / 2) || bytes > byteLimit / 2 || ledger.isCrowded(bytes, held());
     }
 
     /** Whether an element would be queued at once, under any policy. */
@@ -321,7 +374,7 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
 
     /** The element that has been in the queue for the longest time, null when the queue is empty. */
     public E oldest() {
-        return queue.peek();
+        return queue.view().peek();
     }
 
     /** The number of elements in the queue, in flight and waiting for room. */
@@ -343,7 +396,7 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
     }
 
     private int held() {
-        return queue.size() + inFlight;
+        return queue.view().size() + inFlight;
     }
 
     private boolean hasRoomFor(E element) {
@@ -360,7 +413,7 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
     /** Adds an element at the cost of the oldest; where all others are in flight, the element itself is dropped. */
     private boolean addByEviction(E element) {
         boolean evicts = !hasRoomFor(element);
-        while (!hasRoomFor(element) && !queue.isEmpty()) {
+        while (!hasRoomFor(element) && !queue.view().isEmpty()) {
             dropOldest();
         }
         if (hasRoomFor(element)) {
@@ -374,11 +427,19 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
     private void add(E element) {
         queue.add(element);
         bytes += element.bytes();
+        expiring += element.expiresNs() == NEVER ? 0 : 1;
+        ledger.onAdded(element);
+    }
+
+    private void uncount(E element) {
+        bytes -= element.bytes();
+        expiring -= element.expiresNs() == NEVER ? 0 : 1;
+        ledger.onRemoved(element);
     }
 
     private void dropOldest() {
-        E oldest = queue.poll();
-        bytes -= oldest.bytes();
+        E oldest = queue.view().poll();
+        uncount(oldest);
         losses.countDropped(oldest);
     }
 

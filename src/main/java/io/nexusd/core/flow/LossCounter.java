@@ -20,6 +20,10 @@ final class LossCounter<E> {
         dropped += recovery.recovers(element, Loss.DROPPED) ? 0 : 1;
     }
 
+    void countLost() {
+        dropped++;
+    }
+
     void countExpired(E element) {
         expired += recovery.recovers(element, Loss.EXPIRED) ? 0 : 1;
     }

@@ -90,7 +90,8 @@ public final class Intake {
     public Optional<String> refusal(List<String> keys, int payloadBytes) {
         for (String key : keys) {
             Group group = groups.get(key);
-            if (policy(group) == BacklogPolicy.REFUSE && !makeRoom(group, payloadBytes)) {
+            if (policy(group) == BacklogPolicy.REFUSE
+                    && !makeRoom(group, payloadBytes, rules.get().backlogBytes())) {
                 return Optional.of("the backlog of the group '" + group.shared.group() + "' on '"
                         + group.shared.filter() + "' is full: this node has " + backlog.bytes() + " bytes of jobs, and "
                         + rules.get().backlogBytes()
@@ -110,7 +111,9 @@ public final class Intake {
         JobCopy job = new JobCopy(key, message, 0);
         BacklogPolicy policy = policy(group);
         Admission admission = group.workers == 0 ? Admission.UNATTENDED : Admission.QUEUED;
-        while (policy != BacklogPolicy.REFUSE && !makeRoom(group, Job.bytes(message))) {
+        // Jobs that were taken over from another node may exceed the limit. A new job then displaces only its own size.
+        long limit = Math.max(rules.get().backlogBytes(), backlog.bytes());
+        while (policy != BacklogPolicy.REFUSE && !makeRoom(group, Job.bytes(message), limit)) {
             GroupQueue queue = backlog.queue(key);
             if (policy == BacklogPolicy.DROP_NEWEST || queue == null || queue.oldest() == null) {
                 effects.entered();
@@ -137,8 +140,8 @@ public final class Intake {
     }
 
     /** Whether a job fits, if need be at the cost of a larger group. So a stalled group does not stop the others. */
-    private boolean makeRoom(Group group, int bytes) {
-        long limit = rules.get().backlogBytes();
+    private boolean makeRoom(Group group, int bytes, long limit) {
+        long allowed = rules.get().backlogBytes();
         while (backlog.bytes() + bytes > limit && !backlog.isEmpty()) {
             long own = bytes(group);
             Optional<GroupQueue> larger = backlog.queues().stream()
@@ -147,7 +150,7 @@ public final class Intake {
                             && policy(groups.get(queue.group)) != BacklogPolicy.REFUSE)
                     .max(Comparator.comparingLong(queue -> queue.bytes));
             if (larger.isEmpty()) {
-                return own < limit / MARGIN_DIVISOR && backlog.bytes() + bytes <= limit + limit / MARGIN_DIVISOR;
+                return own < allowed / MARGIN_DIVISOR && backlog.bytes() + bytes <= allowed + allowed / MARGIN_DIVISOR;
             }
             backlog.drop(larger.get().oldest(), Meters.Dropped.QUEUE_FULL);
         }

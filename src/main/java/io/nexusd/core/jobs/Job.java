@@ -1,5 +1,6 @@
 package io.nexusd.core.jobs;
 
+import io.nexusd.core.memory.Heap;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.model.note.JobNote.JobCopy;
@@ -57,6 +58,6 @@ final class Job {
     }
 
     static int bytes(Packed message) {
-        return message.records().size() + OVERHEAD_BYTES;
+        return (int) Heap.ofArray(message.records().size()) + OVERHEAD_BYTES;
     }
 }

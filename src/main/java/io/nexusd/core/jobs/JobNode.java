@@ -50,6 +50,7 @@ public final class JobNode {
     private final GroupCensus census;
     private final Deque<JobNote> toSelf = new ArrayDeque<>();
     private JobRules rules;
+    private long maxCopyBytes = Long.MAX_VALUE;
 
     public JobNode(NotePeers peers, JobRules rules, JobEffects effects) {
         this.peers = peers;
@@ -70,6 +71,11 @@ public final class JobNode {
         rules = changed;
         backlog.replication().setEnabled(changed.hasStandby());
         members.declare(changed.declared());
+    }
+
+    /** Sets the memory from which no further copies for other nodes are kept, whatever the rules allow. */
+    public void limitCopies(long bytes) {
+        maxCopyBytes = bytes;
     }
 
     public Intake intake() {
@@ -124,7 +130,7 @@ public final class JobNode {
             report.outcomes().forEach(outcome -> backlog.onOutcome(from, outcome));
             succession.onReport(from, report);
         } else if (note instanceof Copy copy) {
-            succession.onCopy(from, copy, rules.backlogBytes());
+            succession.onCopy(from, copy, rules.backlogBytes(), maxCopyBytes);
         } else if (note instanceof Copied copied) {
             backlog.replication().onCopied(from, copied);
         } else if (note instanceof Groups stated) {
@@ -246,6 +252,11 @@ public final class JobNode {
     /** The memory of the jobs that this node owns. */
     public long bytes() {
         return backlog.bytes();
+    }
+
+    /** The memory of the copies that this node keeps for others. */
+    public long copyBytes() {
+        return succession.copyBytes();
     }
 
     /** The number of nodes that have a job once it is confirmed. */

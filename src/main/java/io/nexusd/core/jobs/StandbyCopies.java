@@ -76,6 +76,10 @@ final class StandbyCopies {
         return jobs;
     }
 
+    long bytes() {
+        return bytes;
+    }
+
     List<NodeId> owners() {
         return List.copyOf(byOwner.keySet());
     }

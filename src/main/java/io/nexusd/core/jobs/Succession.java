@@ -53,15 +53,19 @@ final class Succession {
         this.effects = effects;
     }
 
-    void onCopy(NodeId owner, Copy note, long backlogBytes) {
+    void onCopy(NodeId owner, Copy note, long backlogBytes, long maxBytes) {
         if (!peers.isMember(owner)) {
             return;
         }
-        boolean isKept = copies.apply(owner, note, backlogBytes + backlogBytes / SLACK_DIVISOR);
+        boolean isKept = copies.apply(owner, note, Math.min(maxBytes, backlogBytes + backlogBytes / SLACK_DIVISOR));
         if (isKept && note.isComplete()) {
             giveBack(owner);
         }
         peers.send(owner, new Copied(note.serial(), isKept));
+    }
+
+    long copyBytes() {
+        return copies.bytes();
     }
 
     void onDiscard(NodeId owner) {

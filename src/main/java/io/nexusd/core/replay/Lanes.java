@@ -35,6 +35,7 @@ public final class Lanes {
         private final Deque<Envelope> page = new ArrayDeque<>();
         private State state = State.BEHIND;
         private long through;
+        private long pageBytes;
         private long lostThrough;
         private boolean isReading;
         /** Whether live messages went missing during the read, so that its answer cannot end the lane. */
@@ -101,6 +102,15 @@ public final class Lanes {
         return lanes.size();
     }
 
+    /** The memory of the messages that are not released yet. */
+    public long bytes() {
+        long bytes = 0;
+        for (Lane lane : lanes.values()) {
+            bytes += lane.pageBytes;
+        }
+        return bytes;
+    }
+
     public boolean has(String origin) {
         return lanes.containsKey(origin);
     }
@@ -144,6 +154,7 @@ public final class Lanes {
             lane.lostThrough = found.lostThrough();
             lane.skips |= isNewLoss || found.progress() == Progress.SEALED;
             lane.page.addAll(found.messages());
+            found.messages().forEach(message -> lane.pageBytes += message.memoryBytes());
             lane.through = found.through();
         } else {
             isNewLoss &= isFinal;
@@ -167,6 +178,7 @@ public final class Lanes {
         List<Envelope> released = new ArrayList<>();
         for (Lane lane : lanes.values()) {
             while (!lane.page.isEmpty() && lane.page.peek().number() <= frontier) {
+                lane.pageBytes -= lane.page.element().memoryBytes();
                 released.add(lane.page.remove());
             }
         }

@@ -1,12 +1,17 @@
 package io.nexusd.core.replay;
 
 import io.nexusd.core.peers.NotePeers;
+import io.nexusd.core.store.OriginLog;
+import io.nexusd.core.store.Store;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.note.ReplayNote.Bequest;
 import io.nexusd.model.note.ReplayNote.Estate;
 import io.nexusd.model.note.ReplayNote.Inherited;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +39,11 @@ final class LogHandover {
     private final Bookmarks bookmarks;
     private final Map<NodeId, Arriving> arriving = new HashMap<>();
 
-    private List<Estate> parts = List.of();
+    private List<Estate> bookmarkParts = List.of();
+    private List<OriginLog> handedLogs = List.of();
+
+    /** The parts that the present heir was not sent yet. Those of a log are copied one by one. */
+    private final Deque<Iterator<Estate>> unsent = new ArrayDeque<>();
     /** Null unless this node is handing over. */
     private Consumer<Boolean> onDone;
 
@@ -53,11 +62,24 @@ final class LogHandover {
     /** Begins the handover. {@code done} learns whether another node has everything. */
     void begin(Consumer<Boolean> done) {
         onDone = done;
-        parts = new ArrayList<>(bookmarks.estates(peers.self().value(), PART_BYTES));
-        logs.inherited().values().forEach(log -> parts.addAll(log.estates(PART_BYTES)));
+        bookmarkParts = bookmarks.estates(peers.self().value(), PART_BYTES);
+        handedLogs = new ArrayList<>(logs.inherited().values());
         if (!origins.own().topics.isEmpty()) {
-            parts.addAll(logs.own().estates(PART_BYTES));
+            handedLogs.add(logs.own());
         }
+        restart();
+    }
+
+    private void restart() {
+        attempt++;
+        sent = 0;
+        confirmed = 0;
+        unsent.clear();
+        if (!bookmarkParts.isEmpty()) {
+            unsent.add(bookmarkParts.iterator());
+        }
+        // On the wire, each message repeats its topic.
+        handedLogs.forEach(log -> unsent.add(log.estates(PART_BYTES / 2)));
     }
 
     /** Sends what the window allows; returns whether the handover continues. */
@@ -65,21 +87,33 @@ final class LogHandover {
         if (onDone == null) {
             return false;
         }
-        if (confirmed < parts.size() && (heir == null || !peers.canStandBy(heir))) {
+        boolean isComplete = unsent.isEmpty() && confirmed == sent;
+        if (!isComplete && (heir == null || !peers.canStandBy(heir))) {
             heir = peers.standby(any -> true).orElse(null);
-            attempt++;
-            sent = 0;
-            confirmed = 0;
+            restart();
         }
-        if (confirmed == parts.size() || (heir == null && !origins.expectsPeers())) {
-            onDone.accept(confirmed == parts.size());
+        if (isComplete || (heir == null && !origins.expectsPeers())) {
+            onDone.accept(isComplete);
             onDone = null;
             return false;
         }
-        for (; heir != null && sent < parts.size() && sent - confirmed < WINDOW; sent++) {
-            peers.send(heir, new Bequest(attempt, sent, sent == parts.size() - 1, parts.get(sent)));
+        for (; heir != null && !unsent.isEmpty() && sent - confirmed < WINDOW; sent++) {
+            Estate part = unsent.element().next();
+            if (!unsent.element().hasNext()) {
+                unsent.remove();
+            }
+            peers.send(heir, new Bequest(attempt, sent, unsent.isEmpty(), part));
         }
         return true;
+    }
+
+    /** The size of the logs of bequests that are not complete. */
+    long arrivingBytes() {
+        long bytes = 0;
+        for (Arriving bequest : arriving.values()) {
+            bytes += LogStore.bytes(bequest.logs.values());
+        }
+        return bytes;
     }
 
     void onInherited(NodeId from, Inherited note) {
@@ -114,10 +148,12 @@ final class LogHandover {
         estate.bookmarks().forEach(bookmarks::add);
         bookmarks.addTrail(estate.origin(), estate.trail());
         if (estate.bookmarks().isEmpty() && estate.trail().isEmpty()) {
-            bequest.logs.computeIfAbsent(estate.origin(), OriginLog::new).inherit(estate);
+            bequest.logs
+                    .computeIfAbsent(estate.origin(), origin -> new OriginLog(new Store(origin)))
+                    .inherit(estate, limits.inheritedBytes());
             List<OriginLog> all = new ArrayList<>(logs.inherited().values());
             arriving.values().forEach(other -> all.addAll(other.logs.values()));
-            LogStore.shrink(all, limits.logBytes());
+            LogStore.shrink(all, limits.inheritedBytes());
         }
         if (part.isLast()) {
             arriving.remove(from);

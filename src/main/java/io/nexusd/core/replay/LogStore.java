@@ -2,6 +2,8 @@ package io.nexusd.core.replay;
 
 import io.nexusd.core.peers.MeshClock;
 import io.nexusd.core.peers.NotePeers;
+import io.nexusd.core.store.OriginLog;
+import io.nexusd.core.store.Store;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.note.ReplayNote.Fetch;
 import io.nexusd.model.note.ReplayNote.Hole;
@@ -25,6 +27,9 @@ final class LogStore {
 
     private static final int MAX_WAITING = 16_384;
 
+    /** A log loses at most this part before the others are compared with it again. */
+    private static final int SHRINK_STEPS = 16;
+
     private record Request(NodeId from, Fetch fetch, long untilNs) {}
 
     private final NotePeers peers;
@@ -35,18 +40,18 @@ final class LogStore {
     /** Fetches that were answered as complete just now, perhaps by an interest that an outdated one is about to replace. */
     private final Deque<Request> completed = new ArrayDeque<>();
 
-    private OriginLog own;
+    private final OriginLog own;
 
     /** Creates a store that asks {@code isRouted} whether this node forwards the messages of filters to a peer. */
-    LogStore(NotePeers peers, BiPredicate<NodeId, List<String>> isRouted) {
+    LogStore(NotePeers peers, Store store, BiPredicate<NodeId, List<String>> isRouted) {
         this.peers = peers;
         this.clock = peers.clock();
         this.isRouted = isRouted;
-        clear();
+        own = new OriginLog(store);
     }
 
     void clear() {
-        own = new OriginLog(peers.self().value());
+        own.clear();
         inherited.clear();
     }
 
@@ -111,18 +116,27 @@ final class LogStore {
         long oldest = clock.ago(limits.logAgeNs());
         own.removeThrough(oldest);
         inherited.values().forEach(log -> log.removeThrough(oldest));
-        shrink(List.of(own), limits.logBytes());
-        shrink(inherited.values(), limits.logBytes());
+        shrink(limits);
+    }
+
+    /** Applies the limits of size. */
+    void shrink(ReplayLimits limits) {
+        own.shrinkTo(limits.logBytes());
+        shrink(inherited.values(), limits.inheritedBytes());
     }
 
     /** Takes from the largest of some logs until they fit together. */
     static void shrink(Collection<OriginLog> logs, long maxBytes) {
-        while (bytes(logs) > maxBytes) {
-            Collections.max(logs, Comparator.comparingLong(OriginLog::bytes)).displace();
+        for (long excess = bytes(logs) - maxBytes; excess > 0; excess = bytes(logs) - maxBytes) {
+            OriginLog largest = Collections.max(logs, Comparator.comparingLong(OriginLog::bytes));
+            if (largest.bytes() == 0) {
+                return;
+            }
+            largest.shrinkTo(largest.bytes() - Math.min(excess, largest.bytes() / SHRINK_STEPS + 1));
         }
     }
 
     static long bytes(Collection<OriginLog> logs) {
-        return logs.stream().mapToLong(OriginLog::bytes).sum();
+        return logs.isEmpty() ? 0 : logs.stream().mapToLong(OriginLog::bytes).sum();
     }
 }

@@ -1,6 +1,7 @@
 package io.nexusd.core.replay;
 
 import io.nexusd.model.NodeId;
+import io.nexusd.model.TopicCover;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

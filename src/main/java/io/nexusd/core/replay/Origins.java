@@ -45,6 +45,9 @@ final class Origins {
     private final Origin own;
     private long forgottenThrough;
 
+    /** The time after the end of an origin from which a change of its holder no longer concerns subscriptions. */
+    private long settledNs = Long.MAX_VALUE;
+
     Origins(NotePeers peers, Consumer<Interrupted> interruptions) {
         this.peers = peers;
         this.clock = peers.clock();
@@ -307,6 +310,10 @@ final class Origins {
 
     /** Makes the subscriptions that the origin may concern read its log. */
     void interrupt(Origin origin) {
+        if (origin.end() != Long.MAX_VALUE && clock.nowNs() - origin.endedNs > settledNs) {
+            // Its log is empty, and a subscription that reads it after it is forgotten would report a gap.
+            return;
+        }
         List<String> topics = origin.isGivenUp && origin.hasUnknownTopics() ? List.of("#") : origin.topics.filters();
         interruptions.accept(new Interrupted(origin.id, topics, origin.received, origin.absentSince));
         if (!origin.holders.isEmpty()) {
@@ -404,6 +411,7 @@ final class Origins {
     void tick(ReplayLimits limits) {
         long nowNs = clock.nowNs();
         bulletins.trim(nowNs);
+        settledNs = limits.memoryNs() / 2;
         for (Origin origin : List.copyOf(origins.values())) {
             long unchangedNs = nowNs - origin.changedNs;
             if (origin.end() != Long.MAX_VALUE && origin != own && nowNs - origin.endedNs > limits.memoryNs()) {

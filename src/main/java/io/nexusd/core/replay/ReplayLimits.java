@@ -3,10 +3,11 @@ package io.nexusd.core.replay;
 /**
  * The sizes and times of recovery. Each time exceeds the one before it, so that a subscriber learns of every loss.
  *
- * @param logBytes the size of the log of this node, and again of all that it has inherited
+ * @param logBytes the size of the log of this node
+ * @param inheritedBytes the size of all logs that it has inherited
  * @param lingerNs how long a subscriber or an origin may be away
  */
-public record ReplayLimits(long logBytes, long lingerNs) {
+public record ReplayLimits(long logBytes, long inheritedBytes, long lingerNs) {
     /** Allowance for noticing a failure. */
     static final long DETECTION_NS = 10_000_000_000L;
 

@@ -8,6 +8,7 @@ import io.nexusd.bus.Recovery.Survey;
 import io.nexusd.bus.Recovery.Surveyed;
 import io.nexusd.core.peers.MeshClock;
 import io.nexusd.core.peers.NotePeers;
+import io.nexusd.core.store.Store;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
@@ -85,6 +86,7 @@ public final class ReplayNode {
      */
     public ReplayNode(
             NotePeers peers,
+            Store store,
             String clusterId,
             ReplayLimits limits,
             BiPredicate<NodeId, List<String>> isRouted,
@@ -94,7 +96,7 @@ public final class ReplayNode {
         this.limits = limits;
         cluster = clusterId.hashCode();
         origins = new Origins(peers, interruptions);
-        logs = new LogStore(peers, isRouted);
+        logs = new LogStore(peers, store, isRouted);
         reads = new LogReads(peers, origins, logs, () -> this.limits);
         claims = new Claims(peers, bookmarks);
         handover = new LogHandover(peers, origins, logs, bookmarks);
@@ -103,8 +105,10 @@ public final class ReplayNode {
         trimmedNs = clockSentNs;
     }
 
+    /** Changes the limits. Logs that are larger lose messages at once. */
     public void setLimits(ReplayLimits changed) {
         limits = changed;
+        logs.shrink(changed);
     }
 
     /** Sets the cluster. The messages of one cluster are never replayed in another. */
@@ -362,6 +366,15 @@ public final class ReplayNode {
 
     /** The size of all logs that this node holds. */
     public long bytes() {
-        return logs.own().bytes() + LogStore.bytes(logs.inherited().values());
+        return ownBytes() + inheritedBytes();
+    }
+
+    public long ownBytes() {
+        return logs.own().bytes();
+    }
+
+    /** The size of the logs of other nodes, also of those that are still arriving. */
+    public long inheritedBytes() {
+        return LogStore.bytes(logs.inherited().values()) + handover.arrivingBytes();
     }
 }

@@ -5,8 +5,12 @@ import io.nexusd.bus.Retention;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.SessionOwner;
 import io.nexusd.codec.EventSize;
+import io.nexusd.core.compat.RecentMessageIds;
+import io.nexusd.core.memory.Account;
+import io.nexusd.core.memory.Holder;
+import io.nexusd.core.memory.MemoryBudget;
+import io.nexusd.core.memory.Shares;
 import io.nexusd.core.peers.NotePeers;
-import io.nexusd.core.routing.RecentMessageIds;
 import io.nexusd.core.routing.RouteTable;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
@@ -43,8 +47,13 @@ public final class RetainedMessages implements RetainedPublishes {
 
     private static final int RECENT_IDS = 65_536;
 
+    /** The entries of a message in the indexes of the store. */
+    private static final int INDEX_BYTES = 120;
+
     private final Vertx vertx;
     private final Bus bus;
+    private final Account memory;
+    private long maxStoreBytes;
     private final RouteTable routes;
     private final RetainedStore store;
     private final RetainedSync sync;
@@ -86,6 +95,8 @@ public final class RetainedMessages implements RetainedPublishes {
         this.maxEventBytes = maxEventBytes;
         this.vertx = vertx;
         this.bus = bus;
+        memory = bus.memory().open(Holder.RETAINED);
+        maxStoreBytes = store.maxBytes();
         this.routes = routes;
         this.store = store;
         this.sync = new RetainedSync(bus, store, new FetchLog(meters), this::onFetched);
@@ -148,8 +159,21 @@ public final class RetainedMessages implements RetainedPublishes {
         return subscriptions;
     }
 
+    private void limitStore() {
+        MemoryBudget budget = bus.memory();
+        long affordable =
+                Math.min(Shares.retained(budget.limit()), store.bytes() + Math.max(0, budget.room(Holder.RETAINED)));
+        store.setMaxBytes(Math.min(maxStoreBytes, affordable));
+    }
+
+    private void charge() {
+        memory.set(store.bytes() + (long) INDEX_BYTES * store.size());
+    }
+
     private RetainedStore.OfferResult offer(Envelope envelope) {
+        limitStore();
         RetainedStore.OfferResult offered = store.offer(envelope, System.nanoTime());
+        charge();
         if (offered == RetainedStore.OfferResult.FIRST || offered == RetainedStore.OfferResult.NEWER) {
             relay.onStored(envelope);
         }
@@ -210,6 +234,8 @@ public final class RetainedMessages implements RetainedPublishes {
         }
         maxEventBytes = maxEvent;
         store.setLimits(maxMessages, maxBytes);
+        maxStoreBytes = maxBytes;
+        limitStore();
         changed();
     }
 
@@ -259,6 +285,7 @@ public final class RetainedMessages implements RetainedPublishes {
     }
 
     private void changed() {
+        charge();
         count.set(store.size());
         bytes.set(store.bytes());
         if (isHashScheduled) {

@@ -6,6 +6,7 @@ import io.nexusd.bus.Retention.Version;
 import io.nexusd.core.routing.TopicTrie;
 import io.nexusd.model.Crc64;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.Topic;
 import io.nexusd.model.Utf8Order;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -113,6 +114,14 @@ public final class RetainedStore {
         return !expired.isEmpty();
     }
 
+    long maxBytes() {
+        return maxBytes;
+    }
+
+    void setMaxBytes(long byteCount) {
+        setLimits(maxMessages, byteCount);
+    }
+
     void setLimits(int messages, long byteCount) {
         maxMessages = messages;
         maxBytes = byteCount;
@@ -136,13 +145,7 @@ public final class RetainedStore {
     public List<Envelope> matching(String filter, long nowNs) {
         TopicTrie<Boolean> trie = new TopicTrie<>();
         trie.add(filter, true);
-        // All matching topics begin with the part before the first wildcard, so only that range is searched. It ends
-        // before the slash,
-        // because a final # also matches the parent.
-        int plus = filter.indexOf('+');
-        int rest = filter.indexOf('#');
-        int wildcard = plus < 0 ? rest : rest < 0 ? plus : Math.min(plus, rest);
-        String prefix = filter.substring(0, Math.max(0, wildcard - 1));
+        String prefix = Topic.literalPrefix(filter);
         List<Envelope> found = new ArrayList<>();
         Set<Boolean> matched = new HashSet<>();
         for (Envelope envelope : held.tailMap(prefix, true).values()) {

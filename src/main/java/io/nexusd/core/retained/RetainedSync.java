@@ -8,7 +8,7 @@ import io.nexusd.bus.Retention.FetchMessages;
 import io.nexusd.bus.Retention.Messages;
 import io.nexusd.bus.Retention.PeerRetained;
 import io.nexusd.bus.Retention.Version;
-import io.nexusd.core.routing.RecentMessageIds;
+import io.nexusd.core.compat.RecentMessageIds;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.FetchAttempts;

@@ -1,6 +1,7 @@
 package io.nexusd.core.routing;
 
 import io.nexusd.bus.Routing.Redelivery;
+import io.nexusd.core.memory.Account;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.Meters.Dropped;
@@ -17,6 +18,7 @@ final class GroupMessages {
 
     private final Vertx vertx;
     private final Meters meters;
+    private final Account memory;
     private final GroupRedelivery redelivery;
     private final LocalDelivery localDelivery;
     private final Forwarder forwarder;
@@ -27,12 +29,14 @@ final class GroupMessages {
     GroupMessages(
             Vertx vertx,
             Meters meters,
+            Account memory,
             GroupRedelivery redelivery,
             LocalDelivery localDelivery,
             Forwarder forwarder,
             Confirmations confirmations) {
         this.vertx = vertx;
         this.meters = meters;
+        this.memory = memory;
         this.redelivery = redelivery;
         this.localDelivery = localDelivery;
         this.forwarder = forwarder;
@@ -70,6 +74,7 @@ final class GroupMessages {
             confirmations.onForwarded(decisions.forwardings());
         }
         waiting.set(redelivery.waiting());
+        memory.set(redelivery.waitingBytes());
         if (redelivery.waiting() > 0 && !isRetryScheduled) {
             isRetryScheduled = true;
             vertx.setTimer(RETRY_MS, timer -> retry());

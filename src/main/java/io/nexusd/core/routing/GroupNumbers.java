@@ -1,6 +1,6 @@
 package io.nexusd.core.routing;
 
-import io.nexusd.core.history.History;
+import io.nexusd.core.store.History;
 import io.nexusd.model.Envelope;
 import java.util.HashMap;
 import java.util.Map;

@@ -5,8 +5,8 @@ import io.nexusd.bus.Routing.Delivery;
 import io.nexusd.bus.Routing.Forwarding;
 import io.nexusd.bus.Routing.Receiver;
 import io.nexusd.bus.Routing.Redelivery;
-import io.nexusd.core.history.History;
 import io.nexusd.core.routing.UnassignedMessages.Waiting;
+import io.nexusd.core.store.History;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import java.util.ArrayList;
@@ -103,6 +103,10 @@ final class GroupRedelivery {
     /** The number of messages that wait for a member. */
     int waiting() {
         return unassigned.size();
+    }
+
+    long waitingBytes() {
+        return unassigned.bytes();
     }
 
     /** Assigns a message, or counts it as expired; returns false if there is no member for it. */

@@ -8,6 +8,10 @@ import io.nexusd.bus.Routing;
 import io.nexusd.core.jobs.Intake.Admission;
 import io.nexusd.core.jobs.JobNode;
 import io.nexusd.core.jobs.JobRules;
+import io.nexusd.core.memory.Account;
+import io.nexusd.core.memory.Holder;
+import io.nexusd.core.memory.MemoryBudget;
+import io.nexusd.core.memory.Shares;
 import io.nexusd.core.peers.NotePeers;
 import io.nexusd.model.Capability;
 import io.nexusd.model.Envelope;
@@ -32,10 +36,14 @@ import java.util.function.Predicate;
 
 /** Connects the {@link JobNode} to publishers, sessions and the drain. Lives on the event loop of the router. */
 final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
-    private static final int PART_OF_HEAP = 3;
+
     /** Well within the queue of a subscription. */
     private static final int STRANDED_PER_TICK = 2000;
 
+    private final MemoryBudget budget;
+    private final Account ownMemory;
+    private final Account copyMemory;
+    private final Meters allMeters;
     private final NoteExchange notes;
     private final NotePeers peers;
     private final RouteTable routes;
@@ -48,12 +56,17 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
 
     /** Creates the service. Jobs that no worker can pull, but other members could take, go to {@code push}. */
     JobService(
+            MemoryBudget budget,
             NoteExchange notes,
             RouteTable routes,
             JobOutlet outlet,
             Meters meters,
             Settings settings,
             Consumer<List<Routing.Redelivery>> push) {
+        this.budget = budget;
+        ownMemory = budget.open(Holder.JOBS);
+        copyMemory = budget.open(Holder.JOB_COPIES);
+        allMeters = meters;
         this.notes = notes;
         this.peers = notes.peers();
         this.routes = routes;
@@ -65,14 +78,14 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
         this.meters.update(node, rules.backlogBytes());
     }
 
-    private static JobRules rules(Settings settings) {
+    private JobRules rules(Settings settings) {
         Settings.Jobs jobs = settings.jobs();
         Map<String, BacklogPolicy> declared = new HashMap<>();
         jobs.groups()
                 .forEach(group ->
                         declared.put(SharedFilter.declared(group).orElseThrow().interest(), jobs.whenFull()));
         return new JobRules(
-                Math.min(jobs.backlogBytes(), Runtime.getRuntime().maxMemory() / PART_OF_HEAP),
+                Math.min(jobs.backlogBytes(), Shares.jobs(budget.limit())),
                 jobs.standby(),
                 jobs.groupLingerMs() * 1_000_000,
                 BacklogPolicy.of(settings.delivery().backpressurePolicy()),
@@ -148,6 +161,12 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
 
     @Override
     public Optional<String> refusal(List<String> groups, Envelope envelope) {
+        long bytes = (long) envelope.memoryBytes() * groups.size();
+        // A backlog at its own limit does not grow: its policy applies.
+        if (bytes > budget.room(Holder.JOBS) && node.bytes() + bytes <= rules.backlogBytes()) {
+            allMeters.memoryPressure(Meters.Pressure.REFUSED, 1);
+            return Optional.of(budget.refusal("a further job"));
+        }
         return node.intake().refusal(groups, envelope.payload().size());
     }
 
@@ -163,6 +182,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
                     admission == Admission.DROPPED || admission == Admission.DISPLACING,
                     admission == Admission.UNATTENDED);
         }
+        charge();
         return distinct.size();
     }
 
@@ -227,7 +247,9 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     @Override
     public void onNote(NodeId from, Note note) {
         if (note instanceof JobNote job) {
+            node.limitCopies(node.copyBytes() + budget.room(Holder.JOB_COPIES));
             node.onNote(from, job);
+            charge();
         }
     }
 
@@ -250,7 +272,13 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     public boolean advance() {
         boolean waits = node.advance();
         outlet.flush();
+        charge();
         return waits;
+    }
+
+    private void charge() {
+        ownMemory.set(node.bytes());
+        copyMemory.set(node.copyBytes());
     }
 
     @Override
@@ -258,6 +286,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
         node.tick();
         pushStranded(STRANDED_PER_TICK);
         outlet.logLosses();
+        charge();
         meters.update(node, rules.backlogBytes());
     }
 }

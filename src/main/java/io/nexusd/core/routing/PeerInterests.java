@@ -5,6 +5,9 @@ import io.nexusd.bus.Gossip;
 import io.nexusd.bus.Interests;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Routing;
+import io.nexusd.core.compat.StartupReplay;
+import io.nexusd.core.memory.Account;
+import io.nexusd.core.memory.Holder;
 import io.nexusd.core.peers.NotePeers;
 import io.nexusd.core.replay.ReplayNode;
 import io.nexusd.model.Capability;
@@ -32,6 +35,7 @@ final class PeerInterests {
     private final NoteExchange notes;
     private final ReplayNode replay;
     private final JobService jobs;
+    private final Account memory;
     /** The members with an origin log whose interest is not applied yet. They get no message before the greeting. */
     private final Set<NodeId> unrouted = new HashSet<>();
     /** Interests with groups, which wait until their members have stated which of these pull jobs. */
@@ -56,6 +60,7 @@ final class PeerInterests {
         this.notes = notes;
         this.replay = replay;
         this.jobs = jobs;
+        memory = bus.memory().open(Holder.SUBSCRIPTIONS);
     }
 
     void listen() {
@@ -72,6 +77,7 @@ final class PeerInterests {
             deferred.remove(down.id());
             unconfirmed.remove(down.id());
             routes.removePeer(down.id());
+            memory.set(routes.peerInterestBytes());
         });
         bus.on(Gossip.NEIGHBOURS, routes::setNeighbours);
         bus.on(Membership.PEER_INTEREST, changed -> onInterest(changed.id(), changed.filters()));
@@ -110,6 +116,7 @@ final class PeerInterests {
             routes.addPeer(id);
         }
         routes.setPeerInterest(id, filters);
+        memory.set(routes.peerInterestBytes());
         replay.onInterest(id, filters);
         bus.publish(Interests.PEER_ROUTES, new Interests.PeerRoutes(id, filters));
         List<Routing.Forwarding> replayed = startupReplay.replayTo(

@@ -10,9 +10,10 @@ import io.nexusd.bus.Recovery.LookedUp;
 import io.nexusd.bus.Routing;
 import io.nexusd.codec.EventSize;
 import io.nexusd.core.flow.DrainWait;
-import io.nexusd.core.history.History;
 import io.nexusd.core.replay.ReplayLimits;
 import io.nexusd.core.replay.ReplayNode;
+import io.nexusd.core.store.History;
+import io.nexusd.core.store.Store;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.Envelope;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /** Connects the {@link ReplayNode} to the sessions, the drain and the meters. Lives on the event loop of the router. */
 final class ReplayService implements NoteExchange.Protocol {
     private static final Logger LOG = LoggerFactory.getLogger(ReplayService.class);
-    private static final int PART_OF_HEAP = 4;
+
     private static final int TICKS_PER_FLOOR = 5;
     private static final int TRAIL_MESSAGES = 4096;
     /** The subscribers of a draining node get this time to resume elsewhere, before a large handover keeps both nodes busy. */
@@ -51,6 +52,7 @@ final class ReplayService implements NoteExchange.Protocol {
     private final Meters meters;
     private final NoteExchange notes;
     private final ReplayNode node;
+    private final Runnable balance;
     /** Where each member answered last. */
     private final Map<NodeId, Endpoint> dialed = new BoundedMap<>(Position.MAX_ORIGINS);
     /** Read by metrics scrapes on other threads. */
@@ -61,14 +63,24 @@ final class ReplayService implements NoteExchange.Protocol {
     private long ticks;
     private boolean hasTrail;
 
-    ReplayService(Bus bus, Meters meters, NoteExchange notes, RouteTable routes, Settings settings) {
+    /** Creates the service. {@code balance} sets the limits of its logs, and charges them to the budget. */
+    ReplayService(
+            Bus bus,
+            Meters meters,
+            NoteExchange notes,
+            RouteTable routes,
+            Store store,
+            Settings settings,
+            Runnable balance) {
+        this.balance = balance;
         this.bus = bus;
         this.meters = meters;
         this.notes = notes;
         node = new ReplayNode(
                 notes.peers(),
+                store,
                 settings.cluster().id(),
-                limits(settings),
+                new ReplayLimits(0, 0, settings.history().lingerMs() * 1_000_000L),
                 routes::isRouted,
                 event -> bus.publish(Recovery.INTERRUPTED, event));
         apply(settings);
@@ -77,14 +89,8 @@ final class ReplayService implements NoteExchange.Protocol {
         measure();
     }
 
-    private static ReplayLimits limits(Settings settings) {
-        Settings.History history = settings.history();
-        long logBytes = Math.min(history.logBytes(), Runtime.getRuntime().maxMemory() / PART_OF_HEAP);
-        return new ReplayLimits(history.lingerMs() == 0 ? 0 : logBytes, history.lingerMs() * 1_000_000L);
-    }
-
     void apply(Settings settings) {
-        node.setLimits(limits(settings));
+
         node.setCluster(settings.cluster().id());
         maxEventBytes = EventSize.limit(settings.app().maxPayloadBytes());
     }
@@ -187,6 +193,8 @@ final class ReplayService implements NoteExchange.Protocol {
         if (note instanceof ReplayNote replay) {
             node.onNote(from, replay);
         }
+        // Logs and copies of jobs arrive as notes.
+        balance.run();
     }
 
     @Override
@@ -213,6 +221,7 @@ final class ReplayService implements NoteExchange.Protocol {
     @Override
     public void tick() {
         node.tick();
+        balance.run();
         measure();
         if (++ticks % TICKS_PER_FLOOR == 0) {
             bus.publish(Recovery.FLOOR, node.floor());

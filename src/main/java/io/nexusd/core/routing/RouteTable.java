@@ -35,6 +35,7 @@ public final class RouteTable {
     private final Map<NodeId, List<String>> interestByPeer = new HashMap<>();
 
     private final Map<String, Route> cache = BoundedMap.leastRecentlyUsed(MAX_CACHED);
+    private long peerInterestBytes;
     private Gossip.Neighbours neighbours = Gossip.Neighbours.ALL;
 
     /**
@@ -144,6 +145,7 @@ public final class RouteTable {
             changed.add(added);
         });
         interestByPeer.put(id, after);
+        peerInterestBytes += Topic.memoryOfFilters(after) - Topic.memoryOfFilters(before);
         invalidate(changed);
     }
 
@@ -175,6 +177,7 @@ public final class RouteTable {
         List<String> filters = interestByPeer.remove(id);
         if (filters != null) {
             filters.forEach(filter -> removePeerInterest(id, filter));
+            peerInterestBytes -= Topic.memoryOfFilters(filters);
             cache.clear();
         }
     }
@@ -193,6 +196,11 @@ public final class RouteTable {
     boolean isRouted(NodeId id, List<String> filters) {
         List<String> interest = interestOf(id);
         return filters.stream().allMatch(filter -> Collections.binarySearch(interest, filter, Utf8Order.INSTANCE) >= 0);
+    }
+
+    /** The memory of the filters of all peers. */
+    long peerInterestBytes() {
+        return peerInterestBytes;
     }
 
     int subscriptionCount() {

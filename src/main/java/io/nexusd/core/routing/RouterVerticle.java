@@ -16,11 +16,17 @@ import io.nexusd.bus.Routing.Published;
 import io.nexusd.bus.Routing.Received;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.codec.EventSize;
+import io.nexusd.core.compat.ReplayQuery;
+import io.nexusd.core.compat.StartupReplay;
 import io.nexusd.core.flow.DrainWait;
-import io.nexusd.core.history.History;
-import io.nexusd.core.history.ReplayQuery;
+import io.nexusd.core.memory.Account;
+import io.nexusd.core.memory.Holder;
+import io.nexusd.core.memory.MemoryBudget;
+import io.nexusd.core.memory.Shares;
 import io.nexusd.core.retained.RetainedMessages;
 import io.nexusd.core.retained.RetainedStore;
+import io.nexusd.core.store.History;
+import io.nexusd.core.store.Store;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
@@ -44,7 +50,9 @@ public final class RouterVerticle extends VerticleBase {
     private final Meters meters;
     private final NodeId self;
     private final RouteTable routes = new RouteTable();
+    private final Store store;
     private final History history;
+    private final Account startupMemory;
     private final RetainedStore retainedStore;
     private final StartupReplay startupReplay;
     private final TopicMeters topicMeters;
@@ -56,6 +64,7 @@ public final class RouterVerticle extends VerticleBase {
     private Dispatch dispatch;
     private NoteExchange notes;
     private ReplayService replay;
+    private StoreMemory storeMemory;
     private JobService jobs;
 
     private Confirmations confirmations;
@@ -72,8 +81,10 @@ public final class RouterVerticle extends VerticleBase {
         this.settings = settings;
         this.self = self;
         this.meters = meters;
+        store = new Store(self.value());
+        startupMemory = bus.memory().open(Holder.LINKS);
         history = new History(
-                settings.history().messagesPerTopic(), settings.history().maxBytes());
+                store, settings.history().messagesPerTopic(), settings.history().maxBytes());
         retainedStore = new RetainedStore(
                 settings.retained().maxMessages(), settings.retained().maxBytes());
         forwarder = new Forwarder(bus, meters);
@@ -83,7 +94,7 @@ public final class RouterVerticle extends VerticleBase {
                 startedAtMs,
                 () -> notes.peers().isSettled(false),
                 settings.mesh().outboundQueueLimit(),
-                settings.mesh().outboundQueueBytes());
+                waitingBytes(settings.mesh().outboundQueueBytes()));
     }
 
     @Override
@@ -102,10 +113,11 @@ public final class RouterVerticle extends VerticleBase {
         confirmations =
                 new Confirmations(vertx, bus, self, () -> settings.node().name());
         confirmations.listen();
-        replay = new ReplayService(bus, meters, notes, routes, settings);
+        replay = new ReplayService(bus, meters, notes, routes, store, settings, this::balance);
+        storeMemory = new StoreMemory(bus.memory(), store, history, replay.node(), settings.history());
         JobOutlet outlet = new JobOutlet(
                 bus, meters, notes.peers(), routes, history, replay.node(), confirmations, this::onRouted);
-        jobs = new JobService(notes, routes, outlet, meters, settings, this::redeliver);
+        jobs = new JobService(bus.memory(), notes, routes, outlet, meters, settings, this::redeliver);
         RoamingService roaming = new RoamingService(bus, notes);
         notes.listen(List.of(jobs, replay, roaming, this::onRetainedNote));
         roaming.listen();
@@ -121,12 +133,13 @@ public final class RouterVerticle extends VerticleBase {
         groupMessages = new GroupMessages(
                 vertx,
                 meters,
+                bus.memory().open(Holder.QUEUES),
                 new GroupRedelivery(
                         self,
                         routes,
                         history,
                         settings.delivery().subscriberQueueLimit(),
-                        settings.delivery().subscriberQueueBytes()),
+                        waitingBytes(settings.delivery().subscriberQueueBytes())),
                 localDelivery,
                 forwarder,
                 confirmations);
@@ -159,7 +172,26 @@ public final class RouterVerticle extends VerticleBase {
         bus.answer(Routing.PUBLISH_CONFIRMED, this::onPublishConfirmed);
         bus.answer(Routing.PEER_MESSAGES, this::onPeerMessages);
         bus.on(Routing.REDELIVER, redeliver -> redeliver(redeliver.messages()));
-        bus.answer(Interests.REPLAY, wanted -> Future.succeededFuture(replays.of(wanted, System.nanoTime())));
+        bus.answer(Interests.REPLAY, wanted -> Future.succeededFuture(replay(replays, wanted)));
+    }
+
+    /** The copies of a reply are charged here until the sessions have it, so that many resumes at once cannot exhaust the memory. */
+    private Interests.Replayed replay(ReplayQuery replays, Interests.Replay wanted) {
+        MemoryBudget budget = bus.memory();
+        long room = budget.allowance(Holder.QUEUES) - budget.held(Holder.QUEUES);
+        Interests.Replayed found = replays.of(wanted, Math.max(0, room / 2), System.nanoTime());
+        budget.charge(Holder.QUEUES, found.bytes());
+        vertx.runOnContext(v -> budget.charge(Holder.QUEUES, -found.bytes()));
+        return found;
+    }
+
+    private long waitingBytes(long configuredBytes) {
+        return Math.min(configuredBytes, Shares.waiting(bus.memory().limit()));
+    }
+
+    private void balance() {
+        startupMemory.set(startupReplay.bytes(System.nanoTime()));
+        storeMemory.balance();
     }
 
     private void listenToMembership() {
@@ -191,12 +223,12 @@ public final class RouterVerticle extends VerticleBase {
         replay.apply(changed);
         jobs.apply(changed);
         topicMeters.setLimit(changed.metrics().topics());
-        history.setLimits(
-                changed.history().messagesPerTopic(), changed.history().maxBytes());
+        storeMemory.apply(changed.history());
         groupMessages.setLimits(
-                changed.delivery().subscriberQueueLimit(), changed.delivery().subscriberQueueBytes());
+                changed.delivery().subscriberQueueLimit(),
+                waitingBytes(changed.delivery().subscriberQueueBytes()));
         startupReplay.setLimits(
-                changed.mesh().outboundQueueLimit(), changed.mesh().outboundQueueBytes());
+                changed.mesh().outboundQueueLimit(), waitingBytes(changed.mesh().outboundQueueBytes()));
         retained.setLimits(
                 changed.retained().maxMessages(),
                 changed.retained().maxBytes(),
@@ -232,6 +264,7 @@ public final class RouterVerticle extends VerticleBase {
         DispatchBatch batch =
                 dispatch.publishes(envelopes, System.nanoTime(), bus.spans().maker());
         tap.flush();
+        balance();
         countPublishes(envelopes, batch.refused());
         meters.targets(batch.targets());
         return batch;
@@ -284,6 +317,7 @@ public final class RouterVerticle extends VerticleBase {
     private Future<Received> onPeerMessages(PeerMessages messages) {
         replay.onPeerMessages(messages.messages());
         DispatchBatch batch = dispatch.peerMessages(messages, bus.spans().maker());
+        balance();
         tap.flush();
         meters.targets(batch.targets());
         if (!batch.unassigned().isEmpty()) {

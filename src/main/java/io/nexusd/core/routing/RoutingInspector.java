@@ -9,8 +9,8 @@ import io.nexusd.bus.Inspection.LocalMatch;
 import io.nexusd.bus.Inspection.PeerMatch;
 import io.nexusd.bus.Inspection.RetainedPage;
 import io.nexusd.bus.Inspection.TopicHoldings;
-import io.nexusd.core.history.History;
 import io.nexusd.core.retained.RetainedStore;
+import io.nexusd.core.store.History;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
@@ -123,7 +123,7 @@ final class RoutingInspector {
         return new TopicHoldings(
                 history.lastSequence(topic),
                 history.messages(topic),
-                history.bytes(topic),
+                history.bytesAfter(topic, 0),
                 Optional.ofNullable(retained.get(topic, System.nanoTime())));
     }
 

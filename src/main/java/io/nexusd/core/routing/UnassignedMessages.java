@@ -51,4 +51,8 @@ final class UnassignedMessages {
     int size() {
         return waiting.size();
     }
+
+    long bytes() {
+        return bytes;
+    }
 }

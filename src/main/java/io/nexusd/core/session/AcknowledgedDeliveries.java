@@ -58,7 +58,7 @@ final class AcknowledgedDeliveries {
         this.meters = meters;
         this.outlet = outlet;
         slots = new HandlerSlots(rules);
-        inFlight = new InFlightMessages(rules.timeoutMs(), slots);
+        inFlight = new InFlightMessages(rules.timeoutMs(), slots, outlet.memory());
     }
 
     /** Returns the events to write next, of approximately the given size. The messages are in flight from now on. */
@@ -66,7 +66,7 @@ final class AcknowledgedDeliveries {
         sink = to;
         sinkRoom = to.freeDeliveries();
         List<SubscriberEvent> events = new ArrayList<>();
-        int bytes = isShared ? takeJobs(events, maxBytes, nowNs) : takeDue(events, maxBytes, nowNs);
+        int bytes = isShared ? takeJobs(events, maxBytes, nowNs) : to.isAway() ? 0 : takeDue(events, maxBytes, nowNs);
         if (!backlog.isEmpty()) {
             int room = room();
             for (SubscriberEvent event : backlog.next(maxBytes - bytes, room, nowNs)) {
@@ -100,6 +100,10 @@ final class AcknowledgedDeliveries {
         }
         if (!sink.awaitsAcknowledgement(message)) {
             processed(message);
+            return message;
+        }
+        if (sink.isAway() && !isShared) {
+            inFlight.park(message);
             return message;
         }
         sinkRoom--;
@@ -139,6 +143,8 @@ final class AcknowledgedDeliveries {
     /** Reports to the router how many jobs a worker may hold, if that has changed. */
     void updateCredit() {
         int now = Math.max(0, inFlight.freeSlots() + inFlight.jobs());
+        // While memory is short, a worker with more than its share gets no further job.
+        now = isCrowded() ? Math.min(now, inFlight.jobs()) : now;
         if (isShared && now != credit) {
             credit = now;
             outlet.credit(session.handle(), now);
@@ -171,9 +177,44 @@ final class AcknowledgedDeliveries {
     /** Messages in flight are also limited by their size, to the byte limit of the queue. A single message may exceed it. */
     private int room() {
         int size = inFlight.size();
-        return size > 0 && inFlight.bytes() >= queue.byteLimit()
+        return size > 0
+                        && (inFlight.bytes() >= queue.byteLimit()
+                                || (!sink.isAway() && inFlight.hasDelivered() && isCrowded()))
                 ? 0
                 : Math.max(0, Math.min(Math.min(sinkRoom, inFlight.freeSlots()), slots.maxInFlight() - size));
+    }
+
+    private boolean isCrowded() {
+        return outlet.memory().isCrowded(inFlight.bytes(), inFlight.size());
+    }
+
+    /** Whether the next delivery is large, and not being written to another subscriber. */
+    boolean isNextLarge() {
+        return jobs.isEmpty() ? inFlight.isNextLarge() : jobs.element().isLargeAndUnwritten();
+    }
+
+    /** The memory of the messages in flight if no other subscription had them. */
+    long weight() {
+        return QueueMemory.weight(inFlight.bytes(), inFlight.size());
+    }
+
+    long ownBytes() {
+        return inFlight.ownBytes();
+    }
+
+    /** Drops the oldest messages in flight, never jobs, until at most this {@link #weight} is left; returns their number. */
+    int shedTo(long bytes, boolean evenDelivered) {
+        int dropped = 0;
+        for (; weight() > bytes; dropped++) {
+            QueuedMessage message = inFlight.shedOldest(evenDelivered);
+            if (message == null) {
+                break;
+            }
+            queue.countLost(message.topic());
+            settled(message, false);
+        }
+        inFlight.compact();
+        return dropped;
     }
 
     /** Applies the report of the application. Rejected messages may go to other members of the group or to the dead letter topic. */

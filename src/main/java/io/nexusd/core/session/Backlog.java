@@ -9,43 +9,75 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
- * The events that precede the live messages of a stream: retained and replayed messages. It refers to messages that the router holds.
- * Counts the outcome of each message. Not thread-safe.
+ * The events that precede the live messages of a stream: retained and replayed messages. Counts the outcome of each message. Not
+ * thread-safe.
  */
 final class Backlog {
     /** The approximate size of a ReplayComplete event on a stream. */
     private static final int REPLAY_END_BYTES = 64;
 
-    /** The replay of a topic. Its messages are counted as they are written. */
-    private static final class Replay {
+    private static final int RUN_BYTES = 128;
+    private static final int REFERENCE_BYTES = 4;
+
+    /** Consecutive messages of one kind. The replay of a topic ends with an event that counts those that were written. */
+    private static final class Run {
+        final Kind kind;
+
+        /** A message that has left is replaced by null. */
+        final Envelope[] messages;
+
+        /** Whether the retained store has the same messages, so that they cost a reference each. */
+        final boolean isShared;
+
+        /** Null unless the run is the replay of a topic; like the following field. */
+        final long[] sequences;
+
         final String topic;
         final long latestSequence;
+
+        /** The sequence number of all messages of any other run. */
+        final long commonSequence;
+
+        int next;
         int replayed;
 
-        Replay(String topic, long latestSequence) {
-            this.topic = topic;
-            this.latestSequence = latestSequence;
+        Run(Kind kind, List<Envelope> messages, boolean isShared, long commonSequence) {
+            this.kind = kind;
+            this.commonSequence = commonSequence;
+            this.messages = messages.toArray(Envelope[]::new);
+            this.isShared = isShared;
+            sequences = null;
+            topic = null;
+            latestSequence = 0;
+        }
+
+        Run(TopicReplay found) {
+            kind = Kind.REPLAYED;
+            commonSequence = 0;
+            messages = found.messages().stream().map(Numbered::envelope).toArray(Envelope[]::new);
+            isShared = false;
+            sequences = found.messages().stream().mapToLong(Numbered::sequence).toArray();
+            topic = found.topic();
+            latestSequence = found.lastSequence();
+        }
+
+        boolean hasNext() {
+            return next < messages.length;
+        }
+
+        long sequence() {
+            return sequences == null ? commonSequence : sequences[next];
         }
     }
 
-    /**
-     * A message, or the end of a replay.
-     *
-     * @param envelope null for the end of a replay
-     * @param replay null for a message that is not replayed
-     */
-    private record Item(Envelope envelope, long sequence, Kind kind, Replay replay) {
-        boolean isEnd() {
-            return envelope == null;
-        }
-    }
-
-    private final Deque<Item> items = new ArrayDeque<>();
+    private final Deque<Run> runs = new ArrayDeque<>(1);
     private final Meters meters;
     private final boolean isAcknowledged;
     private int messages;
+    private long bytes;
     private String lastMessageId = "";
 
     /**
@@ -58,9 +90,17 @@ final class Backlog {
         this.isAcknowledged = isAcknowledged;
     }
 
-    /** Adds the retained messages of a new stream. */
+    /** Adds messages of the retained store. */
     void addRetained(List<Envelope> retained) {
-        retained.forEach(envelope -> add(envelope, Kind.RETAINED));
+        addRetained(retained, 0);
+    }
+
+    /** As {@link #addRetained(List)}, with the number that the sink finds as their {@link QueuedMessage#sequence}. */
+    void addRetained(List<Envelope> retained, long sequence) {
+        if (!retained.isEmpty()) {
+            meters.targets(retained.size());
+            add(new Run(Kind.RETAINED, retained, true, sequence));
+        }
     }
 
     /** Adds a message that is not replayed. */
@@ -70,28 +110,54 @@ final class Backlog {
 
     /** As {@link #add(Envelope, Kind)}, with the number that the sink finds as its {@link QueuedMessage#sequence}. */
     void add(Envelope envelope, Kind kind, long sequence) {
+
         meters.targets(1);
-        messages++;
-        items.add(new Item(envelope, sequence, kind, null));
+        add(new Run(kind, List.of(envelope), kind == Kind.RETAINED, sequence));
     }
 
     /** Adds the replay of a topic. Its messages were counted as targets before. */
     void addReplay(TopicReplay found) {
-        Replay replay = new Replay(found.topic(), found.lastSequence());
-        for (Numbered numbered : found.messages()) {
-            messages++;
-            items.add(new Item(numbered.envelope(), numbered.sequence(), Kind.REPLAYED, replay));
+        add(new Run(found));
+    }
+
+    private void add(Run run) {
+        runs.add(run);
+        messages += run.messages.length;
+        bytes += RUN_BYTES + (long) REFERENCE_BYTES * run.messages.length;
+        for (int i = 0; !run.isShared && i < run.messages.length; i++) {
+            bytes += run.messages[i].memoryBytes();
         }
-        items.add(new Item(null, 0, Kind.REPLAYED, replay));
+    }
+
+    private Envelope take(Run run) {
+        Envelope envelope = run.messages[run.next];
+        run.messages[run.next++] = null;
+        messages--;
+        bytes -= run.isShared ? 0 : envelope.memoryBytes();
+        return envelope;
+    }
+
+    private void removeFirst() {
+        bytes -= RUN_BYTES + (long) REFERENCE_BYTES * runs.remove().messages.length;
     }
 
     boolean isEmpty() {
-        return items.isEmpty();
+        return runs.isEmpty();
     }
 
     /** The number of waiting messages. */
     int size() {
         return messages;
+    }
+
+    /** The memory that the backlog holds. */
+    long bytes() {
+        return bytes;
+    }
+
+    boolean isNextLarge() {
+        Run run = runs.peek();
+        return run != null && run.hasNext() && QueuedMessage.isLarge(run.messages[run.next]);
     }
 
     /** Removes and returns events of approximately the given size; empty if only expired messages were left. */
@@ -102,31 +168,37 @@ final class Backlog {
     /** As {@link #next(int, long)}, with a limit on the number of messages. */
     List<SubscriberEvent> next(int maxBytes, int maxMessages, long nowNs) {
         List<SubscriberEvent> events = new ArrayList<>();
-        int bytes = 0;
+        long taken = 0;
         int replayed = 0;
         int retained = 0;
-        while (!items.isEmpty() && bytes < maxBytes) {
-            if (!items.peek().isEnd() && replayed + retained == maxMessages) {
+        while (!runs.isEmpty() && taken < maxBytes) {
+            Run run = runs.element();
+            if (!run.hasNext()) {
+                removeFirst();
+                if (run.topic != null) {
+                    events.add(new Notice.ReplayComplete(run.topic, run.replayed, run.latestSequence));
+                    taken += REPLAY_END_BYTES;
+                }
+                continue;
+            }
+            if (replayed + retained == maxMessages) {
                 break;
             }
-            Item item = items.poll();
-            Replay replay = item.replay();
-            if (item.isEnd()) {
-                events.add(new Notice.ReplayComplete(replay.topic, replay.replayed, replay.latestSequence));
-                bytes += REPLAY_END_BYTES;
+            long sequence = run.sequence();
+            Envelope envelope = take(run);
+            if (!run.hasNext() && run.topic == null) {
+                removeFirst();
+            }
+            if (envelope.expiredAt(nowNs)) {
+                meters.dropped(Meters.Dropped.EXPIRED, envelope.topic(), 1);
                 continue;
             }
-            messages--;
-            if (item.envelope().expiredAt(nowNs)) {
-                meters.dropped(Meters.Dropped.EXPIRED, item.envelope().topic(), 1);
-                continue;
-            }
-            QueuedMessage message = new QueuedMessage(item.envelope(), item.sequence(), item.kind(), false, nowNs);
-            lastMessageId = item.envelope().messageId();
+            QueuedMessage message = new QueuedMessage(envelope, sequence, run.kind, false, nowNs);
+            lastMessageId = envelope.messageId();
             events.add(message);
-            bytes += message.bytes();
-            if (replay != null) {
-                replay.replayed++;
+            taken += message.bytes();
+            if (run.topic != null) {
+                run.replayed++;
                 replayed++;
             } else {
                 retained++;
@@ -144,26 +216,44 @@ final class Backlog {
         return lastMessageId;
     }
 
+    /** Removes the oldest messages until at least this much memory is free, or none is left. The end of a replay stays. */
+    void shed(long wantedBytes, Consumer<Envelope> onLost) {
+        long target = bytes - wantedBytes;
+        List<Run> ends = new ArrayList<>();
+        while (bytes > target && messages > 0) {
+            Run run = runs.element();
+            if (run.hasNext()) {
+                onLost.accept(take(run));
+            } else if (run.topic != null) {
+                ends.add(runs.remove());
+            }
+            if (!run.hasNext() && run.topic == null) {
+                removeFirst();
+            }
+        }
+        for (int i = ends.size() - 1; i >= 0; i--) {
+            runs.addFirst(ends.get(i));
+        }
+    }
+
     /** Empties the backlog: messages that were to be replayed count as missed again, the others as dropped for the reason. */
     void moveTo(MissedMessages missed, Meters.Dropped reason) {
-        items.removeIf(item -> {
-            boolean isReplayed = !item.isEnd() && item.replay() != null;
-            if (isReplayed) {
-                missed.note(item.envelope(), item.sequence());
+        for (Run run : runs) {
+            while (run.topic != null && run.hasNext()) {
+                long sequence = run.sequence();
+                missed.note(take(run), sequence);
             }
-            return isReplayed;
-        });
+        }
         drop(reason);
     }
 
     /** Empties the backlog, and counts its messages as dropped for the reason. */
     void drop(Meters.Dropped reason) {
-        for (Item item : items) {
-            if (!item.isEnd()) {
-                meters.dropped(reason, item.envelope().topic(), 1);
+        while (!runs.isEmpty()) {
+            for (Run run = runs.element(); run.hasNext(); ) {
+                meters.dropped(reason, take(run).topic(), 1);
             }
+            removeFirst();
         }
-        items.clear();
-        messages = 0;
     }
 }

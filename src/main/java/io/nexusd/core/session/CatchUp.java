@@ -7,11 +7,11 @@ import io.nexusd.bus.Recovery.Read;
 import io.nexusd.bus.Recovery.Survey;
 import io.nexusd.core.replay.Cursor;
 import io.nexusd.core.replay.Lanes;
-import io.nexusd.core.replay.TopicCover;
 import io.nexusd.core.session.QueuedMessage.Kind;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Loss;
 import io.nexusd.model.Position;
+import io.nexusd.model.TopicCover;
 import io.nexusd.telemetry.Meters;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -38,6 +38,34 @@ final class CatchUp {
                     message -> message.envelope().number())
             .thenComparing(message -> message.envelope().source());
 
+    /** Where a subscription is on its way back. In each state, lanes may be reading logs that an interruption has opened. */
+    private enum State {
+        /** It is not replaying, and knows all logs that it has to read. */
+        LIVE,
+        /** It has a position whose logs are not known; the next replay asks for them. */
+        SURVEY_DUE,
+        /** A replay waits for the origins that may have messages after its position. */
+        SURVEYING,
+        /** A replay merges the history, the logs and the queue. */
+        REPLAYING;
+
+        boolean lacksSurvey() {
+            return this == SURVEY_DUE || this == SURVEYING;
+        }
+
+        boolean isReplay() {
+            return this == SURVEYING || this == REPLAYING;
+        }
+
+        State withSurveyDue() {
+            return isReplay() ? SURVEYING : SURVEY_DUE;
+        }
+
+        State withoutSurvey() {
+            return isReplay() ? REPLAYING : LIVE;
+        }
+    }
+
     private final DeliveryQueue queue;
     private final Meters meters;
     private final SessionOutlet outlet;
@@ -56,7 +84,9 @@ final class CatchUp {
 
     private SubscribeOptions options;
     private Position node;
-    /** Null unless a resumed subscription is catching up. */
+    private State state = State.LIVE;
+
+    /** Null unless the state is a replay. */
     private ResumeReplay replay;
 
     private String formerHome = "";
@@ -64,7 +94,7 @@ final class CatchUp {
     private long mergedThrough;
     private long expired;
     private int readyMessages;
-    private boolean isSurveyDue;
+    private long readyBytes;
     private boolean isStopped;
     private boolean hasNewPosition;
 
@@ -92,7 +122,7 @@ final class CatchUp {
     /** Continues at a position. With {@code isSurveyed}, the next replay reads all logs from there, and not only the interrupted ones. */
     void moveTo(Position position, boolean isSurveyed) {
         cursor = new Cursor(position);
-        isSurveyDue |= isSurveyed;
+        state = isSurveyed ? state.withSurveyDue() : state;
         formerHome = position.home().equals(node.home()) ? formerHome : position.home();
         if (position.is(Position.Flag.MESHED)) {
             node = node.with(Position.Flag.MESHED);
@@ -106,10 +136,11 @@ final class CatchUp {
     void resume(ResumeReplay begun, Position position, long nowNs) {
         replay = begun;
         resumedNs = OptionalLong.of(nowNs);
-        if (isSurveyDue) {
+        state = state.lacksSurvey() ? State.SURVEYING : State.REPLAYING;
+        if (state == State.SURVEYING) {
             outlet.survey(new Survey(position, options.filters()), surveyed -> {
                 if (replay == begun) {
-                    isSurveyDue = false;
+                    state = State.REPLAYING;
                     surveyed.origins().forEach(origin -> lanes.open(origin, cursor.from(origin)));
                     if (!surveyed.isComplete()) {
                         unreported.add(Loss.UNKNOWN_POSITION);
@@ -122,7 +153,7 @@ final class CatchUp {
 
     /** Begins a replay that was due when the last stream broke, for a session that keeps its messages. */
     void surveyIfDue(long nowNs) {
-        if (isSurveyDue && replay == null) {
+        if (state == State.SURVEY_DUE) {
             resume(new ResumeReplay(options.filters(), List.of(), List.of(), false, 0, true), position(), nowNs);
         }
     }
@@ -179,12 +210,12 @@ final class CatchUp {
 
     /** Whether the queue must not be read. */
     boolean holdsLive() {
-        return replay != null || !ready.isEmpty() || lanes.isActive();
+        return state.isReplay() || !ready.isEmpty() || lanes.isActive();
     }
 
     /** Requests pages and merges what has arrived. To be called while there is a sink. */
     void advance(long nowNs) {
-        if (isSurveyDue || isStopped || (replay == null && lanes.isEmpty())) {
+        if (state.lacksSurvey() || isStopped || (state == State.LIVE && lanes.isEmpty())) {
             return;
         }
         if (ready.isEmpty() && holdsLive()) {
@@ -232,6 +263,7 @@ final class CatchUp {
         all.removeIf(message -> lanes.isPremature(message.envelope()) && supersede(message));
         all.forEach(message -> retained.onMerged(message.envelope()));
         readyMessages += all.size();
+        all.forEach(message -> readyBytes += message.bytes());
         ready.addAll(replay == null ? all : replay.label(all, isLast ? replayedThrough : frontier, recovered, isLast));
         if (isLast) {
             finish(nowNs);
@@ -246,16 +278,18 @@ final class CatchUp {
         List<QueuedMessage> late = retained.takeDeferred(nowNs);
         meters.targets(late.size());
         readyMessages += late.size();
+        late.forEach(message -> readyBytes += message.bytes());
         for (int i = late.size() - 1; i >= 0; i--) {
             ready.addFirst(late.get(i));
         }
         replay = null;
+        state = State.LIVE;
         applyEnds();
     }
 
     /** Whether enough is known for the first event of a resumed stream. */
     boolean canStart() {
-        return replay == null || !ready.isEmpty();
+        return !state.isReplay() || !ready.isEmpty();
     }
 
     void addGap(Loss loss) {
@@ -308,6 +342,7 @@ final class CatchUp {
 
     private boolean isDue(QueuedMessage message, long nowNs) {
         readyMessages--;
+        readyBytes -= message.bytes();
         if (!pass(message)) {
             return !supersede(message);
         }
@@ -367,7 +402,7 @@ final class CatchUp {
 
     /** Whether a retained message that was fetched from another node is written now. During a catch-up it waits, as the log may have it. */
     boolean admitsRetained(Envelope envelope, Kind kind) {
-        if (replay == null && !lanes.isActive()) {
+        if (!state.isReplay() && !lanes.isActive()) {
             return retained.deliver(envelope);
         }
         retained.defer(envelope, kind);
@@ -376,19 +411,20 @@ final class CatchUp {
 
     /** Discards what was merged and not written, because the stream or the session has ended. The next replay reads it again. */
     void reset(Meters.Dropped reason) {
-        isSurveyDue |= replay != null || readyMessages > 0;
+        state = state == State.LIVE && readyMessages == 0 ? State.LIVE : State.SURVEY_DUE;
         meters.dropped(reason, size());
         replay = null;
         ready.clear();
         readyMessages = 0;
+        readyBytes = 0;
         ends.clear();
         lanes.restart();
     }
 
     /** Gives up what is missing, for a subscriber that wants no replay. Returns whether there may have been something. */
     boolean skip() {
-        boolean wasBehind = isSurveyDue || !lanes.isEmpty();
-        isSurveyDue = false;
+        boolean wasBehind = state.lacksSurvey() || !lanes.isEmpty();
+        state = state.withoutSurvey();
         lanes.clear();
         return wasBehind;
     }
@@ -409,7 +445,7 @@ final class CatchUp {
 
     /** Whether the history of this node does not reflect what the subscription has received or lacks. */
     boolean hasLeftHistory() {
-        return isSurveyDue || (cursor != null && mergedThrough > cursor.floor());
+        return state.lacksSurvey() || (cursor != null && mergedThrough > cursor.floor());
     }
 
     boolean isInterrupted() {
@@ -419,7 +455,7 @@ final class CatchUp {
     /** The position after everything that was written. */
     Position position() {
         Position position = cursor.position(node);
-        if (!formerHome.isEmpty() && (isSurveyDue || lanes.has(formerHome))) {
+        if (!formerHome.isEmpty() && (state.lacksSurvey() || lanes.has(formerHome))) {
             position = position.after(Map.of(formerHome, cursor.from(formerHome)));
         }
         return unreported.isEmpty() ? position : position.with(Position.Flag.INEXACT);
@@ -430,6 +466,17 @@ final class CatchUp {
         boolean taken = hasNewPosition;
         hasNewPosition = false;
         return taken;
+    }
+
+    /** The memory of the messages that wait here. */
+    long bytes() {
+        return state == State.LIVE && readyMessages == 0 && lanes.isEmpty()
+                ? 0
+                : QueueMemory.weight(readyBytes, readyMessages) + lanes.bytes() + (replay == null ? 0 : replay.bytes());
+    }
+
+    boolean isNextLarge() {
+        return ready.peek() instanceof QueuedMessage message && message.isLargeAndUnwritten();
     }
 
     /** The number of messages that wait here. */

@@ -43,12 +43,13 @@ final class DeliveryQueue implements BackpressureMonitor.Receiver {
             long byteLimit,
             int ownLimit,
             Meters meters,
+            QueueMemory memory,
             BooleanSupplier stalled,
             BoundedQueue.Recovery<QueuedMessage> recovery) {
         this.ownLimit = ownLimit == 0 ? Integer.MAX_VALUE : ownLimit;
         this.meters = meters;
         this.stalled = stalled;
-        queue = new BoundedQueue<>(Math.min(this.ownLimit, limit), byteLimit);
+        queue = new BoundedQueue<>(Math.min(this.ownLimit, limit), byteLimit, memory);
         this.recovery = recovery;
         queue.recoverWith(this::recovers);
         throttle = new ProducerThrottle(queue);
@@ -155,6 +156,27 @@ final class DeliveryQueue implements BackpressureMonitor.Receiver {
     void setLimits(int messages, long bytes) {
         queue.setLimits(Math.min(ownLimit, messages), bytes);
         queue.dropExcess();
+    }
+
+    /** Drops messages until at most this {@link #weight} is left; returns their number. */
+    int shedTo(long bytes, Settings.BackpressurePolicy policy) {
+        return queue.shed(policy, () -> weight() <= bytes);
+    }
+
+    /** Counts a message that the subscriber has lost before or after this queue, and adds it to the next warning. */
+    void countLost(String topic) {
+        meters.dropped(Meters.Dropped.QUEUE_FULL, topic, 1);
+        lostWhileStalled |= stalled.getAsBoolean();
+        queue.countLost();
+    }
+
+    /** The memory of the messages if no other subscription had them. */
+    long weight() {
+        return QueueMemory.weight(queue.bytes(), queue.size());
+    }
+
+    long arrayBytes() {
+        return queue.arrayBytes();
     }
 
     /** Resets the interval between warnings; the first warning of a stream may be sent at once. */

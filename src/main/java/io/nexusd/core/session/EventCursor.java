@@ -56,6 +56,9 @@ public final class EventCursor {
         }
     }
 
+    /** A run with the name of its topic, about. */
+    private static final int RUN_BYTES = 100;
+
     private final String session;
     private final IntSupplier maxRuns;
     private final Deque<Run> runs = new ArrayDeque<>();
@@ -75,6 +78,11 @@ public final class EventCursor {
     /** Identifies the session to which the numbers belong. */
     public String session() {
         return session;
+    }
+
+    /** The memory of the numbers. */
+    long bytes() {
+        return (long) RUN_BYTES * runs.size();
     }
 
     /** The number of the last message, 0 before the first. */

@@ -56,21 +56,27 @@ public final class HeldSubscription {
      */
     public Future<Long> setFilters(List<String> filters, List<String> retainedOf, int maxRetained, int request) {
         session.setFilters(filters);
+        if (registry.has(session)) {
+            registry.subscriptionMemory().put(session);
+        }
         // After a revocation or the start of a drain, nothing would remove a new route.
         List<String> routed = registry.isRouted(session) ? session.options().filters() : List.of();
         return bus.request(Interests.REFILTER, new Interests.Refilter(session.handle(), routed, retainedOf))
                 .map(changed -> {
                     if (registry.has(session)) {
-                        changed.retained().forEach(message -> addRetained(message, maxRetained, request));
+                        addRetained(changed.retained(), maxRetained, request);
+                        session.charge();
+                        registry.balance();
                     }
                     return changed.start().floor();
                 });
     }
 
-    private void addRetained(Envelope message, int limit, int request) {
-        if (session.backlog().size() < limit) {
-            session.backlog().add(message, QueuedMessage.Kind.RETAINED, request);
-        } else {
+    private void addRetained(List<Envelope> messages, int limit, int request) {
+        int fitting =
+                Math.min(messages.size(), Math.max(0, limit - session.backlog().size()));
+        session.backlog().addRetained(messages.subList(0, fitting), request);
+        for (Envelope message : messages.subList(fitting, messages.size())) {
             meters.targets(1);
             meters.dropped(Meters.Dropped.QUEUE_FULL, message.topic(), 1);
         }

@@ -1,6 +1,8 @@
 package io.nexusd.core.session;
 
+import io.nexusd.core.flow.CompactDeque;
 import io.nexusd.model.BoundedMap;
+import io.nexusd.model.Envelope;
 import io.nexusd.telemetry.Meters;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,6 +56,10 @@ final class InFlightMessages {
         }
     }
 
+    /** The objects of an outstanding delivery, and of one that is due again or overdue. */
+    private static final int DELIVERY_BYTES = 160;
+
+    private static final int ENTRY_BYTES = 64;
     private static final long TEN_YEARS_MS = 10L * 365 * 24 * 3600 * 1000;
 
     /** By delivery id, in ascending order. */
@@ -61,10 +67,15 @@ final class InFlightMessages {
 
     private final PriorityQueue<Again> again = new PriorityQueue<>();
     private final Map<Long, Overdue> overdue = new BoundedMap<>(AcknowledgementRules.MAX_IN_FLIGHT);
+    /** Messages for a subscriber that is away. They follow those that are due again, and cost a reference each. */
+    private final CompactDeque<QueuedMessage> parked = new CompactDeque<>();
+
+    private final QueueMemory memory;
     private final HandlerSlots slots;
     private final long timeoutNs;
     private int started;
     private int jobs;
+    private int expiring;
     /** An application that states no concurrency may work in order, so nothing times out while it completes its oldest deliveries. */
     private OptionalLong headMovedNs = OptionalLong.empty();
 
@@ -77,7 +88,8 @@ final class InFlightMessages {
      *
      * @param timeoutMs the time in which a delivery has to be acknowledged; 0 for any
      */
-    InFlightMessages(long timeoutMs, HandlerSlots slots) {
+    InFlightMessages(long timeoutMs, HandlerSlots slots, QueueMemory memory) {
+        this.memory = memory;
         this.slots = slots;
         timeoutNs = toNs(timeoutMs);
     }
@@ -94,9 +106,15 @@ final class InFlightMessages {
             start(delivery, nowNs);
         }
         delivered.put(lastDeliveryId, delivery);
-        bytes += message.bytes();
+        count(delivery.message);
         jobs += message.lease() == 0 ? 0 : 1;
         return delivery.message;
+    }
+
+    /** Adds a message that is delivered when its subscriber returns. */
+    void park(QueuedMessage message) {
+        parked.add(message);
+        count(message);
     }
 
     private boolean hasFreeHandler() {
@@ -160,7 +178,7 @@ final class InFlightMessages {
     void requeue(long nowNs) {
         List<QueuedMessage> messages = new ArrayList<>();
         List.copyOf(delivered.keySet()).forEach(id -> messages.add(release(id)));
-        messages.addAll(drain());
+        messages.addAll(drainAgain());
         messages.forEach(message -> redeliver(message, nowNs));
     }
 
@@ -180,7 +198,7 @@ final class InFlightMessages {
         for (Again waiting : again) {
             if (waiting.message().envelope().messageId().equals(messageId)) {
                 again.remove(waiting);
-                bytes -= waiting.message().bytes();
+                uncount(waiting.message());
                 return waiting.message();
             }
         }
@@ -202,6 +220,10 @@ final class InFlightMessages {
     /** The number of further deliveries that the application takes. */
     int freeSlots() {
         return slots.window() - delivered.size() - (slots.areStated() ? overdue.size() : 0);
+    }
+
+    boolean hasDelivered() {
+        return !delivered.isEmpty();
     }
 
     /** The number of outstanding deliveries that are jobs. */
@@ -248,51 +270,98 @@ final class InFlightMessages {
     /** Makes a message wait until it is due for another delivery. */
     void redeliver(QueuedMessage message, long dueNs) {
         again.add(new Again(message, dueNs, ++lastNumber));
-        bytes += message.bytes();
+        count(message);
     }
 
     /** Removes the next message that is due for another delivery; null if there is none. It may have expired. */
     QueuedMessage pollDue(long nowNs) {
         Again next = again.peek();
         if (next == null || next.dueNs() - nowNs > 0) {
-            return null;
+            return pollParked();
         }
-        again.remove();
-        bytes -= next.message().bytes();
-        return next.message();
+        return pollAgain();
     }
 
-    /** Removes the expired messages among those that wait for another delivery. */
-    List<QueuedMessage> removeExpired(long nowNs, Predicate<QueuedMessage> isKept) {
-        List<QueuedMessage> expired = new ArrayList<>(0);
-        again.removeIf(waiting -> {
-            QueuedMessage message = waiting.message();
-            boolean isExpired = message.envelope().expiredAt(nowNs) && !isKept.test(message);
-            if (isExpired) {
-                bytes -= message.bytes();
-                expired.add(message);
+    private QueuedMessage pollParked() {
+        QueuedMessage message = parked.view().poll();
+        if (message != null) {
+            uncount(message);
+        }
+        return message;
+    }
+
+    /** Whether the next message that waits for a delivery is large, and not being written to another subscriber. */
+    boolean isNextLarge() {
+        QueuedMessage next =
+                again.isEmpty() ? parked.view().peek() : again.peek().message();
+        return next != null && next.isLargeAndUnwritten();
+    }
+
+    /** Removes the oldest message that is no job, and waits for a delivery unless {@code evenDelivered}; null if there is none. */
+    QueuedMessage shedOldest(boolean evenDelivered) {
+        if (evenDelivered && delivered.size() > jobs) {
+            for (Map.Entry<Long, Delivery> entry : delivered.entrySet()) {
+                if (entry.getValue().message.lease() == 0) {
+                    return remove(entry.getKey());
+                }
             }
-            return isExpired;
-        });
+        }
+        return again.isEmpty() ? pollParked() : pollAgain();
+    }
+
+    private QueuedMessage pollAgain() {
+        QueuedMessage message = again.remove().message();
+        uncount(message);
+        return message;
+    }
+
+    /** Removes the expired messages among those that wait for a delivery. */
+    List<QueuedMessage> removeExpired(long nowNs, Predicate<QueuedMessage> isKept) {
+        compact();
+        if (expiring == 0) {
+            return List.of();
+        }
+        List<QueuedMessage> expired = new ArrayList<>(0);
+        again.removeIf(waiting -> waiting.message().envelope().expiredAt(nowNs)
+                && !isKept.test(waiting.message())
+                && expired.add(waiting.message()));
+        parked.view().removeIf(message -> message.envelope().expiredAt(nowNs) && expired.add(message));
+        expired.forEach(this::uncount);
         return expired;
+    }
+
+    /** Returns the memory of messages that have left. */
+    void compact() {
+        parked.compact();
     }
 
     /** Removes all messages: the delivered ones first, then those that wait for another delivery. */
     List<QueuedMessage> drain() {
         List<QueuedMessage> messages = removeThrough(Long.MAX_VALUE);
-        while (!again.isEmpty()) {
-            messages.add(again.remove().message());
+        messages.addAll(drainAgain());
+        while (!parked.view().isEmpty()) {
+            messages.add(pollParked());
         }
-        bytes = 0;
+        compact();
+        return messages;
+    }
+
+    private List<QueuedMessage> drainAgain() {
+        List<QueuedMessage> messages = new ArrayList<>();
+        while (!again.isEmpty()) {
+            messages.add(pollAgain());
+        }
         return messages;
     }
 
     /** The lowest number in flight of each origin. */
     Map<String, Long> lowestNumbers() {
         Map<String, Long> lowest = new HashMap<>();
-        Stream.concat(
+        Stream.of(
                         delivered.values().stream().map(Delivery::message),
-                        again.stream().map(Again::message))
+                        again.stream().map(Again::message),
+                        parked.view().stream())
+                .flatMap(messages -> messages)
                 .filter(message -> message.envelope().number() != 0 && message.kind() != QueuedMessage.Kind.RETAINED)
                 .forEach(message -> lowest.merge(
                         message.envelope().source(), message.envelope().number(), Math::min));
@@ -300,7 +369,26 @@ final class InFlightMessages {
     }
 
     int size() {
-        return delivered.size() + again.size();
+        return delivered.size() + again.size() + parked.view().size();
+    }
+
+    /** The memory of the entries, without their messages. */
+    long ownBytes() {
+        return (long) DELIVERY_BYTES * delivered.size()
+                + (long) ENTRY_BYTES * (again.size() + 2 * overdue.size())
+                + parked.arrayBytes();
+    }
+
+    private void count(QueuedMessage message) {
+        bytes += message.bytes();
+        expiring += message.expiresNs() == Envelope.NEVER ? 0 : 1;
+        memory.onAdded(message);
+    }
+
+    private void uncount(QueuedMessage message) {
+        bytes -= message.bytes();
+        expiring -= message.expiresNs() == Envelope.NEVER ? 0 : 1;
+        memory.onRemoved(message);
     }
 
     /** The size of all messages on the stream. */
@@ -309,7 +397,7 @@ final class InFlightMessages {
     }
 
     private QueuedMessage removed(Delivery delivery) {
-        bytes -= delivery.message().bytes();
+        uncount(delivery.message());
         started -= delivery.isStarted ? 1 : 0;
         jobs -= delivery.message.lease() == 0 ? 0 : 1;
         return delivery.message();

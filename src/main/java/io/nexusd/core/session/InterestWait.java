@@ -100,4 +100,19 @@ final class InterestWait implements SubscriberSink {
     public boolean hasLeft() {
         return sink.hasLeft();
     }
+
+    @Override
+    public Future<?> lastWrite() {
+        return sink.lastWrite();
+    }
+
+    @Override
+    public int copiedBytes(QueuedMessage message) {
+        return sink.copiedBytes(message);
+    }
+
+    @Override
+    public void abort(Abort reason) {
+        sink.abort(reason);
+    }
 }

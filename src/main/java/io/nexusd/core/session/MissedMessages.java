@@ -14,6 +14,9 @@ final class MissedMessages {
     /** The largest number of topics with a position of their own. The position on further ones is that of {@link #lastPositioned}. */
     static final int MAX_TOPICS = 10_000;
 
+    /** A topic with its entry, about. */
+    private static final int TOPIC_BYTES = 128;
+
     private static final class OnTopic {
         long lastSequence;
         long messages;
@@ -25,6 +28,7 @@ final class MissedMessages {
 
     private final Map<String, OnTopic> byTopic = new HashMap<>();
     private long missed;
+    private int maxTopics = MAX_TOPICS;
     private long beyondTopics;
     /** The id of the last message that was recorded before there were too many topics; empty before the first. */
     private String lastPositioned = "";
@@ -53,7 +57,7 @@ final class MissedMessages {
         missed += count;
         OnTopic onTopic = byTopic.get(topic);
         if (onTopic == null) {
-            if (byTopic.size() >= MAX_TOPICS) {
+            if (byTopic.size() >= maxTopics) {
                 beyondTopics += count;
                 return;
             }
@@ -99,6 +103,16 @@ final class MissedMessages {
     void drop(Meters.Dropped reason, Meters meters) {
         countByTopic().forEach((topic, messages) -> meters.dropped(reason, topic, messages));
         meters.dropped(reason, beyondTopics);
+    }
+
+    /** Gives no further topic a position of its own, because memory is short. */
+    void freeze() {
+        maxTopics = Math.max(1, byTopic.size());
+    }
+
+    /** The memory of the positions. */
+    long bytes() {
+        return (long) TOPIC_BYTES * byTopic.size();
     }
 
     /** The number of messages missed. */

@@ -4,9 +4,14 @@ import io.nexusd.bus.Jobs;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.codec.EventSize;
 import io.nexusd.core.flow.BoundedQueue;
+import io.nexusd.core.memory.Heap;
+import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.Spans;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /** A message for subscribers of this node, shared by all of them. It is encoded when a sink first needs it. Not thread-safe. */
 public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Element {
@@ -18,6 +23,14 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
         /** From the history, for a resumed subscription. */
         REPLAYED
     }
+
+    /** From this size of its payload on, sinks share the bytes of a message instead of copying them. */
+    private static final int LARGE_BYTES = 32 * 1024;
+
+    /** The objects beside {@link Envelope#memoryBytes}, and those of a copy for one subscription. */
+    private static final int OVERHEAD_BYTES = 100;
+
+    private static final int COPY_BYTES = 128;
 
     private final Envelope envelope;
     private final long sequence;
@@ -40,6 +53,15 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
 
     private MessageEncoding<?> encoding;
     private Object encoded;
+
+    // Those of the original count for all its copies.
+    private int holders;
+    private int writers;
+    private int heldBytes;
+    private int writtenBytes;
+
+    /** The payload of a large message in the forms of text protocols. */
+    private Map<Object, Bytes> payloadForms = Map.of();
 
     /**
      * A message for any number of subscriptions.
@@ -128,6 +150,78 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
             original.encoding = wanted;
         }
         return (F) original.encoded;
+    }
+
+    /** The payload in another form, made once for all sinks that use the same key, and charged with the message. */
+    public Bytes payloadAs(Object key, UnaryOperator<Bytes> encoder) {
+        if (original.payloadForms.isEmpty()) {
+            original.payloadForms = new HashMap<>(2);
+        }
+        return original.payloadForms.computeIfAbsent(key, absent -> encoder.apply(envelope.payload()));
+    }
+
+    /** Whether sinks share its payload instead of copying it. */
+    public boolean isLarge() {
+        return isLarge(envelope);
+    }
+
+    static boolean isLarge(Envelope envelope) {
+        return envelope.payload().size() >= LARGE_BYTES;
+    }
+
+    /** Whether writing it would add a large message to those that are on their way. */
+    boolean isLargeAndUnwritten() {
+        return isLarge() && original.writers == 0;
+    }
+
+    /** Counts a holder, and returns the memory that this adds. */
+    @SuppressWarnings("ReferenceEquality") // A copy is another object.
+    int hold() {
+        int added = original == this ? 0 : COPY_BYTES;
+        if (original.holders++ == 0 || isLarge()) {
+            added -= original.heldBytes;
+            original.heldBytes = original.memoryBytes();
+            added += original.heldBytes;
+        }
+        return added;
+    }
+
+    /** Undoes {@link #hold}, and returns the memory that this frees. */
+    @SuppressWarnings("ReferenceEquality") // A copy is another object.
+    int release() {
+        int freed = original == this ? 0 : COPY_BYTES;
+        if (--original.holders == 0) {
+            freed += original.heldBytes;
+            original.heldBytes = 0;
+        }
+        return freed;
+    }
+
+    /** Counts a write of a message that is held, and returns the memory that this adds to all writes. */
+    int beginWrite() {
+        int added = original.heldBytes - original.writtenBytes;
+        original.writers++;
+        original.writtenBytes = original.heldBytes;
+        return added;
+    }
+
+    /** Undoes {@link #beginWrite}, and returns the memory that this takes from all writes. */
+    int endWrite() {
+        int freed = --original.writers == 0 ? original.writtenBytes : 0;
+        original.writtenBytes -= freed;
+        return freed;
+    }
+
+    private int memoryBytes() {
+        long memory = OVERHEAD_BYTES + Heap.ofArray(envelope.memoryBytes());
+        if (isLarge()) {
+            // The encoding of a message from a log copies it.
+            memory *= envelope.encoded().isEmpty() ? 2 : 1;
+            for (Bytes form : payloadForms.values()) {
+                memory += Heap.ofArray(form.size());
+            }
+        }
+        return (int) Math.min(Integer.MAX_VALUE - COPY_BYTES, memory);
     }
 
     public Envelope envelope() {

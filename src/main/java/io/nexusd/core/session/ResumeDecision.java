@@ -30,7 +30,7 @@ record ResumeDecision(Session session, ResumeOptions request, boolean isKnown, M
             fromHistory(found, !catchUp.skip(), nowNs);
         } else if (stated.isPresent()) {
             fromLogs(stated.get(), found, true, nowNs);
-        } else if (catchUp.hasLeftHistory()) {
+        } else if (catchUp.hasLeftHistory() || (isKnown && found.isTruncated())) {
             String last = request.lastMessageId();
             boolean hasAll = session.lastWrittenId().isEmpty()
                     || last.equals(session.lastWrittenId())

@@ -22,6 +22,7 @@ final class ResumeReplay {
     private final Map<String, Notice.ReplayComplete> byTopic = new BoundedMap<>(MissedMessages.MAX_TOPICS);
     private boolean needsRetained;
     private long recovered;
+    private long historyBytes;
     private boolean isComplete;
     private boolean hasMessages;
 
@@ -42,6 +43,7 @@ final class ResumeReplay {
             boolean isSurveyed) {
         this.filters = filters;
         this.history = new ArrayList<>(history);
+        history.forEach(message -> historyBytes += message.bytes());
         this.retained = retained;
         this.missing = missing;
         this.isSurveyed = isSurveyed;
@@ -52,6 +54,7 @@ final class ResumeReplay {
     List<QueuedMessage> takeThrough(long number) {
         List<QueuedMessage> taken = new ArrayList<>();
         history.removeIf(message -> message.envelope().number() <= number && taken.add(message));
+        taken.forEach(message -> historyBytes -= message.bytes());
         return taken;
     }
 
@@ -97,6 +100,12 @@ final class ResumeReplay {
             missed = isCounted ? missing - recovered : Notice.SubscriptionInfo.UNKNOWN;
         }
         return new Notice.SubscriptionInfo(id, filters, missed != 0, missed, hasMessages);
+    }
+
+    /** The memory of what is not merged yet. */
+    long bytes() {
+        return QueueMemory.weight(historyBytes, history.size() + byTopic.size())
+                + (long) Integer.BYTES * retained.size();
     }
 
     int size() {

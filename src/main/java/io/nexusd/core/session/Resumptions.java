@@ -145,6 +145,7 @@ final class Resumptions {
                     if (lifecycle.isCurrent(decision.session(), sink)) {
                         decision.start(position, reply, System.nanoTime());
                         checkBacklog(decision.session(), decision.isKnown());
+                        registry.balance();
                     }
                 })
                 .onFailure(e -> sink.end(EndReason.NOT_READY));

@@ -31,6 +31,9 @@ final class Session {
     private final AcknowledgedDeliveries acknowledged;
 
     private final SessionOutlet outlet;
+    private final SessionMemory memory;
+    private final Runnable onRoom;
+
     private final Meters meters;
     private final long createdMs = System.currentTimeMillis();
     private SessionState state = new SessionState.Inactive();
@@ -66,15 +69,19 @@ final class Session {
                 limits.subscriberQueueBytes(),
                 options.maxQueued(),
                 meters,
+                outlet.memory(),
                 () -> sink() == null || !sink().writable(),
                 this::recovers);
-        this.catchUp = new CatchUp(options, queue, meters, outlet, () -> flush(outlet.nowNs()));
+        this.onRoom = () -> flush(outlet.nowNs());
+        this.catchUp = new CatchUp(options, queue, meters, outlet, onRoom);
         queue.admitBy(catchUp::admits);
         this.acknowledged = options.acknowledgement()
                 .map(rules -> new AcknowledgedDeliveries(this, rules, backlog, queue, meters, outlet))
                 .orElse(null);
-        this.writer = new SinkWriter(backlog, catchUp, options.positions(), queue, meters, acknowledged, outlet);
+        this.writer =
+                new SinkWriter(backlog, catchUp, options.positions(), queue, meters, acknowledged, outlet, onRoom);
         this.outlet = outlet;
+        this.memory = new SessionMemory(outlet.memory(), queue, backlog, catchUp, acknowledged);
     }
 
     /** Whether messages that arrive without a sink, or were not acknowledged, stay in this session until it is resumed. */
@@ -124,6 +131,7 @@ final class Session {
     private void enter(SessionState.Attached attached, long nowNs) {
         state = attached;
         writer.reset(nowNs);
+        memory.watch(-1, nowNs);
     }
 
     /** Writes the first event. From now on messages are written. */
@@ -218,6 +226,8 @@ final class Session {
                 settled(message);
             }
         }
+        outlet.writes().remove(onRoom);
+        memory.close();
         return shared;
     }
 
@@ -237,6 +247,9 @@ final class Session {
     /** Counts messages as missed if the session has no queue for them at present; returns whether that is so. */
     boolean misses(QueuedMessage... messages) {
         if (state instanceof SessionState.Detached detached && !keepsMessages()) {
+            if (outlet.memory().isCrowded(detached.missed().bytes(), 0)) {
+                detached.missed().freeze();
+            }
             detached.missed().note(messages);
             return true;
         }
@@ -288,6 +301,36 @@ final class Session {
                 start(recovering.replay().info(id, catchUp.takeGaps()), nowNs);
             }
         }
+        memory.watch(writer.progress(), nowNs);
+        charge();
+    }
+
+    /** Charges what the session holds at present. */
+    void charge() {
+        memory.charge((missed() == null ? 0 : missed().bytes()) + (cursor == null ? 0 : cursor.bytes()));
+    }
+
+    /** The memory of its messages if no other subscription had them. */
+    long heldBytes() {
+        return memory.weight();
+    }
+
+    /** Whether the application is away, or has taken nothing for some time although messages wait. */
+    boolean isStalled(long nowNs) {
+        return isAway() || memory.isStalled(nowNs);
+    }
+
+    /** Drops messages until it holds at most this much; returns their number. A stalled catch-up ends with its stream. */
+    int shedTo(long bytes, boolean isStalled, Settings.Delivery rules) {
+        if (heldBytes() <= bytes) {
+            return 0;
+        }
+        int dropped = memory.shedTo(bytes, policy(rules), isStalled);
+        if (isStalled && !isAway() && !sink().writable() && catchUp.bytes() > bytes) {
+            sink().abort(SubscriberSink.Abort.NO_MEMORY);
+        }
+        charge();
+        return dropped;
     }
 
     /** Performs periodic work: drops expired messages, writes messages and warnings, and sends a heartbeat on an idle stream. */

@@ -55,6 +55,7 @@ final class SessionLifecycle {
                             + " subscriptions, as many as are allowed (app.max-subscriptions); end one or use another"
                             + " node");
         }
+        registry.subscriptionMemory().admit(options.filters());
         return newSession(caller, id, options);
     }
 
@@ -83,6 +84,7 @@ final class SessionLifecycle {
                                 new Notice.SubscriptionInfo(
                                         session.id(), session.options().filters(), false, 0, false),
                                 System.nanoTime());
+                        registry.balance();
                     }
                 })
                 .onFailure(e -> sink.end(EndReason.NOT_READY));

@@ -16,15 +16,33 @@ class SessionOutlet {
     private static final int BYTES_OF_ALL_PAGES = 8 * 1024 * 1024;
 
     private final Bus bus;
+    private final QueueMemory memory;
+    private final UnsentWrites writes;
     private final SessionRegistry registry;
     private final Settlements settlements;
     private final DeadLetters deadLetters;
 
-    SessionOutlet(Bus bus, SessionRegistry registry, Settlements settlements, DeadLetters deadLetters) {
+    SessionOutlet(
+            Bus bus,
+            SessionRegistry registry,
+            Settlements settlements,
+            DeadLetters deadLetters,
+            QueueMemory memory,
+            UnsentWrites writes) {
         this.bus = bus;
+        this.memory = memory;
+        this.writes = writes;
         this.registry = registry;
         this.settlements = settlements;
         this.deadLetters = deadLetters;
+    }
+
+    final QueueMemory memory() {
+        return memory;
+    }
+
+    final UnsentWrites writes() {
+        return writes;
     }
 
     /** Other members of a group get these messages. */

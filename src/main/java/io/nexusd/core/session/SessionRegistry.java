@@ -22,6 +22,7 @@ import io.nexusd.security.Caller;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.Spans;
 import io.nexusd.telemetry.SubscriberGauges;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
@@ -62,6 +63,10 @@ final class SessionRegistry {
     private final Settlements settlements;
     private final LeaseReports leases;
     private final BackpressureMonitor backpressure;
+    private final QueueMemory memory = new QueueMemory();
+    private final UnsentWrites writes;
+    private final Shedding shedding;
+    private final SubscriptionMemory subscriptionMemory;
     private final LinkReceivers linkReceivers = new LinkReceivers();
     private final Map<Long, Session> byHandle = new HashMap<>();
     /** In the order of creation, so that the oldest lingering session is found first. */
@@ -112,6 +117,29 @@ final class SessionRegistry {
         leases = new LeaseReports(vertx, bus);
         backpressure = new BackpressureMonitor(vertx);
         gauges = meters.subscribers().join();
+        Context loop = vertx.getOrCreateContext();
+        writes = new UnsentWrites(
+                memory,
+                task -> loop.runOnContext(v -> {
+                    task.run();
+                    balance();
+                }));
+        shedding = new Shedding(bus.memory(), memory, writes, byId.values(), meters, settings);
+        subscriptionMemory = new SubscriptionMemory(bus.memory(), meters);
+    }
+
+    /** The outlet of these sessions. */
+    SessionOutlet outlet(DeadLetters deadLetters) {
+        return new SessionOutlet(bus, this, settlements, deadLetters, memory, writes);
+    }
+
+    SubscriptionMemory subscriptionMemory() {
+        return subscriptionMemory;
+    }
+
+    /** Charges the budget with what the sessions hold, and sheds what exceeds their allowance. */
+    void balance() {
+        shedding.balance(System.nanoTime());
     }
 
     /** Assigns a new handle to a session. */
@@ -123,6 +151,7 @@ final class SessionRegistry {
     void put(Session session) {
         byHandle.put(session.handle(), session);
         byId.put(Key.of(session), session);
+        subscriptionMemory.put(session);
         onStateChanged(session);
         if (tickTimer == NO_TIMER) {
             tickTimer = vertx.setPeriodic(TICK_MS, timer -> tick());
@@ -140,7 +169,9 @@ final class SessionRegistry {
 
     /** All cursors together have a limit, so each of many remembers less. */
     private int maxRuns() {
-        return Math.max(MIN_RUNS, Math.min(MAX_RUNS, RUNS_OF_ALL / Math.max(1, byId.size())));
+        return memory.isTight()
+                ? MIN_RUNS
+                : Math.max(MIN_RUNS, Math.min(MAX_RUNS, RUNS_OF_ALL / Math.max(1, byId.size())));
     }
 
     boolean isRouted(Session session) {
@@ -167,8 +198,14 @@ final class SessionRegistry {
         held.remove(session);
         principalsByIssuedId.remove(session.id(), session.caller().principal());
         reassign(session.end(reason));
+        subscriptionMemory.remove(session);
         onStateChanged(session);
-        if (byId.isEmpty() && tickTimer != NO_TIMER) {
+        shedding.charge();
+        stopTicksIfIdle();
+    }
+
+    private void stopTicksIfIdle() {
+        if (byId.isEmpty() && memory.bytes() == 0 && tickTimer != NO_TIMER) {
             // A timer would wake an idle node.
             vertx.cancelTimer(tickTimer);
             tickTimer = NO_TIMER;
@@ -323,6 +360,10 @@ final class SessionRegistry {
                 first,
                 session);
         addUnflushed(session);
+        session.charge();
+        if (shedding.isOverdrawn()) {
+            shedding.balance(round.nowNs());
+        }
     }
 
     private static QueuedMessage traced(Spans.Maker spans, QueuedMessage message, Session session) {
@@ -383,6 +424,8 @@ final class SessionRegistry {
         if (sweep.isComplete()) {
             sweep.report(gauges);
         }
+        shedding.tick(System.nanoTime());
+        stopTicksIfIdle();
     }
 
     /** The subscriptions as operators see them. */
@@ -419,6 +462,7 @@ final class SessionRegistry {
         if (several) {
             flushListener.onFlushEnded();
         }
+        shedding.balance(nowNs);
         List<Runnable> done = new ArrayList<>(afterFlush);
         afterFlush.clear();
         done.forEach(Runnable::run);

@@ -84,8 +84,7 @@ public final class Sessions {
         Settlements settlements = new Settlements(vertx, bus);
         registry = new SessionRegistry(vertx, bus, owner, meters, rules, flushListener, settlements);
         DeadLetters deadLetters = new DeadLetters(vertx, bus, self, meters, rules);
-        lifecycle = new SessionLifecycle(
-                bus, meters, settings, registry, new SessionOutlet(bus, registry, settlements, deadLetters));
+        lifecycle = new SessionLifecycle(bus, meters, settings, registry, registry.outlet(deadLetters));
         this.self = self;
         bookmarks = new SessionBookmarks(bus);
         resumptions = new Resumptions(bus, meters, registry, lifecycle, bookmarks);
@@ -162,6 +161,15 @@ public final class Sessions {
                     sink);
         }
         return new HeldSubscription(session, moved.position(), registry, bus, meters);
+    }
+
+    /**
+     * Checks that a held subscription may get a further filter.
+     *
+     * @throws SessionException if there is no memory for it
+     */
+    public void admitFilter(String filter) {
+        registry.subscriptionMemory().admitFilter(filter);
     }
 
     /**

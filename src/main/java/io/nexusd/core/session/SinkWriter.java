@@ -6,14 +6,13 @@ import io.nexusd.telemetry.Meters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * The writer of one session. It writes as many events as the sink accepts, several in one write. Takes them from the backlog first, then
  * from the queue, and counts the delivered messages. Lives on the event loop of the sessions.
  */
 final class SinkWriter {
-    /** The maximum size of one write, unless a single message is larger. It is also the approximate buffer of a stream. */
-    private static final int WRITE_BYTES = 64 * 1024;
 
     private static final long HEARTBEAT_INTERVAL_NS = 30_000_000_000L;
 
@@ -26,11 +25,14 @@ final class SinkWriter {
     private final AcknowledgedDeliveries acknowledged;
 
     private final SessionOutlet outlet;
+    private final Runnable onRoom;
+    private final BooleanSupplier isNextLarge = this::isNextLarge;
 
     private final StartPosition start = new StartPosition();
     private String lastMessageId = "";
     private long lastWrittenNs;
     private long delivered;
+    private long writes;
     private long checkpointNs;
     private long checkpointAcknowledged;
     /** The floor of the session when its position was last stated. */
@@ -45,7 +47,9 @@ final class SinkWriter {
             DeliveryQueue queue,
             Meters meters,
             AcknowledgedDeliveries acknowledged,
-            SessionOutlet outlet) {
+            SessionOutlet outlet,
+            Runnable onRoom) {
+        this.onRoom = onRoom;
         this.outlet = outlet;
         this.acknowledged = acknowledged;
         this.backlog = backlog;
@@ -112,9 +116,23 @@ final class SinkWriter {
         }
     }
 
+    /** The size of the next write; 0 if the sink or the memory accepts none now. */
+    private int room(SubscriberSink sink) {
+        return sink.writable() ? outlet.writes().room(sink, isNextLarge, onRoom) : 0;
+    }
+
+    private boolean isNextLarge() {
+        QueuedMessage next = queue.oldest();
+        return backlog.isNextLarge()
+                || catchUp.isNextLarge()
+                || (acknowledged != null && acknowledged.isNextLarge())
+                || (next != null && next.isLargeAndUnwritten());
+    }
+
     private void writeAll(SubscriberSink sink, long nowNs) {
-        while (!backlog.isEmpty() && sink.writable()) {
-            List<SubscriberEvent> events = backlog.next(WRITE_BYTES, nowNs);
+        int room = room(sink);
+        for (; room > 0 && !backlog.isEmpty(); room = room(sink)) {
+            List<SubscriberEvent> events = backlog.next(room, nowNs);
             if (!events.isEmpty()) {
                 for (SubscriberEvent event : events) {
                     if (event instanceof QueuedMessage message) {
@@ -122,12 +140,12 @@ final class SinkWriter {
                     }
                 }
                 sink.writeBacklog(events);
-                lastWrittenNs = nowNs;
+                onWritten(sink, events, nowNs);
                 lastMessageId = backlog.lastMessageId().isEmpty() ? lastMessageId : backlog.lastMessageId();
             }
         }
-        while (backlog.isEmpty() && catchUp.holdsLive() && sink.writable()) {
-            List<SubscriberEvent> events = catchUp.next(WRITE_BYTES, Integer.MAX_VALUE, nowNs);
+        for (; room > 0 && backlog.isEmpty() && catchUp.holdsLive(); room = room(sink)) {
+            List<SubscriberEvent> events = catchUp.next(room, Integer.MAX_VALUE, nowNs);
             if (events.isEmpty()) {
                 break;
             }
@@ -139,9 +157,9 @@ final class SinkWriter {
             }
         }
         List<QueuedMessage> ready = new ArrayList<>();
-        while (backlog.isEmpty() && !catchUp.holdsLive() && sink.writable()) {
+        for (; room > 0 && backlog.isEmpty() && !catchUp.holdsLive(); room = room(sink)) {
             warnIfDue(sink, nowNs);
-            queue.pollTo(ready, WRITE_BYTES, nowNs);
+            queue.pollTo(ready, room, nowNs);
             if (ready.isEmpty()) {
                 break;
             }
@@ -149,7 +167,7 @@ final class SinkWriter {
                 continue;
             }
             sink.write(ready);
-            lastWrittenNs = nowNs;
+            onWritten(sink, ready, nowNs);
             countDelivered(ready);
             ready.clear();
         }
@@ -164,11 +182,36 @@ final class SinkWriter {
         return isRefused;
     }
 
+    /** Charges a write. A publisher that waits for receipts gets them when it has left, so that a failed write is no delivery. */
+    private void onWritten(SubscriberSink sink, List<? extends SubscriberEvent> events, long nowNs) {
+        lastWrittenNs = nowNs;
+        writes++;
+        List<QueuedMessage> awaited = new ArrayList<>(0);
+        for (int i = 0; acknowledged == null && i < events.size(); i++) {
+            if (events.get(i) instanceof QueuedMessage message && message.receipt() != 0) {
+                awaited.add(message);
+            }
+        }
+        outlet.writes()
+                .add(
+                        sink,
+                        events,
+                        awaited.isEmpty()
+                                ? null
+                                : isSent -> awaited.forEach(message -> outlet.settled(message, isSent)),
+                        nowNs);
+    }
+
+    /** A number that changes whenever the subscriber takes or acknowledges messages. */
+    long progress() {
+        return acknowledged == null ? writes : acknowledged.acknowledged();
+    }
+
     /** Writes as many messages as may be in flight. They count as delivered when they are acknowledged. */
     private void writeUnacknowledged(SubscriberSink sink, long nowNs) {
-        while (sink.writable()) {
+        for (int room = room(sink); room > 0; room = room(sink)) {
             warnIfDue(sink, nowNs);
-            List<SubscriberEvent> events = acknowledged.next(sink, WRITE_BYTES, nowNs);
+            List<SubscriberEvent> events = acknowledged.next(sink, room, nowNs);
             if (events.isEmpty()) {
                 return;
             }
@@ -191,7 +234,7 @@ final class SinkWriter {
         } else {
             sink.writeBacklog(events);
         }
-        lastWrittenNs = nowNs;
+        onWritten(sink, events, nowNs);
     }
 
     private void countMerged(QueuedMessage message) {
@@ -202,9 +245,6 @@ final class SinkWriter {
         }
         if (message.span() != null) {
             message.span().end();
-        }
-        if (message.receipt() != 0) {
-            outlet.settled(message, true);
         }
     }
 
@@ -264,9 +304,6 @@ final class SinkWriter {
             remote += message.fromPeer() ? 1 : 0;
             if (message.span() != null) {
                 message.span().end();
-            }
-            if (message.receipt() != 0) {
-                outlet.settled(message, true);
             }
         }
         delivered += written.size();

@@ -21,6 +21,13 @@ public interface SubscriberSink {
         EventCursor cursor();
     }
 
+    /** The reason for which a stream is broken off. */
+    enum Abort {
+        /** Its subscriber does not read, and what waits for it is needed for others. */
+        NO_MEMORY,
+        WRITE_FAILED
+    }
+
     /** Called once, before anything is written. */
     void open(SubscribeOptions options, Listener listener);
 
@@ -73,6 +80,22 @@ public interface SubscriberSink {
                 notice((Notice) event);
             }
         }
+    }
+
+    /** Completes, on any thread, when the last write of messages has left this process; fails if it never will. */
+    default Future<?> lastWrite() {
+        return Future.succeededFuture();
+    }
+
+    /** The memory that the write of a message takes for this sink alone. The payload of a large message must be shared. */
+    default int copiedBytes(QueuedMessage message) {
+        return message.bytes()
+                - (message.isLarge() ? message.envelope().payload().size() : 0);
+    }
+
+    /** Breaks the stream off and discards what was not sent, so that the subscriber resumes. Has no effect on a closed stream. */
+    default void abort(Abort reason) {
+        end(EndReason.NOT_READY);
     }
 
     /** Writes an event that is not a message. */

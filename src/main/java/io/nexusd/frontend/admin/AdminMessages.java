@@ -110,6 +110,8 @@ final class AdminMessages {
                 .setRetainedMessagesCount(memory.holdings().retainedMessages())
                 .setSubscriberQueueCount(memory.queuedForSubscribers())
                 .setLinkQueueCount(memory.queuedForPeers())
+                .setBudgetLimit(memory.budget().limitBytes())
+                .putAllBudgetHeld(memory.budget().heldBytes())
                 .build();
     }
 

@@ -22,6 +22,7 @@ final class GrpcSink implements SubscriberSink {
     private final ServerCall call;
     private final EventBatchEncoder encoder;
     private boolean batches;
+    private Future<Void> lastWrite = Future.succeededFuture();
 
     GrpcSink(ServerCall call, EventBatchEncoder encoder) {
         this.call = call;
@@ -56,19 +57,40 @@ final class GrpcSink implements SubscriberSink {
     }
 
     private void send(Buffer frames) {
-        encoder.onWrite(frames, call.write(frames));
+        lastWrite = call.write(frames);
+        encoder.onWrite(frames, lastWrite);
+    }
+
+    @Override
+    public Future<?> lastWrite() {
+        return lastWrite;
+    }
+
+    @Override
+    public void abort(Abort reason) {
+        call.abort(reason == Abort.NO_MEMORY);
     }
 
     @Override
     public void writeBacklog(List<SubscriberEvent> events) {
         Buffer frames = Buffer.buffer();
         for (SubscriberEvent event : events) {
-            frames.appendBuffer(
-                    event instanceof QueuedMessage message
-                            ? EventBatchEncoder.frames(List.of(message))
-                            : NoticeEncoder.frame((Notice) event));
+            if (event instanceof QueuedMessage message && message.isLarge()) {
+                if (frames.length() > 0) {
+                    call.write(frames);
+                    frames = Buffer.buffer();
+                }
+                lastWrite = call.write(EventBatchEncoder.frames(List.of(message)));
+            } else {
+                frames.appendBuffer(
+                        event instanceof QueuedMessage message
+                                ? EventBatchEncoder.frames(List.of(message))
+                                : NoticeEncoder.frame((Notice) event));
+            }
         }
-        call.write(frames);
+        if (frames.length() > 0) {
+            lastWrite = call.write(frames);
+        }
     }
 
     @Override

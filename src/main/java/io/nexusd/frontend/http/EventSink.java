@@ -10,6 +10,7 @@ import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.core.session.SubscriberEvent;
 import io.nexusd.core.session.SubscriberSink;
 import io.nexusd.frontend.SessionStatus;
+import io.nexusd.model.Bytes;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -27,6 +28,9 @@ final class EventSink implements SubscriberSink {
 
     /** The size of an event without a message, about. */
     private static final int NOTICE_BYTES = 256;
+
+    /** JSON takes more than protobuf: for escapes, for the names of fields and the id of the event, and for buffers that grow in steps. */
+    private static final int JSON_FACTOR = 3;
 
     private final Executor sessionLoop;
     private final Executor connectionLoop;
@@ -46,6 +50,7 @@ final class EventSink implements SubscriberSink {
     private String subscription = "";
     private String lastMessageId;
     private long unsentBytes;
+    private Future<Void> lastWrite = Future.succeededFuture();
     private boolean isOver;
 
     /**
@@ -125,7 +130,31 @@ final class EventSink implements SubscriberSink {
                 message.sequence(),
                 message.kind(),
                 message.deliveryId(),
-                message.deliveries());
+                message.deliveries(),
+                payloadField(message));
+    }
+
+    private Bytes payloadField(QueuedMessage message) {
+        JsonMessages.Payload form = writer.payloadForm();
+        return !message.isLarge() || form == JsonMessages.Payload.SEPARATE
+                ? Bytes.EMPTY
+                : message.payloadAs(form, payload -> JsonPayload.field(payload, form == JsonMessages.Payload.AUTO));
+    }
+
+    @Override
+    public Future<?> lastWrite() {
+        return lastWrite;
+    }
+
+    @Override
+    public int copiedBytes(QueuedMessage message) {
+        return JSON_FACTOR * SubscriberSink.super.copiedBytes(message) + NOTICE_BYTES;
+    }
+
+    @Override
+    public void abort(Abort reason) {
+        isOver = true;
+        connectionLoop.execute(() -> writer.abort(reason == Abort.NO_MEMORY));
     }
 
     @Override
@@ -173,7 +202,17 @@ final class EventSink implements SubscriberSink {
             return;
         }
         unsentBytes += bytes;
-        connectionLoop.execute(() -> writer.write(events).onComplete(sent -> sessionLoop.execute(() -> sent(bytes))));
+        Promise<Void> written = Promise.promise();
+        lastWrite = written.future();
+        connectionLoop.execute(() -> writer.write(events)
+                .onComplete(sent -> sessionLoop.execute(() -> {
+                    written.handle(sent);
+                    if (sent.succeeded()) {
+                        sent(bytes);
+                    } else {
+                        abort(Abort.WRITE_FAILED);
+                    }
+                })));
     }
 
     private void sent(int bytes) {

@@ -13,6 +13,12 @@ interface EventWriter {
     /** Writes events in order. Completes when they have left this process, or fails with the stream. */
     Future<Void> write(List<StreamEvent> events);
 
+    /** The form in which its subscriber wants payloads. May be called on any thread. */
+    JsonMessages.Payload payloadForm();
+
+    /** Breaks the stream off, and discards what was not sent. */
+    void abort(boolean isForMemory);
+
     /** Ends the stream after everything that was written, with the reason if it is an error. Further calls have no effect. */
     Future<Void> end(Optional<GrpcStatusException> reason);
 }

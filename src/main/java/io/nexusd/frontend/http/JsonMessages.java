@@ -6,6 +6,8 @@ import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.proto.sidecar.MessageEvent;
+import io.nexusd.transport.grpc.GrpcFrames;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
@@ -58,6 +60,17 @@ final class JsonMessages {
         }
         return shared + ",\"delivery_id\":" + message.deliveryId() + ",\"delivery_count\":" + message.deliveries()
                 + "}";
+    }
+
+    /** Returns a message with a {@code payloadField} as a JSON object up to that field, which the closing brace follows. */
+    String beforePayload(StreamEvent.Message message) {
+        String object = encode(message, Payload.SEPARATE);
+        return object.substring(0, object.length() - 1) + ",";
+    }
+
+    /** Returns a buffer that shares the bytes. */
+    static Buffer shared(Bytes bytes) {
+        return GrpcFrames.wrap(bytes.array(), bytes.offset(), bytes.offset() + bytes.size());
     }
 
     private String shared(StreamEvent.Message message) {

@@ -8,6 +8,7 @@ import io.nexusd.transport.http2.GuardedConnections;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -80,10 +81,32 @@ final class SseWriter implements EventWriter, OpenCall {
             begin();
             bytes.appendString(RETRY);
         }
+        List<Future<Void>> writes = new ArrayList<>(1);
         for (StreamEvent event : events) {
-            append(event, bytes);
+            if (event instanceof StreamEvent.Message message
+                    && !message.payloadField().isEmpty()) {
+                writes.add(response.write(
+                        ServerSentEvents.appendStart("", message.id(), encoder.beforePayload(message), bytes)));
+                writes.add(response.write(JsonMessages.shared(message.payloadField())));
+                bytes = Buffer.buffer("}" + ServerSentEvents.END);
+            } else {
+                append(event, bytes);
+            }
         }
-        return response.write(bytes);
+        writes.add(response.write(bytes));
+        return writes.size() == 1 ? writes.get(0) : Future.all(writes).mapEmpty();
+    }
+
+    @Override
+    public JsonMessages.Payload payloadForm() {
+        return payload;
+    }
+
+    @Override
+    public void abort(boolean isForMemory) {
+        if (!response.closed()) {
+            GuardedConnections.abort(exchange.request(), isForMemory);
+        }
     }
 
     /** Returns a whole stream, after which the client tries again. */

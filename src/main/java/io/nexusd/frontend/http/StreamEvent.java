@@ -2,6 +2,7 @@ package io.nexusd.frontend.http;
 
 import io.nexusd.core.session.Notice;
 import io.nexusd.core.session.QueuedMessage;
+import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 
 /** An event on its way from a session to the event loop of a connection, which encodes it. */
@@ -14,10 +15,23 @@ sealed interface StreamEvent {
      *
      * @param sequence its number on its topic on this node, 0 for none
      * @param deliveryId 0 without acknowledgements
+     * @param payloadField a large payload as a field of JSON, shared by all subscribers; otherwise empty
      */
     record Message(
-            String id, Envelope envelope, long sequence, QueuedMessage.Kind kind, long deliveryId, int deliveries)
-            implements StreamEvent {}
+            String id,
+            Envelope envelope,
+            long sequence,
+            QueuedMessage.Kind kind,
+            long deliveryId,
+            int deliveries,
+            Bytes payloadField)
+            implements StreamEvent {
+        /** A message whose payload is encoded with the rest. */
+        public Message(
+                String id, Envelope envelope, long sequence, QueuedMessage.Kind kind, long deliveryId, int deliveries) {
+            this(id, envelope, sequence, kind, deliveryId, deliveries, Bytes.EMPTY);
+        }
+    }
 
     /** An event without a message. */
     record Other(String id, Notice notice) implements StreamEvent {}

@@ -12,11 +12,14 @@ import io.nexusd.transport.EventLoops;
 import io.nexusd.transport.grpc.OpenCall;
 import io.nexusd.transport.grpc.StatusTexts;
 import io.nexusd.transport.http.Problem;
+import io.nexusd.transport.http2.GuardedConnections;
 import io.nexusd.transport.http2.UnfinishedRequests;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.ServerWebSocket;
+import io.vertx.core.http.WebSocketFrame;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import io.vertx.grpc.common.GrpcStatus;
@@ -47,6 +50,7 @@ final class WebSocketSession implements OpenCall {
     private static final short TOO_BIG = 1009;
 
     private final ServerWebSocket socket;
+    private final HttpServerRequest upgraded;
     private final Caller caller;
     private final Services services;
     private final Executor loop = EventLoops.on(Vertx.currentContext());
@@ -69,7 +73,13 @@ final class WebSocketSession implements OpenCall {
      *
      * @param memory that of the connection; null for a connection without a limit
      */
-    WebSocketSession(ServerWebSocket socket, Caller caller, Services services, UnfinishedRequests memory) {
+    WebSocketSession(
+            HttpServerRequest upgraded,
+            ServerWebSocket socket,
+            Caller caller,
+            Services services,
+            UnfinishedRequests memory) {
+        this.upgraded = upgraded;
         this.socket = socket;
         this.caller = caller;
         this.services = services;
@@ -317,8 +327,24 @@ final class WebSocketSession implements OpenCall {
         return isOver ? Future.succeededFuture() : socket.writeTextMessage(text);
     }
 
+    /** Sends a text message in three frames, of which the second is not copied. */
+    Future<Void> sendText(String start, Buffer shared, String end) {
+        return isOver
+                ? Future.succeededFuture()
+                : Future.all(
+                                socket.writeFrame(WebSocketFrame.textFrame(start, false)),
+                                socket.writeFrame(WebSocketFrame.continuationFrame(shared, false)),
+                                socket.writeFrame(WebSocketFrame.continuationFrame(Buffer.buffer(end), true)))
+                        .mapEmpty();
+    }
+
     Future<Void> sendPayload(Buffer payload) {
-        return isOver ? Future.succeededFuture() : socket.writeBinaryMessage(payload);
+        return isOver ? Future.succeededFuture() : socket.writeFrame(WebSocketFrame.binaryFrame(payload, true));
+    }
+
+    /** Closes the connection, and discards what was not sent. */
+    void abort(boolean isForMemory) {
+        GuardedConnections.abort(upgraded, isForMemory);
     }
 
     /** Sends a ping, unless the last one has not left this process. */

@@ -2,12 +2,11 @@ package io.nexusd.frontend.http;
 
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.core.session.Notice;
-import io.nexusd.model.Bytes;
 import io.nexusd.transport.http.Problem;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import io.vertx.grpc.common.GrpcStatus;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -58,23 +57,35 @@ final class WebSocketSubscription implements EventWriter {
 
     @Override
     public Future<Void> write(List<StreamEvent> events) {
-        Future<Void> last = Future.succeededFuture();
+        List<Future<Void>> writes = new ArrayList<>(events.size());
         for (StreamEvent event : isOver ? List.<StreamEvent>of() : events) {
-            last = write(event);
+            writes.add(write(event));
         }
-        return last;
+        return Future.all(writes).mapEmpty();
+    }
+
+    @Override
+    public JsonMessages.Payload payloadForm() {
+        return payload;
+    }
+
+    @Override
+    public void abort(boolean isForMemory) {
+        session.abort(isForMemory);
     }
 
     private Future<Void> write(StreamEvent event) {
         if (event instanceof StreamEvent.Message message) {
             JsonObject head = WebSocketSession.event("message", ref).put("id", message.id());
+            if (!message.payloadField().isEmpty()) {
+                return session.sendText(
+                        joined(head, encoder.beforePayload(message)), JsonMessages.shared(message.payloadField()), "}");
+            }
             if (payload != JsonMessages.Payload.SEPARATE) {
                 return session.sendText(joined(head, encoder.encode(message, payload)));
             }
             session.sendText(joined(head.put("payload_follows", true), encoder.encode(message, payload)));
-            Bytes bytes = message.envelope().payload();
-            return session.sendPayload(
-                    Buffer.buffer(bytes.size()).appendBytes(bytes.array(), bytes.offset(), bytes.size()));
+            return session.sendPayload(JsonMessages.shared(message.envelope().payload()));
         }
         StreamEvent.Other other = (StreamEvent.Other) event;
         if (other.notice() instanceof Notice.Heartbeat) {

@@ -54,7 +54,8 @@ final class WebSockets {
         UnfinishedRequests memory = GuardedConnections.unfinished(connection);
         request.toWebSocket().onSuccess(socket -> {
             GuardedConnections.setStreaming(connection, true);
-            WebSocketSession session = new WebSocketSession(socket, exchange.caller(), services, memory);
+            WebSocketSession session =
+                    new WebSocketSession(exchange.request(), socket, exchange.caller(), services, memory);
             open.add(session);
             admission.remember(exchange.caller(), Requirement.IDENTITY, session);
             Vertx vertx = Vertx.currentContext().owner();

@@ -75,8 +75,8 @@ final class ClientFilters {
                     Reason.QUOTA_EXCEEDED,
                     "the client has " + limit + " filters, as many as are allowed (app.max-topics-per-subscription)");
         }
-        if (filter.isShared() ? before == null : feed == null) {
-            admitFeed();
+        if (before == null) {
+            admit(filter);
         }
         if (filter.isShared()) {
             putShared(filter, before);
@@ -89,9 +89,12 @@ final class ClientFilters {
         return before == null;
     }
 
-    private void admitFeed() {
+    private void admit(Filter filter) {
         try {
-            session.node().sessions().admitHeld(session.caller());
+            if (filter.isShared() || feed == null) {
+                session.node().sessions().admitHeld(session.caller());
+            }
+            session.node().sessions().admitFilter(filter.topics());
         } catch (SessionException refused) {
             throw new Violation(Reason.QUOTA_EXCEEDED, refused.getMessage());
         }

@@ -1,5 +1,6 @@
 package io.nexusd.frontend.mqtt;
 
+import io.netty.channel.Channel;
 import io.nexusd.core.session.EndReason;
 import io.nexusd.core.session.HeldSubscription;
 import io.nexusd.core.session.Notice;
@@ -8,6 +9,7 @@ import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.core.session.SubscriberEvent;
 import io.nexusd.core.session.SubscriberSink;
 import io.nexusd.model.Envelope;
+import io.nexusd.transport.listen.SocketWrites;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,6 +137,22 @@ final class Feed implements SubscriberSink {
             long nowNs = System.nanoTime();
             messages.forEach(message -> send(message, nowNs));
             session.connection().wire().flush();
+        }
+    }
+
+    @Override
+    public Future<?> lastWrite() {
+        return isAway()
+                ? Future.succeededFuture()
+                : SocketWrites.sent(session.connection().wire().channel());
+    }
+
+    @Override
+    public void abort(Abort reason) {
+        // After a failed write, its connection is closed already, and the client may have another one.
+        if (reason == Abort.NO_MEMORY && !isAway()) {
+            Channel channel = session.connection().wire().channel();
+            session.node().later(() -> session.node().transport().abort(channel, true));
         }
     }
 

@@ -40,6 +40,7 @@ final class Wire extends ChannelInboundHandlerAdapter {
     private final MqttNode node;
     private final Channel channel;
     private final PacketFramer framer = new PacketFramer(this);
+    private final LargePayloads largePayloads = new LargePayloads();
     private final Set<Pause> pauses = EnumSet.noneOf(Pause.class);
     private final long openedNs = System.nanoTime();
     private WebSocketTunnel tunnel;
@@ -66,7 +67,7 @@ final class Wire extends ChannelInboundHandlerAdapter {
         MqttDecoder decoder = new MqttDecoder(Integer.MAX_VALUE, Properties.MAX_VALUE_BYTES);
         // A channel remembers its address, which a closed socket no longer tells.
         channel.remoteAddress();
-        channel.pipeline().addLast(this, framer, decoder, MqttEncoder.INSTANCE, handler);
+        channel.pipeline().addLast(this, framer, decoder, largePayloads, MqttEncoder.INSTANCE, handler);
     }
 
     @Override
@@ -179,7 +180,7 @@ final class Wire extends ChannelInboundHandlerAdapter {
     /** Writes a packet that the caller has checked {@link #isWritable} for, without a flush. */
     void write(Object packet) {
         node.meters().packetsSent++;
-        channel.write(packet, channel.voidPromise());
+        largePayloads.write(channel, packet);
     }
 
     /** Writes a packet that the client has caused, without a flush. */

@@ -41,8 +41,6 @@ final class Channels {
     /** The largest number of removed nodes whose next sequence number is remembered. */
     private static final int MAX_REMEMBERED = 4096;
 
-    private static final int PART_OF_HEAP = 2;
-
     /** Notified when the link to a node breaks. */
     @FunctionalInterface
     interface BrokenLinkHandler {
@@ -58,7 +56,7 @@ final class Channels {
     private final Map<NodeId, Link> links = new HashMap<>();
     private final UndeliveredMessages undelivered;
     private final Settlements settlements;
-    private final QueueBudget budget = new QueueBudget();
+    private final QueueBudget budget;
     private PeerChannel.Demand demand = PeerChannel.Demand.NONE;
     private final Map<NodeId, Long> nextSequences = new BoundedMap<>(MAX_REMEMBERED);
 
@@ -68,6 +66,7 @@ final class Channels {
         this.settings = settings;
         this.onBroken = onBroken;
         backpressure = new BackpressureMonitor(vertx);
+        budget = new QueueBudget(bus.memory());
         undelivered = new UndeliveredMessages(bus, meters, settings);
         settlements = new Settlements(bus);
         applyLimits();
@@ -247,9 +246,7 @@ final class Channels {
     /** Applies the limits of the current settings. */
     void applyLimits() {
         Settings.Mesh mesh = settings.get().mesh();
-        budget.setLimits(
-                mesh.outboundQueueBytes(),
-                Math.min(mesh.outboundTotalBytes(), Runtime.getRuntime().maxMemory() / PART_OF_HEAP));
+        budget.setLimits(mesh.outboundQueueBytes(), mesh.outboundTotalBytes());
         members.values().forEach(channel -> channel.setLimits(mesh));
     }
 

@@ -66,6 +66,7 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
     private Link link;
     private boolean takesNotes;
     private long chargedBytes;
+    private int chargedMessages;
     private long overflowed;
     private long overflowLoggedNs = System.nanoTime() - OVERFLOW_LOG_INTERVAL_NS;
     private long heardPublishedNs = System.nanoTime();
@@ -121,7 +122,8 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
     void balance() {
         BoundedQueue<?> queue = outbox.queue();
         long bytes = queue.bytes() + outbox.notes().bytes();
-        budget.charge(bytes - chargedBytes);
+        budget.charge(bytes - chargedBytes, queue.size() - chargedMessages);
+        chargedMessages = queue.size();
         chargedBytes = bytes;
         queue.setLimits(queue.limit(), budget.nextLimitBytes(queue.byteLimit(), queue.bytes()));
     }
@@ -232,7 +234,8 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
     List<Outbox.Entry> close() {
         logLosses();
         List<Outbox.Entry> left = outbox.takeAll();
-        budget.charge(-chargedBytes);
+        budget.charge(-chargedBytes, -chargedMessages);
+        chargedMessages = 0;
         chargedBytes = 0;
         throttle.release();
         detach();

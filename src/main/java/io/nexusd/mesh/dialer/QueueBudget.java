@@ -1,5 +1,9 @@
 package io.nexusd.mesh.dialer;
 
+import io.nexusd.core.memory.Holder;
+import io.nexusd.core.memory.MemoryBudget;
+import io.nexusd.core.memory.Shares;
+
 /**
  * The bytes that the queues of all links share. A queue may hold a multiple of what is free, so that any number of stalled peers leave room
  * for the others, and the largest queues are the first to be full. A message counts once for each queue. Not thread-safe.
@@ -12,9 +16,17 @@ final class QueueBudget {
 
     private static final int STEPS = 16;
 
+    /** The objects of a queued message, which count in the memory budget beside its size on the link. */
+    private static final int ENTRY_BYTES = 320;
+
+    private final MemoryBudget memory;
     private long queueBytes;
     private long totalBytes;
     private long usedBytes;
+
+    QueueBudget(MemoryBudget memory) {
+        this.memory = memory;
+    }
 
     /** Sets the limits. The total is raised so that one queue alone can reach its own limit. */
     void setLimits(long newQueueBytes, long newTotalBytes) {
@@ -23,8 +35,9 @@ final class QueueBudget {
     }
 
     /** A queue has grown, or shrunk for a negative number. */
-    void charge(long bytes) {
+    void charge(long bytes, int messages) {
         usedBytes += bytes;
+        memory.charge(Holder.LINKS, bytes + (long) ENTRY_BYTES * messages);
     }
 
     long usedBytes() {
@@ -38,6 +51,8 @@ final class QueueBudget {
 
     /** The present limit of a new queue. */
     long queueLimitBytes() {
-        return Math.min(queueBytes, Math.max(totalBytes / SMALLEST_PART, FACTOR * (totalBytes - usedBytes)));
+        long allowed = Math.min(Shares.links(memory.limit()), memory.allowance(Holder.LINKS));
+        long free = Math.min(totalBytes - usedBytes, allowed - memory.held(Holder.LINKS));
+        return Math.min(queueBytes, Math.max(Math.min(totalBytes, allowed) / SMALLEST_PART, FACTOR * free));
     }
 }

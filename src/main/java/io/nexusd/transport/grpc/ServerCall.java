@@ -284,6 +284,13 @@ public final class ServerCall implements OpenCall, RequestAccount.Call {
         return ended || closed ? Future.succeededFuture() : response.write(frames);
     }
 
+    /** Breaks the call off, also after its end, and discards what was not sent. */
+    public void abort(boolean isForMemory) {
+        if (!closed) {
+            connectionLoop.runOnContext(v -> GuardedConnections.abort(request, isForMemory));
+        }
+    }
+
     /** Ends the call with a status, after everything that was written. Further writes and ends have no effect. */
     public void end(GrpcStatus status, String message) {
         if (!ended && !closed) {

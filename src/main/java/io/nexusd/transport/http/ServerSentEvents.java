@@ -11,6 +11,9 @@ public final class ServerSentEvents {
     /** A comment, which clients ignore. */
     public static final String COMMENT = ":\n\n";
 
+    /** What follows the data of an event. */
+    public static final String END = "\n\n";
+
     private ServerSentEvents() {}
 
     /** Sets the headers of the response, before its first event. */
@@ -33,12 +36,17 @@ public final class ServerSentEvents {
      * @param data one line
      */
     public static Buffer append(String type, String id, String data, Buffer bytes) {
+        return appendStart(type, id, data, bytes).appendString(END);
+    }
+
+    /** As {@link #append}, for an event whose data continues. {@link #END} has to follow that. */
+    public static Buffer appendStart(String type, String id, String data, Buffer bytes) {
         if (!type.isEmpty()) {
             bytes.appendString("event: ").appendString(type).appendString("\n");
         }
         if (!id.isEmpty()) {
             bytes.appendString("id: ").appendString(id).appendString("\n");
         }
-        return bytes.appendString("data: ").appendString(data).appendString("\n\n");
+        return bytes.appendString("data: ").appendString(data);
     }
 }

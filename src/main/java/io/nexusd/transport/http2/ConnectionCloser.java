@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * The ways in which a {@link ConnectionGuard} closes its connection: at once, after a GOAWAY with the reason, or after the open calls. Reports
  * each close with its reason. Runs on the event loop of the connection.
  */
-final class ConnectionCloser {
+public final class ConnectionCloser {
     /** The time for a client to read the reason before its connection is reset. */
     private static final int READ_REASON_MS = 5_000;
 
@@ -113,7 +113,10 @@ final class ConnectionCloser {
     }
 
     /** Closes a channel and discards the bytes that the kernel has not sent. */
-    static void reset(Channel channel) {
+    public static void reset(Channel channel) {
+        if (!channel.isOpen()) {
+            return;
+        }
         if (channel instanceof DuplexChannel) {
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
         }

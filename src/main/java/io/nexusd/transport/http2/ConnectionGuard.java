@@ -304,6 +304,11 @@ public final class ConnectionGuard extends ChannelDuplexHandler {
         closer.close(promise);
     }
 
+    /** See {@link GuardedTransport#abort}. */
+    void abort(boolean isForMemory) {
+        shared.abort(ctx.channel(), isForMemory);
+    }
+
     /** Charges the budget for a request that was refused. */
     void charge(int cost) {
         if (!covers(cost)) {

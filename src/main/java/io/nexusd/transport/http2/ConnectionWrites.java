@@ -24,7 +24,8 @@ public final class ConnectionWrites {
         Channel channel = NettyChannels.of(connection);
         if (channel != null && channel.pipeline().get(CONSOLIDATION) == null) {
             NettyChannels.addOutermost(channel, CONSOLIDATION, new FlushConsolidationHandler(MAX_WRITES, true));
-            if (channel.pipeline().get(NettyChannels.SSL) != null) {
+            if (channel.pipeline().get(NettyChannels.SSL) != null
+                    || channel.pipeline().get(NettyChannels.SOCKET_WRITES) != null) {
                 NettyChannels.addOutermost(channel, WRITABILITY, new StreamWritability());
             }
         }

@@ -4,11 +4,16 @@ import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import io.nexusd.transport.NettyChannels;
 import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
 import java.util.Optional;
 
 /** What the servers of this program ask the {@link ConnectionGuard} of a connection. To be called on the event loop of the connection. */
 public final class GuardedConnections {
     static final AttributeKey<UnfinishedRequests> UNFINISHED = AttributeKey.valueOf("nexusd.unfinished");
+
+    /** The error code of HTTP/2 that gRPC clients report as UNAVAILABLE, after which they resume. */
+    private static final long REFUSED_STREAM = 7;
 
     private GuardedConnections() {}
 
@@ -34,6 +39,16 @@ public final class GuardedConnections {
      */
     public static void closeAfterAnswer(HttpConnection connection) {
         guard(connection).ifPresentOrElse(ConnectionGuard::closeAfterAnswer, connection::close);
+    }
+
+    /** Breaks a response off and frees what waits for it: its stream alone if the connection can still carry a reset. */
+    public static void abort(HttpServerRequest request, boolean isForMemory) {
+        Channel channel = NettyChannels.of(request.connection());
+        if (request.version() == HttpVersion.HTTP_2 && (channel == null || channel.isWritable())) {
+            request.response().reset(REFUSED_STREAM);
+        } else {
+            guard(request.connection()).ifPresent(guard -> guard.abort(isForMemory));
+        }
     }
 
     /** Whether nothing more is read from a connection or written to it. */

@@ -1,6 +1,8 @@
 package io.nexusd.transport.http2;
 
-import java.util.concurrent.atomic.AtomicLong;
+import io.nexusd.core.memory.Holder;
+import io.nexusd.core.memory.MemoryBudget;
+import io.nexusd.core.memory.Shares;
 
 /**
  * The memory of the requests of all connections of a node, and its limit. A connection may hold as much as is free: the more the others
@@ -10,10 +12,12 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class RequestMemory {
     private static final int SMALL_BYTES = 32 * 1024;
 
-    private final AtomicLong held = new AtomicLong();
+    private final MemoryBudget budget;
     private volatile long limit;
 
-    public RequestMemory(long limit) {
+    /** Creates the memory of requests. A limit of 0 is their share of the budget. */
+    public RequestMemory(MemoryBudget budget, long limit) {
+        this.budget = budget;
         this.limit = limit;
     }
 
@@ -23,17 +27,13 @@ public final class RequestMemory {
 
     /** The limit for all connections together, in bytes. */
     long limit() {
-        return limit;
-    }
-
-    /** A live view of {@link #held}, for a metric. */
-    public Number gauge() {
-        return held;
+        long configured = limit;
+        return Math.min(configured == 0 ? Shares.requests(budget.limit()) : configured, budget.requestAllowance());
     }
 
     /** The memory of all connections, in bytes. */
-    long held() {
-        return held.get();
+    public long held() {
+        return budget.held(Holder.REQUESTS);
     }
 
     /**
@@ -43,7 +43,12 @@ public final class RequestMemory {
      * @return whether the connection may hold that much
      */
     public boolean change(long heldByConnection, long change) {
-        long all = held.addAndGet(change);
-        return change <= 0 || heldByConnection <= limit - all || heldByConnection <= SMALL_BYTES && all <= 2 * limit;
+        budget.charge(Holder.REQUESTS, change);
+        if (change <= 0) {
+            return true;
+        }
+        long all = held();
+        long allowed = limit();
+        return heldByConnection <= allowed - all || (heldByConnection <= SMALL_BYTES && all <= 2 * allowed);
     }
 }

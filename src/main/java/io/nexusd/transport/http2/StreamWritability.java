@@ -8,7 +8,7 @@ import io.netty.handler.codec.http2.Http2RemoteFlowController;
 
 /**
  * Compares every stream of an HTTP/2 connection with its flow control window when the connection can write again. Netty omits that if the
- * connection could not write for a moment only: with TLS, its buffers report both changes later, and then nothing seems to have changed. A
+ * connection could not write for a moment only: the queues of TLS and of the socket report both changes later, and then nothing seems to have changed. A
  * stream whose window was enlarged in that moment would never write again.
  */
 final class StreamWritability extends ChannelInboundHandlerAdapter {

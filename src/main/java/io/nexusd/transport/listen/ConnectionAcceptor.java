@@ -5,8 +5,10 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.nexusd.bus.Lifecycle.ListenerRole;
+import io.nexusd.core.memory.Holder;
 import io.nexusd.model.Settings.TlsMode;
 import io.nexusd.telemetry.Meters.Closed;
+import io.nexusd.transport.NettyChannels;
 import io.nexusd.transport.http2.CancelledCalls;
 import io.nexusd.transport.http2.ConnectionGuard;
 import io.nexusd.transport.http2.SingleReads;
@@ -31,6 +33,12 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
     private static final int FREE_PART = 10;
 
     private static final int CHECKED_AT_ONCE = 8;
+
+    /** The memory of an idle connection, and what TLS adds, most of it outside of the heap. */
+    private static final int HTTP_BYTES = 12 * 1024;
+
+    private static final int MQTT_BYTES = 4 * 1024;
+    private static final int TLS_BYTES = 16 * 1024;
 
     private final GuardedTransport shared;
     private final ListenerRole role;
@@ -88,10 +96,15 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
         if (now > most) {
             exceeded = Optional.of("more than " + most + " connections (connections.max-per-port)");
         }
-        if (exceeded.isPresent()) {
+        int bytes = role == ListenerRole.MQTT ? MQTT_BYTES : HTTP_BYTES;
+        // Operators and peers get in whatever applications hold.
+        Optional<String> noMemory =
+                exceeded.isEmpty() && isForApplications() ? shared.memoryProblem(bytes) : Optional.empty();
+        if (exceeded.isPresent() || noMemory.isPresent()) {
             open.decrementAndGet();
             addresses.remove(channel.remoteAddress());
-            shared.closed(channel, Closed.TOO_MANY, exceeded.get());
+            shared.closed(
+                    channel, exceeded.isPresent() ? Closed.TOO_MANY : Closed.MEMORY, exceeded.orElseGet(noMemory::get));
             channel.unsafe().closeForcibly();
             return;
         }
@@ -105,6 +118,7 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
                 shared.closed(this);
             }
         });
+        charge(channel, bytes);
         shared.probeWhenIdle(channel);
         SingleReads.apply(channel);
         addHandlers(channel, number);
@@ -116,9 +130,21 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
         }
     }
 
+    private boolean isForApplications() {
+        return role == ListenerRole.APP || role == ListenerRole.MQTT;
+    }
+
+    private void charge(Channel channel, int bytes) {
+        shared.budget().charge(Holder.CONNECTIONS, bytes);
+        channel.closeFuture().addListener(closed -> shared.budget().charge(Holder.CONNECTIONS, -bytes));
+    }
+
     private void addHandlers(Channel channel, long number) {
         if (role != ListenerRole.MQTT) {
             addHttpGuard(channel, number);
+        }
+        if (isForApplications()) {
+            channel.pipeline().addFirst(NettyChannels.SOCKET_WRITES, shared.newSocketWrites());
         }
         TlsContexts.Listener tls = shared.tls().of(role);
         if (tls.mode() != TlsMode.OFF && !PeerCertificates.isUnixSocket(channel)) {
@@ -154,6 +180,7 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
     /** A client has completed its TLS handshake. */
     void onEncrypted(Channel channel) {
         encrypted.incrementAndGet();
+        charge(channel, TLS_BYTES);
         channel.closeFuture().addListener(closed -> encrypted.decrementAndGet());
     }
 

@@ -12,10 +12,14 @@ import io.netty.channel.socket.InternetProtocolFamily;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.nexusd.bus.Lifecycle.ListenerRole;
+import io.nexusd.core.memory.Holder;
+import io.nexusd.core.memory.MemoryBudget;
+import io.nexusd.core.memory.Shares;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.Meters.Closed;
 import io.nexusd.telemetry.SecurityMeters;
+import io.nexusd.transport.http2.ConnectionCloser;
 import io.nexusd.transport.http2.RequestMemory;
 import io.nexusd.transport.tls.TlsContexts;
 import io.nexusd.transport.tls.TlsHandshakes;
@@ -27,6 +31,7 @@ import io.vertx.core.spi.transport.Transport;
 import java.net.SocketAddress;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -52,6 +57,11 @@ public final class GuardedTransport implements io.vertx.core.transport.Transport
     private final Meters meters;
     private final Map<Closed, Warnings> warnings = new EnumMap<>(Closed.class);
     private final RequestMemory memory;
+    private final MemoryBudget budget;
+
+    /** See {@link SocketWrites}. */
+    private final AtomicLong stuckBytes = new AtomicLong();
+
     private final TlsHandshakes handshakes = new TlsHandshakes();
     /** The sockets that listen, each with its open connections. */
     private final Set<ConnectionAcceptor> acceptors = ConcurrentHashMap.newKeySet();
@@ -59,15 +69,17 @@ public final class GuardedTransport implements io.vertx.core.transport.Transport
     private volatile ConnectionLimits limits;
     private volatile TlsContexts tls = TlsContexts.OFF;
 
-    public GuardedTransport(io.vertx.core.transport.Transport other, ConnectionLimits limits, Meters meters) {
+    public GuardedTransport(
+            io.vertx.core.transport.Transport other, ConnectionLimits limits, MemoryBudget budget, Meters meters) {
+        this.budget = budget;
         this.other = other;
         this.limits = limits;
-        this.memory = new RequestMemory(limits.maxRequestBytes());
+        this.memory = new RequestMemory(budget, limits.maxRequestBytes());
         this.meters = meters;
         for (Closed reason : Closed.values()) {
             warnings.put(reason, new Warnings());
         }
-        meters.gauge(MeterId.CONNECTIONS_REQUEST_BYTES, memory.gauge());
+        MeterId.CONNECTIONS_REQUEST_BYTES.gauge(meters.registry(), memory::held);
         for (ListenerRole role : ListenerRole.values()) {
             meters.security().listener(role.name(), () -> connections(role, true), () -> connections(role, false));
         }
@@ -117,6 +129,36 @@ public final class GuardedTransport implements io.vertx.core.transport.Transport
 
     public RequestMemory memory() {
         return memory;
+    }
+
+    MemoryBudget budget() {
+        return budget;
+    }
+
+    SocketWrites newSocketWrites() {
+        return new SocketWrites(budget, stuckBytes);
+    }
+
+    /** The reason to refuse the connection of an application that takes this much memory; empty if there is room. */
+    Optional<String> memoryProblem(int bytes) {
+
+        if (bytes <= budget.room(Holder.CONNECTIONS)
+                && budget.held(Holder.CONNECTIONS) <= Shares.clients(budget.limit())) {
+            return Optional.empty();
+        }
+        meters.memoryPressure(Meters.Pressure.REFUSED, 1);
+        return Optional.of(budget.refusal("a further connection"));
+    }
+
+    /** Closes a connection whose client does not read, and discards what waits for it. To be called on its event loop. */
+    public void abort(Channel channel, boolean isForMemory) {
+        if (channel.isOpen() && isForMemory) {
+            closed(
+                    channel,
+                    Closed.MEMORY,
+                    "the client does not read, and its memory is needed for others (memory.limit-bytes)");
+        }
+        ConnectionCloser.reset(channel);
     }
 
     public ConnectionLimits limits() {

@@ -8,6 +8,7 @@ import io.nexusd.core.peers.SimulatedMesh;
 import io.nexusd.core.peers.SimulatedNode;
 import io.nexusd.core.replay.ReplayLimits;
 import io.nexusd.core.replay.ReplayNode;
+import io.nexusd.core.store.Store;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
@@ -49,7 +50,12 @@ final class SimulatedJobNode extends SimulatedNode implements JobEffects {
         super(mesh);
         this.done = done;
         replay = new ReplayNode(
-                peers, "c", new ReplayLimits(1_000_000, 30 * SECOND), (peer, filters) -> true, event -> {});
+                peers,
+                new Store(peers.self().value()),
+                "c",
+                new ReplayLimits(1_000_000, 1_000_000, 30 * SECOND),
+                (peer, filters) -> true,
+                event -> {});
         jobs = new JobNode(
                 peers,
                 new JobRules(100_000_000, true, 300 * SECOND, Settings.BacklogPolicy.DROP_OLDEST, 0, Map.of()),

@@ -10,8 +10,10 @@ import io.nexusd.bus.Routing.OverflowCount;
 import io.nexusd.bus.Routing.PeerMessages;
 import io.nexusd.bus.Routing.Receiver;
 import io.nexusd.bus.Routing.Redelivery;
-import io.nexusd.core.history.History;
+import io.nexusd.core.compat.StartupReplay;
 import io.nexusd.core.retained.RetainedPublishes;
+import io.nexusd.core.store.History;
+import io.nexusd.core.store.Store;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Envelopes;
 import io.nexusd.model.NodeId;
@@ -34,7 +36,7 @@ class DispatchTest {
     private final Dispatch dispatch = new Dispatch(
             SELF,
             routes,
-            new History(10, 1_000_000),
+            new History(new Store("self"), 10, 1_000_000),
             (envelope, nowNs) -> envelope,
             new Dispatch.Backlogs() {
                 @Override

@@ -86,7 +86,7 @@ class AcknowledgedSessionTest {
     }
 
     /** A subscription with its application, and the expected state of both. */
-    private static final class Life extends SessionOutlet {
+    private static final class Life extends DetachedOutlet {
         final int seed;
         final Random random;
         final SimpleMeterRegistry registry = new SimpleMeterRegistry();
@@ -117,7 +117,7 @@ class AcknowledgedSessionTest {
         }
 
         private Life(int seed, Random random, AcknowledgementRules fixed, boolean shared) {
-            super(null, null, null, null);
+
             this.seed = seed;
             this.random = random;
             this.shared = shared;

@@ -16,8 +16,8 @@ class DeliveryQueueTest {
     @Test
     void shouldCountAMessageThatIsDroppedForAWaitingOne() {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
-        DeliveryQueue queue =
-                new DeliveryQueue(10, 1_000, 0, new Meters(registry), () -> true, (message, loss) -> false);
+        DeliveryQueue queue = new DeliveryQueue(
+                10, 1_000, 0, new Meters(registry), new QueueMemory(), () -> true, (message, loss) -> false);
 
         assertThat(queue.offer(message(900), BackpressurePolicy.BLOCK, 1000, evicted -> {}, 0))
                 .isEqualTo(Offered.QUEUED);

@@ -5,12 +5,10 @@ import io.nexusd.telemetry.Meters.Redelivered;
 import java.util.List;
 
 /** The outlet of sessions without acknowledgements, which is never used. */
-final class NoOutlet extends SessionOutlet {
+final class NoOutlet extends DetachedOutlet {
     static final NoOutlet INSTANCE = new NoOutlet();
 
-    private NoOutlet() {
-        super(null, null, null, null);
-    }
+    private NoOutlet() {}
 
     @Override
     void reassign(List<Redelivery> messages) {

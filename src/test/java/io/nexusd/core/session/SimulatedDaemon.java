@@ -2,12 +2,13 @@ package io.nexusd.core.session;
 
 import io.nexusd.bus.Interests;
 import io.nexusd.bus.Recovery;
-import io.nexusd.core.history.History;
-import io.nexusd.core.history.ReplayQuery;
+import io.nexusd.core.compat.ReplayQuery;
 import io.nexusd.core.peers.SimulatedMesh;
 import io.nexusd.core.peers.SimulatedNode;
 import io.nexusd.core.replay.ReplayLimits;
 import io.nexusd.core.replay.ReplayNode;
+import io.nexusd.core.store.History;
+import io.nexusd.core.store.Store;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
@@ -39,10 +40,10 @@ final class SimulatedDaemon extends SimulatedNode {
 
     private final Meters meters;
     private final ReplayNode replay;
-    private final History history = new History(20, 1_000_000);
+    private final History history;
     private final Map<NodeId, Set<String>> routes = new HashMap<>();
     private final Map<String, Session> sessions = new TreeMap<>();
-    private final SessionOutlet outlet = new SessionOutlet(null, null, null, null) {
+    private final SessionOutlet outlet = new DetachedOutlet() {
         @Override
         void survey(Recovery.Survey survey, Consumer<Recovery.Surveyed> reply) {
             replay.survey(survey, found -> later(() -> reply.accept(found)));
@@ -70,10 +71,13 @@ final class SimulatedDaemon extends SimulatedNode {
     SimulatedDaemon(SimulatedMesh mesh, Meters meters, long logBytes) {
         super(mesh);
         this.meters = meters;
+        Store store = new Store(peers.self().value());
+        history = new History(store, 20, 1_000_000);
         replay = new ReplayNode(
                 peers,
+                store,
                 "c",
-                new ReplayLimits(logBytes, LINGER_NS),
+                new ReplayLimits(logBytes, logBytes, LINGER_NS),
                 (peer, filters) -> routes.getOrDefault(peer, Set.of()).containsAll(filters),
                 event -> later(() ->
                         sessions.values().forEach(session -> session.catchUp().onInterrupted(event, mesh.nowNs))));
@@ -150,8 +154,8 @@ final class SimulatedDaemon extends SimulatedNode {
                 options,
                 position,
                 0);
-        Interests.Replayed found =
-                new ReplayQuery(history, any -> List.of()).of(Resumptions.replayOfKnown(session, request), mesh.nowNs);
+        Interests.Replayed found = new ReplayQuery(history, any -> List.of())
+                .of(Resumptions.replayOfKnown(session, request), Long.MAX_VALUE, mesh.nowNs);
         later(() -> new ResumeDecision(session, request, isKnown, meters).start(position, found, mesh.nowNs));
     }
 

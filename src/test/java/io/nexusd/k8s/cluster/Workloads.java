@@ -16,12 +16,14 @@ final class Workloads {
         kube.run("kubectl create configmap programs --from-file=target/test-classes/io/nexusd/k8s/cluster/app");
     }
 
-    /** Applies a file of {@code src/test/resources/k8s/cluster}, with sidecars where it has their label. */
-    static void install(Kube kube, String name) throws IOException {
+    /** Applies a file of {@code src/test/resources/k8s/cluster}, with sidecars where it has their label, and these further lines of their configuration. */
+    static void install(Kube kube, String name, String... settings) throws IOException {
         // Kustomize reads only files below the kustomization.
         String sidecarConfig =
                 Kube.read("k8s/components/sidecar/configmap.yaml").replace(".nexusd:", "." + NAMESPACE + ":");
-        Files.writeString(directory().resolve("config.yaml"), sidecarConfig);
+        Files.writeString(
+                directory().resolve("config.yaml"),
+                sidecarConfig + String.join("\n", settings).indent(4));
         Files.writeString(
                 directory().resolve("workload.yaml"), Kube.read("src/test/resources/k8s/cluster/" + name + ".yaml"));
         Files.writeString(

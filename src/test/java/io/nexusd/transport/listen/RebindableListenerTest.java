@@ -10,6 +10,8 @@ import io.nexusd.bus.Configuration.NotApplied;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Lifecycle.ListenerBound;
 import io.nexusd.bus.Lifecycle.ListenerRole;
+import io.nexusd.core.memory.Heap;
+import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.model.Endpoint;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.testkit.FreePort;
@@ -56,7 +58,8 @@ class RebindableListenerTest {
             LIMIT.toNanos(), LIMIT.toNanos(), LIMIT.toNanos(), LIMIT.toNanos(), 1000, 1000, 1 << 24, PORT, PORT, PORT);
 
     private final Vertx vertx = Vertx.builder()
-            .withTransport(new GuardedTransport(Transport.NIO, LIMITS, new Meters(new SimpleMeterRegistry())))
+            .withTransport(new GuardedTransport(
+                    Transport.NIO, LIMITS, new MemoryBudget(Heap.capacity()), new Meters(new SimpleMeterRegistry())))
             .build();
     private final Bus bus = new Bus(vertx);
     private final Context context = vertx.getOrCreateContext();

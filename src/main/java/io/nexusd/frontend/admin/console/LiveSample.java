@@ -4,6 +4,7 @@ import io.nexusd.bus.Inspection.Subscriptions;
 import io.nexusd.bus.Inspection.Traffic;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
 import io.nexusd.bus.Membership.PeerView;
+import io.nexusd.frontend.admin.inspect.BudgetUse;
 import io.nexusd.frontend.admin.inspect.DeliveryStatus;
 import io.nexusd.frontend.admin.inspect.Ledger;
 import io.nexusd.frontend.admin.inspect.MembershipCounts;
@@ -31,6 +32,7 @@ record LiveSample(
         Ledger ledger,
         LedgerShape.State state,
         DeliveryStatus delivery,
+        BudgetUse budget,
         MembershipCounts membership,
         PeerTable peers,
         Traffic traffic,
@@ -52,6 +54,7 @@ record LiveSample(
                 .put("reasons", new JsonArray(readiness.reasons()))
                 .put("ledger", LedgerShape.of(ledger, state))
                 .put("delivery", JsonRenderer.delivery(delivery))
+                .put("memory", Shapes.budget(budget))
                 .put(
                         "membership",
                         JsonRenderer.counts(membership.members())

@@ -45,6 +45,7 @@ final class LiveSampler {
                     ledger,
                     judge(ledger),
                     inspector.delivery(),
+                    inspector.budget(),
                     inspector.membership(),
                     peers.result(),
                     busiestFirst(traffic.result()),

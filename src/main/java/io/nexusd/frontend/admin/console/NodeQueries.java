@@ -74,7 +74,8 @@ final class NodeQueries {
                                 .put("history_bytes", memory.holdings().historyBytes())
                                 .put("history_messages", memory.holdings().historyMessages())
                                 .put("retained_bytes", memory.holdings().retainedBytes())
-                                .put("retained_messages", memory.holdings().retainedMessages()));
+                                .put("retained_messages", memory.holdings().retainedMessages())
+                                .mergeIn(Shapes.budget(memory.budget())));
     }
 
     Future<JsonObject> ledger(ApiRequest request) {

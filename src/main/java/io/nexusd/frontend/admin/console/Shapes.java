@@ -2,6 +2,7 @@ package io.nexusd.frontend.admin.console;
 
 import io.nexusd.bus.Inspection.SubscriptionStatus;
 import io.nexusd.bus.Membership.PeerView;
+import io.nexusd.frontend.admin.inspect.BudgetUse;
 import io.nexusd.frontend.admin.inspect.StateNames;
 import io.nexusd.frontend.admin.json.JsonRenderer;
 import io.nexusd.model.Bytes;
@@ -118,5 +119,11 @@ final class Shapes {
 
     static JsonObject putText(JsonObject json, String name, String text) {
         return text.isEmpty() ? json : json.put(name, text);
+    }
+
+    static JsonObject budget(BudgetUse budget) {
+        return new JsonObject()
+                .put("limit_bytes", budget.limitBytes())
+                .put("held_bytes", JsonRenderer.counts(budget.heldBytes()));
     }
 }

@@ -151,7 +151,8 @@ public final class Inspector {
                                 .sum(),
                         queues.result().messagesByMember().values().stream()
                                 .mapToLong(Integer::longValue)
-                                .sum()));
+                                .sum(),
+                        budget()));
     }
 
     public Future<Effective> configuration() {
@@ -343,5 +344,10 @@ public final class Inspector {
 
     private static <T> Future<T> refused(Reason reason, String message) {
         return Future.failedFuture(new InspectionException(reason, message));
+    }
+
+    /** Who holds how much of the memory budget. */
+    public BudgetUse budget() {
+        return new BudgetUse(bus.memory().limit(), bus.memory().byHolder());
     }
 }

@@ -8,4 +8,5 @@ import io.nexusd.bus.Inspection.Holdings;
  * @param queuedForSubscribers number of messages in the queues of subscriptions
  * @param queuedForPeers number of messages in the outbound queues
  */
-public record MemoryUse(ProcessMemory process, Holdings holdings, long queuedForSubscribers, long queuedForPeers) {}
+public record MemoryUse(
+        ProcessMemory process, Holdings holdings, long queuedForSubscribers, long queuedForPeers, BudgetUse budget) {}

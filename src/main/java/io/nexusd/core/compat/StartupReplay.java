@@ -1,7 +1,8 @@
-package io.nexusd.core.routing;
+package io.nexusd.core.compat;
 
 import io.nexusd.bus.Routing.Forwarding;
 import io.nexusd.bus.Routing.Receiver;
+import io.nexusd.core.routing.TopicTrie;
 import io.nexusd.model.Capability;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
@@ -23,7 +24,7 @@ import java.util.function.BooleanSupplier;
  * log get only the messages for their groups. Bounded by time, messages and
  * bytes; the oldest publish is removed first. Not thread-safe.
  */
-final class StartupReplay {
+public final class StartupReplay {
     /** Within this time, a starting node learns the interest of the others: twice the time after which a silent node counts as dead. */
     static final long KEEP_NS = 10_000_000_000L;
 
@@ -77,28 +78,28 @@ final class StartupReplay {
      * @param startedAtMs start of this node, wall clock
      * @param knowsMembers whether this node has met the members that it found at its start
      */
-    StartupReplay(long startedAtMs, BooleanSupplier knowsMembers, int maxMessages, long maxBytes) {
+    public StartupReplay(long startedAtMs, BooleanSupplier knowsMembers, int maxMessages, long maxBytes) {
         this.knowsMembers = knowsMembers;
         this.startedAtMs = startedAtMs;
         setLimits(maxMessages, maxBytes);
     }
 
     /** Called when applications can publish. Only the first call has an effect. */
-    void start(long nowNs) {
+    public void start(long nowNs) {
         if (!started) {
             started = true;
             endNs = nowNs + KEEP_NS;
         }
     }
 
-    final void setLimits(int messages, long byteCount) {
+    public void setLimits(int messages, long byteCount) {
         maxMessages = messages;
         maxBytes = byteCount;
         removeExcess();
     }
 
     /** Called for each new member. A node that does not state its start counts as newer than this one. */
-    void onMember(NodeIdentity peer) {
+    public void onMember(NodeIdentity peer) {
         boolean older = peer.startedAtMs() > 0 && peer.startedAtMs() < startedAtMs;
         if (!ended && met.add(peer.id()) && older) {
             awaited.put(peer.id(), peer);
@@ -106,7 +107,7 @@ final class StartupReplay {
     }
 
     /** Whether a publish may have receivers of which this node has yet to learn. */
-    boolean mayFindReceivers(long nowNs) {
+    public boolean mayFindReceivers(long nowNs) {
         return !knowsMembers.getAsBoolean() || (!hasEnded(nowNs) && !awaited.isEmpty());
     }
 
@@ -116,7 +117,7 @@ final class StartupReplay {
      * @param receivers the peers that receive it now
      * @param sharedFilters the shared filters for which a member was found
      */
-    void add(Envelope envelope, List<Receiver> receivers, List<String> sharedFilters, long nowNs) {
+    public void add(Envelope envelope, List<Receiver> receivers, List<String> sharedFilters, long nowNs) {
         if (hasEnded(nowNs)) {
             return;
         }
@@ -127,7 +128,7 @@ final class StartupReplay {
     }
 
     /** Called with the first interest of a peer; returns the earlier publishes for it, in order. */
-    List<Forwarding> replayTo(NodeId peer, List<String> interest, long nowNs) {
+    public List<Forwarding> replayTo(NodeId peer, List<String> interest, long nowNs) {
         NodeIdentity identity = awaited.remove(peer);
         if (hasEnded(nowNs) || identity == null) {
             return List.of();
@@ -150,6 +151,11 @@ final class StartupReplay {
             }
         }
         return replayed;
+    }
+
+    /** The memory of the kept publishes. */
+    public long bytes(long nowNs) {
+        return hasEnded(nowNs) ? 0 : bytes;
     }
 
     private void removeExcess() {

@@ -1,4 +1,4 @@
-package io.nexusd.core.replay;
+package io.nexusd.core.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class OriginLogTest {
-    private final OriginLog log = new OriginLog("n");
+    private final OriginLog log = new OriginLog(new Store("n"));
     private long number;
 
     @Test
@@ -58,7 +58,7 @@ class OriginLogTest {
         assertThat(kept.stream().map(Packed::number).toList()).isNotEmpty().isSorted();
         kept.forEach(packed -> assertThat(packed.unpack()).isEqualTo(all.remove(packed.number())));
         assertThat(all.values())
-                .allMatch(message -> read(message.topic(), number).evictedThrough() >= message.number());
+                .allMatch(message -> read(message.topic(), message.number() - 1).evictedThrough() >= message.number());
         assertThat(read("other/#", 0).evictedThrough()).isZero();
     }
 

@@ -1,10 +1,11 @@
-package io.nexusd.core.history;
+package io.nexusd.core.compat;
 
 import io.nexusd.bus.Interests.Numbered;
 import io.nexusd.bus.Interests.Replay;
 import io.nexusd.bus.Interests.Replayed;
 import io.nexusd.bus.Interests.TopicReplay;
 import io.nexusd.core.routing.TopicTrie;
+import io.nexusd.core.store.History;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Topic;
 import java.util.ArrayList;
@@ -31,7 +32,12 @@ public final class ReplayQuery {
         this.retainedMatching = retainedMatching;
     }
 
-    public Replayed of(Replay replay, long nowNs) {
+    /**
+     * Finds the missed messages.
+     *
+     * @param maxBytes the memory for copies of messages. Those of the topics that exceed it count as missing
+     */
+    public Replayed of(Replay replay, long maxBytes, long nowNs) {
         TopicTrie<Boolean> filters = new TopicTrie<>();
         replay.filters().forEach(filter -> filters.add(filter, true));
         Map<String, Long> after = new LinkedHashMap<>();
@@ -41,11 +47,11 @@ public final class ReplayQuery {
             }
         });
         Map<String, Long> newer = new LinkedHashMap<>(replay.writtenUpTo());
-        boolean unknownMessage = !addNewerThan(replay.afterMessageId(), filters, newer, Math::min);
+        boolean unknownMessage = !addNewerThan(replay.afterMessageId(), replay.filters(), newer, Math::min);
         if (unknownMessage) {
-            history.topics().stream().filter(topic -> matches(filters, topic)).forEach(topic -> newer.put(topic, 0L));
+            history.topics(replay.filters()).forEach(topic -> newer.put(topic, 0L));
         }
-        boolean exactOnOthers = addNewerThan(replay.missedAfterId(), filters, newer, (known, missed) -> known);
+        boolean exactOnOthers = addNewerThan(replay.missedAfterId(), replay.filters(), newer, (known, missed) -> known);
         newer.forEach(after::putIfAbsent);
         // The numbers that the application states are positions by themselves, whatever became of the message.
         boolean exact =
@@ -56,6 +62,8 @@ public final class ReplayQuery {
             }
         }
         List<TopicReplay> topics = new ArrayList<>();
+        long copiedBytes = 0;
+        boolean isTruncated = false;
         for (Map.Entry<String, Long> from : after.entrySet()) {
             String topic = from.getKey();
             long last = history.lastSequence(topic);
@@ -63,10 +71,14 @@ public final class ReplayQuery {
             boolean known = from.getValue() <= last;
             exact &= known;
             long sequence = known ? from.getValue() : 0;
-            List<Numbered> messages = replay.messages() ? history.after(topic, sequence, nowNs) : List.of();
+            long bytes = replay.messages() ? history.bytesAfter(topic, sequence) : 0;
+            boolean fits = copiedBytes + bytes <= maxBytes;
+            copiedBytes += fits ? bytes : 0;
+            isTruncated |= !fits;
+            List<Numbered> messages = bytes > 0 && fits ? history.after(topic, sequence, nowNs) : List.of();
             topics.add(new TopicReplay(topic, sequence, messages, last, last - sequence - messages.size()));
         }
-        return new Replayed(topics, retained(replay, topics, exact), exact);
+        return new Replayed(topics, retained(replay, topics, exact), exact, copiedBytes, isTruncated);
     }
 
     /** Where messages are missing from the history, the retained messages give at least the latest state. */
@@ -90,16 +102,12 @@ public final class ReplayQuery {
      * @return false if the message is not known any more
      */
     private boolean addNewerThan(
-            String messageId, TopicTrie<Boolean> filters, Map<String, Long> positions, BinaryOperator<Long> both) {
-        Map<String, Long> newer = messageId.isEmpty() ? Map.of() : history.positionsAfter(messageId);
+            String messageId, List<String> filters, Map<String, Long> positions, BinaryOperator<Long> both) {
+        Map<String, Long> newer = messageId.isEmpty() ? Map.of() : history.positionsAfter(messageId, filters);
         if (newer == null) {
             return false;
         }
-        newer.forEach((topic, sequence) -> {
-            if (matches(filters, topic)) {
-                positions.merge(topic, sequence, both);
-            }
-        });
+        newer.forEach((topic, sequence) -> positions.merge(topic, sequence, both));
         return true;
     }
 

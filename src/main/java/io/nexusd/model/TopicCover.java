@@ -1,6 +1,5 @@
-package io.nexusd.core.replay;
+package io.nexusd.model;
 
-import io.nexusd.model.Topic;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,12 +15,12 @@ public final class TopicCover {
     private final Map<String, Long> exact = new HashMap<>();
     private final Map<String, Long> coarse = new HashMap<>();
 
-    TopicCover(int limit) {
+    public TopicCover(int limit) {
         this.limit = limit;
     }
 
     /** Notes a topic, or a filter of another cover. Returns the filter that was added for it, or null if it was covered. */
-    String add(String topic, long number) {
+    public String add(String topic, long number) {
         boolean isExact = !topic.endsWith(ALL) && (exact.size() < limit || exact.containsKey(topic));
         String filter = isExact ? topic : coarse(topic);
         Map<String, Long> numbers = isExact ? exact : coarse;
@@ -39,7 +38,7 @@ public final class TopicCover {
     }
 
     /** The highest number of the topics that these filters may match, 0 for none. */
-    long highest(List<String> filters) {
+    public long highest(List<String> filters) {
         long highest = 0;
         for (String filter : filters) {
             highest = Math.max(
@@ -59,17 +58,17 @@ public final class TopicCover {
         return highest;
     }
 
-    Map<String, Long> numbers() {
+    public Map<String, Long> numbers() {
         Map<String, Long> all = new HashMap<>(exact);
         all.putAll(coarse);
         return all;
     }
 
-    List<String> filters() {
+    public List<String> filters() {
         return List.copyOf(numbers().keySet());
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return exact.isEmpty() && coarse.isEmpty();
     }
 

@@ -1,4 +1,4 @@
-package io.nexusd.core.routing;
+package io.nexusd.core.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

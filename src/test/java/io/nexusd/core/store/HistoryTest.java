@@ -1,4 +1,4 @@
-package io.nexusd.core.history;
+package io.nexusd.core.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,7 +22,7 @@ class HistoryTest {
 
     @Test
     void shouldNumberEachTopicFromOne() {
-        History history = new History(10, 1_000_000);
+        History history = new History(new Store("self"), 10, 1_000_000);
         assertThat(history.record(Envelopes.of("1", "a"))).isEqualTo(1);
         assertThat(history.record(Envelopes.of("2", "b"))).isEqualTo(1);
         assertThat(history.record(Envelopes.of("3", "a"))).isEqualTo(2);
@@ -35,7 +35,7 @@ class HistoryTest {
 
     @Test
     void shouldFindTheNumbersOfTheNewestMessagesByTheirIds() {
-        History history = new History(3, 1_000_000);
+        History history = new History(new Store("self"), 3, 1_000_000);
         for (int i = 1; i <= 5; i++) {
             history.record(Envelopes.of("m" + i, "a"));
         }
@@ -51,7 +51,7 @@ class HistoryTest {
 
     @Test
     void shouldKeepTheLastMessagesOfATopicAndContinueItsNumbers() {
-        History history = new History(3, 1_000_000);
+        History history = new History(new Store("self"), 3, 1_000_000);
         for (int i = 1; i <= 10; i++) {
             assertThat(history.record(Envelopes.of("" + i, "a"))).isEqualTo(i);
         }
@@ -66,7 +66,7 @@ class HistoryTest {
 
     @Test
     void shouldEvictTheLeastRecentlyUsedTopicAtTheByteLimit() {
-        History history = new History(100, 4L * SIZE);
+        History history = new History(new Store("self"), 100, 4L * SIZE);
         history.record(Envelopes.of("1", "a"));
         history.record(Envelopes.of("2", "b"));
         history.record(Envelopes.of("3", "b"));
@@ -81,7 +81,7 @@ class HistoryTest {
 
     @Test
     void shouldNumberButNotKeepAMessageAboveTheByteLimit() {
-        History history = new History(100, SIZE);
+        History history = new History(new Store("self"), 100, SIZE);
         assertThat(history.record(Envelopes.of("1", "a", "x".repeat(1000), 0, Envelope.NEVER)))
                 .isEqualTo(1);
         assertThat(history.after("a", 0, 0)).isEmpty();
@@ -90,7 +90,7 @@ class HistoryTest {
 
     @Test
     void shouldNeitherReturnNorKeepExpiredMessages() {
-        History history = new History(100, 1_000_000);
+        History history = new History(new Store("self"), 100, 1_000_000);
         history.record(Envelopes.of("1", "a"));
         history.record(Envelopes.expiring("2", "a", 100));
         history.record(Envelopes.of("3", "a"));
@@ -103,14 +103,14 @@ class HistoryTest {
 
     @Test
     void shouldFindTheMessagesAfterAGivenOneOnEveryTopic() {
-        History history = new History(100, 1_000_000);
+        History history = new History(new Store("self"), 100, 1_000_000);
         history.record(Envelopes.of("1", "a"));
         history.record(Envelopes.of("2", "b"));
         history.record(Envelopes.of("3", "a"));
         history.record(Envelopes.of("4", "c"));
-        assertThat(history.positionsAfter("2")).isEqualTo(Map.of("a", 1L, "c", 0L));
-        assertThat(history.positionsAfter("4")).isEmpty();
-        assertThat(history.positionsAfter("nobody's")).isNull();
+        assertThat(history.positionsAfter("2", List.of("#"))).isEqualTo(Map.of("a", 1L, "c", 0L));
+        assertThat(history.positionsAfter("4", List.of("#"))).isEmpty();
+        assertThat(history.positionsAfter("nobody's", List.of("#"))).isNull();
     }
 
     /**
@@ -123,7 +123,7 @@ class HistoryTest {
             Random random = new Random(seed);
             int perTopic = 1 + random.nextInt(8);
             long maxBytes = SIZE * (1L + random.nextInt(20));
-            History history = new History(perTopic, maxBytes);
+            History history = new History(new Store("self"), perTopic, maxBytes);
             Map<String, List<Envelope>> model = new HashMap<>();
             for (int step = 0; step < 60; step++) {
                 String topic = "t" + random.nextInt(4);
@@ -143,7 +143,7 @@ class HistoryTest {
                     for (Numbered numbered : found) {
                         assertThat(entry.getValue().get((int) numbered.sequence() - 1))
                                 .as("seed %d", seed)
-                                .isSameAs(numbered.envelope());
+                                .isEqualTo(numbered.envelope());
                     }
                     assertThat(history.lastSequence(entry.getKey()))
                             .isEqualTo(entry.getValue().size());
@@ -157,11 +157,11 @@ class HistoryTest {
 
     @Test
     void shouldRemoveTheNumbersOfTheLeastRecentlyUsedTopicAtTheTopicLimit() {
-        History history = new History(1, Long.MAX_VALUE);
+        History history = new History(new Store("self"), 1, Long.MAX_VALUE);
         LongStream.range(0, History.MAX_TOPICS + 1).forEach(i -> history.record(Envelopes.of("1", "t" + i)));
         assertThat(history.lastSequence("t0")).isZero();
         assertThat(history.after("t0", 0, 0)).isEmpty();
         assertThat(history.lastSequence("t1")).isEqualTo(1);
-        assertThat(history.topics()).hasSize(History.MAX_TOPICS);
+        assertThat(history.topics(List.of("#"))).hasSize(History.MAX_TOPICS);
     }
 }

@@ -1,4 +1,4 @@
-package io.nexusd.core.routing;
+package io.nexusd.core.compat;
 
 import io.nexusd.model.BoundedMap;
 import java.util.Set;

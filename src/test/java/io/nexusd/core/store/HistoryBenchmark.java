@@ -1,4 +1,4 @@
-package io.nexusd.core.history;
+package io.nexusd.core.store;
 
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
@@ -38,7 +38,7 @@ public class HistoryBenchmark {
     /** Fills the rings. */
     @Setup
     public void fill() {
-        history = new History(MESSAGES_PER_TOPIC, MAX_BYTES);
+        history = new History(new Store("self"), MESSAGES_PER_TOPIC, MAX_BYTES);
         messages = new Envelope[topics];
         for (int i = 0; i < topics; i++) {
             messages[i] = new Envelope(

@@ -1,0 +1,125 @@
+package io.nexusd.core.memory;
+
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLongArray;
+
+/**
+ * The memory of one node: what each {@link Holder} has, and what it may have. Firm holders ask for {@link #room} before they accept
+ * something. Elastic holders share the rest, and each keeps itself within its {@link #allowance}. Thread-safe; like a meter, it is read and
+ * written on any event loop.
+ */
+public final class MemoryBudget {
+    private static final List<Holder> HOLDERS = List.of(Holder.values());
+
+    /** The parts of the limit that stay for elastic holders and for requests, however much the firm holders have. */
+    private static final int MIN_ELASTIC_PERCENT = 10;
+
+    private static final int MIN_REQUESTS_PERCENT = 8;
+
+    private final AtomicLongArray held = new AtomicLongArray(HOLDERS.size());
+    private volatile long limitBytes;
+
+    public MemoryBudget(long limitBytes) {
+        this.limitBytes = limitBytes;
+    }
+
+    public void setLimit(long bytes) {
+        limitBytes = bytes;
+    }
+
+    public long limit() {
+        return limitBytes;
+    }
+
+    /** Opens the account of one owner of state. A holder may have several. */
+    public Account open(Holder holder) {
+        return new Account(this, holder);
+    }
+
+    /** Charges memory, or releases it if the number is negative. */
+    public void charge(Holder holder, long bytes) {
+        held.addAndGet(holder.ordinal(), bytes);
+    }
+
+    public long held(Holder holder) {
+        return held.get(holder.ordinal());
+    }
+
+    /** The memory of all holders. */
+    public long held() {
+        long bytes = 0;
+        for (int i = 0; i < HOLDERS.size(); i++) {
+            bytes += held.get(i);
+        }
+        return bytes;
+    }
+
+    /** The memory of each holder, by its name, in the order of the holders. */
+    public Map<String, Long> byHolder() {
+        Map<String, Long> all = new LinkedHashMap<>();
+        HOLDERS.forEach(holder -> all.put(holder.text(), held(holder)));
+        return Collections.unmodifiableMap(all);
+    }
+
+    /** The memory of the firm holders. */
+    public long firm() {
+        long bytes = 0;
+        for (int i = 0; i < HOLDERS.size(); i++) {
+            bytes += HOLDERS.get(i).isFirm() ? held.get(i) : 0;
+        }
+        return bytes;
+    }
+
+    /** The memory of the firm holders from which this one gets no more. */
+    public long threshold(Holder firm) {
+        return percent(limitBytes, firm.admittedPercent);
+    }
+
+    /** What a firm holder may still accept; negative if the others have gone beyond its threshold. */
+    public long room(Holder firm) {
+        return threshold(firm) - firm();
+    }
+
+    /** How near the firm holders are to the first refusal, which comes at 1. */
+    public double committedRatio() {
+        return (double) firm() / threshold(Holder.JOBS);
+    }
+
+    /** What all requests together may hold. */
+    public long requestAllowance() {
+        long limit = limitBytes;
+        return Math.max(percent(limit, MIN_REQUESTS_PERCENT), percent(limit, 100 - MIN_ELASTIC_PERCENT) - firm());
+    }
+
+    /**
+     * What an elastic holder may have at present: its guaranteed part, or more if that is free or can be taken from holders that give way
+     * earlier.
+     */
+    public long allowance(Holder elastic) {
+        long limit = limitBytes;
+        long shared = Math.max(percent(limit, MIN_ELASTIC_PERCENT), limit - firm() - held(Holder.REQUESTS));
+        long left = shared;
+        for (int i = 0; HOLDERS.get(i).isElastic(); i++) {
+            if (i < elastic.ordinal()) {
+                left -= Math.min(held.get(i), percent(shared, HOLDERS.get(i).guaranteedPercent));
+            } else if (i > elastic.ordinal()) {
+                left -= held.get(i);
+            }
+        }
+        return Math.max(left, percent(shared, elastic.guaranteedPercent));
+    }
+
+    /** The reason to refuse something for which a firm holder has no {@link #room}, with the remedy. */
+    public String refusal(String what) {
+        return "this node has no memory for " + what + ": jobs, retained messages, subscriptions and connections hold "
+                + firm() + " of its " + limitBytes
+                + " bytes (memory.limit-bytes); try again later, use another node, or give this one more memory";
+    }
+
+    private static long percent(long bytes, int percent) {
+        return bytes / 100 * percent;
+    }
+}

@@ -1,0 +1,38 @@
+package io.nexusd.core.memory;
+
+/** The most that single holders take of a memory limit, whatever their keys allow and the others leave free. */
+public final class Shares {
+    private Shares() {}
+
+    /** A third, so that a node has room for the jobs of a neighbour beside its own. */
+    public static long jobs(long limitBytes) {
+        return limitBytes / 3;
+    }
+
+    public static long retained(long limitBytes) {
+        return limitBytes / 3;
+    }
+
+    /** Unless {@code connections.max-request-bytes} is set. */
+    public static long requests(long limitBytes) {
+        return limitBytes / 3;
+    }
+
+    /** Half, for connections and again for subscriptions, so that neither can shut out everything else. */
+    public static long clients(long limitBytes) {
+        return limitBytes / 2;
+    }
+
+    public static long links(long limitBytes) {
+        return limitBytes / 2;
+    }
+
+    public static long topics(long limitBytes) {
+        return limitBytes / 4;
+    }
+
+    /** For the messages that wait for a member of a group, and again for the publishes of the first seconds. */
+    public static long waiting(long limitBytes) {
+        return limitBytes / 8;
+    }
+}

@@ -1,0 +1,67 @@
+package io.nexusd.core.session;
+
+import io.nexusd.core.flow.BoundedQueue;
+
+/**
+ * The memory of everything that waits for the subscribers of a node. A message counts once, however many subscriptions hold it; each of
+ * these adds only its reference. Not thread-safe.
+ */
+final class QueueMemory implements BoundedQueue.Ledger<QueuedMessage> {
+    /** The objects of a queued message, beside its size on a stream. */
+    static final int MESSAGE_OVERHEAD_BYTES = 400;
+
+    /** However many subscriptions hold messages, each may have this much before its publishers wait. */
+    private static final int MIN_SHARE_BYTES = 32 * 1024;
+
+    private long bytes;
+    private long allowance = Long.MAX_VALUE;
+    private int holders;
+
+    @Override
+    public void onAdded(QueuedMessage message) {
+        bytes += message.hold();
+    }
+
+    @Override
+    public void onRemoved(QueuedMessage message) {
+        bytes -= message.release();
+    }
+
+    @Override
+    public boolean isCrowded(long streamBytes, int messages) {
+        return isTight()
+                && weight(streamBytes, messages) > Math.max(MIN_SHARE_BYTES, allowance / 2 / Math.max(1, holders));
+    }
+
+    /** The memory of messages for a subscription that shares them with no other. */
+    static long weight(long streamBytes, int messages) {
+        return streamBytes + (long) messages * MESSAGE_OVERHEAD_BYTES;
+    }
+
+    /** Charges memory that belongs to one subscription, or releases it if the number is negative. */
+    void charge(long ownBytes) {
+        bytes += ownBytes;
+    }
+
+    /** A subscription has begun (1) or ceased (-1) to hold messages. */
+    void countHolder(int change) {
+        holders += change;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    long allowance() {
+        return allowance;
+    }
+
+    void setAllowance(long allowedBytes) {
+        allowance = allowedBytes;
+    }
+
+    /** Whether half of the allowance is in use, from where subscriptions are held to their share. */
+    boolean isTight() {
+        return bytes > allowance / 2;
+    }
+}

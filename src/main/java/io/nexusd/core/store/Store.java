@@ -1,0 +1,63 @@
+package io.nexusd.core.store;
+
+/**
+ * The messages that a node keeps for replay, each once, in large blocks that are used again. The {@link OriginLog} and the {@link History}
+ * are its views: they hold addresses, and decide what stays. A record that only the history has is in a chain of its own, because it lives
+ * for a different time. Not thread-safe.
+ */
+public final class Store {
+    /** The part of the blocks of the history that may be spare. */
+    private static final int HISTORY_SPARE_DIVISOR = 4;
+
+    final Records records = new Records();
+    final Topics topics = new Topics();
+    final Chain logged = new Chain(records, this::onMoved);
+    final Chain unlogged = new Chain(records, this::onMoved);
+
+    /** The source of the messages of the log. */
+    final String origin;
+
+    /** Creates an empty store, whose log is for the messages of this node. */
+    public Store(String origin) {
+        this.origin = origin;
+    }
+
+    /** The memory of the topics that have no message in the log. */
+    public long topicBytes() {
+        return topics.bytes();
+    }
+
+    /** Removes a record that the log has just given up, or keeps it for the history. */
+    void releaseLogged(StoredTopic topic, long address) {
+        int index = records.historyIndex(address);
+        if (topic.isKept(index, address)) {
+            tidyUnlogged();
+            long moved = unlogged.append(topic.slot, records.view(address));
+            records.setHistoryIndex(moved, index);
+            topic.setKept(index, moved);
+        }
+        logged.release(address);
+    }
+
+    /** Removes a record that the history has just given up, unless the log has it. */
+    void releaseKept(long address) {
+        if (records.block(address).chain == unlogged) {
+            unlogged.release(address);
+        }
+    }
+
+    /** Compacts the chain of the history if that pays; returns whether a block was freed. */
+    boolean tidyUnlogged() {
+        return unlogged.compact(HISTORY_SPARE_DIVISOR);
+    }
+
+    private void onMoved(long from, long to) {
+        StoredTopic topic = topics.at(records.topic(to));
+        if (topic.isLogged(records.logIndex(to), from)) {
+            topic.setLogged(records.logIndex(to), to);
+        }
+        if (topic.isKept(records.historyIndex(to), from)) {
+            topic.setKept(records.historyIndex(to), to);
+        }
+    }
+}

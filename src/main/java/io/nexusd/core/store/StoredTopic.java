@@ -1,0 +1,179 @@
+package io.nexusd.core.store;
+
+import io.nexusd.model.Envelope;
+
+/**
+ * A topic of a store, with the addresses of its records in the log and in the history. Each is a ring whose indexes ascend and may
+ * overflow. The rings are fields instead of objects, because each object costs a cache miss for each message of a node with many topics.
+ */
+final class StoredTopic {
+    /** This object, its name, its entries in the indexes, and its rings at their smallest. */
+    private static final int OVERHEAD_BYTES = 304;
+
+    private static final int MIN_LOG_CAPACITY = 4;
+    private static final int MIN_HISTORY_CAPACITY = 1;
+
+    /** An entry of the history is: address, sequence number, position, and its size beside a hash of its id. */
+    private static final int HISTORY_FIELDS = 4;
+
+    private static final long[] EMPTY = new long[0];
+
+    final String name;
+    final int slot;
+
+    int logFirst;
+    int logEnd;
+
+    /** The size of the contents in the log. */
+    long logBytes;
+
+    /** The last number that has left the log, 0 for none. */
+    long evictedThrough;
+
+    /** Whether the log has had a message on this topic. */
+    boolean wasLogged;
+
+    int historyFirst;
+    int historyEnd;
+
+    /** The last number on this topic on this node; 0 if the history does not number it. */
+    long lastSequence;
+
+    /** No message of the history expires earlier. */
+    long expiresNs = Envelope.NEVER;
+
+    private long[] log = EMPTY;
+    private long[] history = EMPTY;
+
+    StoredTopic(String name, int slot) {
+        this.name = name;
+        this.slot = slot;
+    }
+
+    /** The memory of the topic without its records, and without what its rings have grown by. */
+    int baseBytes() {
+        return OVERHEAD_BYTES + name.length();
+    }
+
+    int logSize() {
+        return logEnd - logFirst;
+    }
+
+    long logged(int index) {
+        return log[index & (log.length - 1)];
+    }
+
+    void setLogged(int index, long address) {
+        log[index & (log.length - 1)] = address;
+    }
+
+    /** Whether the log has this record under an index. */
+    boolean isLogged(int index, long address) {
+        return Integer.compareUnsigned(index - logFirst, logSize()) < 0 && logged(index) == address;
+    }
+
+    /** Adds a record to the log; returns by how many bytes the ring has grown. */
+    int addLogged(long address) {
+        int grown = logSize() == log.length ? resizeLog(Math.max(MIN_LOG_CAPACITY, 2 * log.length)) : 0;
+        setLogged(logEnd++, address);
+        return grown;
+    }
+
+    /** Removes the oldest record from the log; returns by how many bytes the ring has grown, which is at most 0. */
+    int removeLogged() {
+        logFirst++;
+        return log.length > MIN_LOG_CAPACITY && logSize() < log.length / 4 ? resizeLog(log.length / 2) : 0;
+    }
+
+    private int resizeLog(int capacity) {
+        int before = Math.max(MIN_LOG_CAPACITY, log.length);
+        log = resized(log, 1, logFirst, logEnd, capacity);
+        return (capacity - before) * Long.BYTES;
+    }
+
+    int historySize() {
+        return historyEnd - historyFirst;
+    }
+
+    long kept(int index) {
+        return history[entryAt(index)];
+    }
+
+    void setKept(int index, long address) {
+        history[entryAt(index)] = address;
+    }
+
+    /** Whether the history has this record under an index. */
+    boolean isKept(int index, long address) {
+        return Integer.compareUnsigned(index - historyFirst, historySize()) < 0 && kept(index) == address;
+    }
+
+    long sequence(int index) {
+        return history[entryAt(index) + 1];
+    }
+
+    /** The place of a message among all that the history has recorded. */
+    long position(int index) {
+        return history[entryAt(index) + 2];
+    }
+
+    /** The size with which a message counts in the history. */
+    int keptBytes(int index) {
+        return (int) (history[entryAt(index) + 3] >>> Integer.SIZE);
+    }
+
+    int idHash(int index) {
+        return (int) history[entryAt(index) + 3];
+    }
+
+    /** Adds the message with the last sequence number to the history; returns by how many bytes the ring has grown. */
+    int addKept(long address, long position, int bytes, int idHash) {
+        int capacity = history.length / HISTORY_FIELDS;
+        int grown = historySize() == capacity ? resizeHistory(Math.max(MIN_HISTORY_CAPACITY, 2 * capacity)) : 0;
+        int at = entryAt(historyEnd++);
+        history[at] = address;
+        history[at + 1] = lastSequence;
+        history[at + 2] = position;
+        history[at + 3] = (long) bytes << Integer.SIZE | Integer.toUnsignedLong(idHash);
+        return grown;
+    }
+
+    /** Copies an entry of the history over another one. */
+    void moveKept(int from, int to) {
+        System.arraycopy(history, entryAt(from), history, entryAt(to), HISTORY_FIELDS);
+    }
+
+    /** Shrinks the ring of a history that has lost most of its entries; returns by how many bytes it has grown, which is at most 0. */
+    int fitHistory() {
+        int capacity = history.length / HISTORY_FIELDS;
+        return historySize() < capacity / 4 ? resizeHistory(Math.max(2, 2 * Integer.highestOneBit(historySize()))) : 0;
+    }
+
+    /** By how many bytes the ring of the history has grown in all. */
+    int historyRingBytes() {
+        return Math.max(0, history.length - MIN_HISTORY_CAPACITY * HISTORY_FIELDS) * Long.BYTES;
+    }
+
+    /** Frees the ring of an empty history. */
+    void dropHistoryRing() {
+        history = EMPTY;
+    }
+
+    private int resizeHistory(int capacity) {
+        int before = historyRingBytes();
+        history = resized(history, HISTORY_FIELDS, historyFirst, historyEnd, capacity);
+        return historyRingBytes() - before;
+    }
+
+    private int entryAt(int index) {
+        return (index * HISTORY_FIELDS) & (history.length - 1);
+    }
+
+    private static long[] resized(long[] ring, int fields, int first, int end, int capacity) {
+        long[] copy = new long[capacity * fields];
+        for (int at = first * fields; at != end * fields; at++) {
+            copy[at & (copy.length - 1)] = ring[at & (ring.length - 1)];
+        }
+        return copy;
+    }
+}

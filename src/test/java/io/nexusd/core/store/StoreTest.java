@@ -1,0 +1,233 @@
+package io.nexusd.core.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.bus.Interests.Numbered;
+import io.nexusd.model.Bytes;
+import io.nexusd.model.Envelope;
+import io.nexusd.model.Packed;
+import io.nexusd.model.Topic;
+import io.nexusd.model.note.ReplayNote.Estate;
+import io.nexusd.model.note.ReplayNote.Fetch;
+import io.nexusd.model.note.ReplayNote.Page;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.UUID;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The log and the history on one store, as a node uses them. */
+class StoreTest {
+    private static final long MIB = 1 << 20;
+
+    private final Store store = new Store("n");
+    private final OriginLog log = new OriginLog(store);
+    private final History history = new History(store, 1000, 50 * MIB);
+    private long number;
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, 40);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void shouldReturnOrReportEveryMessageWhileLimitsAndTrafficChange(long seed) {
+        Random random = new Random(seed);
+        Map<String, List<Envelope>> recorded = new HashMap<>();
+        List<Envelope> published = new ArrayList<>();
+        long logBytes = 0;
+        int topics = 1;
+        for (int step = 0; step < 6000; step++) {
+            if (step % 1000 == 0) {
+                logBytes = 20_000L << random.nextInt(6);
+                topics = 1 << random.nextInt(10);
+                log.shrinkTo(logBytes);
+                history.setLimits(1 << random.nextInt(8), 20_000L << random.nextInt(6));
+                log.removeThrough(number - random.nextInt(3000));
+                history.reap(step);
+                check(published, recorded, step);
+            }
+            int topicNumber = random.nextBoolean() ? 0 : random.nextInt(topics);
+            String topic = "t/" + topicNumber % 3 + "/" + topicNumber;
+            boolean isOwn = random.nextInt(3) > 0;
+            long expiresNs = random.nextInt(10) == 0 ? step + random.nextInt(2000) : Envelope.NEVER;
+            Envelope message =
+                    message(isOwn ? "n" : "peer" + step % 2, topic, random.nextInt(1 << random.nextInt(13)), expiresNs);
+            if (isOwn) {
+                log.append(message, logBytes);
+                published.add(message);
+            }
+            if (random.nextInt(4) > 0) {
+                recorded.computeIfAbsent(topic, any -> new ArrayList<>()).add(message);
+                assertThat(history.record(message))
+                        .isEqualTo(recorded.get(topic).size());
+            }
+        }
+        check(published, recorded, 6000);
+        assertThat(log.bytes()).isLessThan(logBytes + logBytes / 8);
+
+        log.removeThrough(number);
+        check(published, recorded, 6000);
+        history.setLimits(0, 0);
+        assertThat(log.bytes()).isZero();
+        assertThat(store.unlogged.bytes()).isZero();
+    }
+
+    private void check(List<Envelope> published, Map<String, List<Envelope>> recorded, long nowNs) {
+        for (String filter : List.of("#", "t/1/#", "t/+/4", "t/0/0")) {
+            List<Envelope> found = readAll(log, filter, 3000);
+            assertThat(found).isSortedAccordingTo(Comparator.comparingLong(Envelope::number));
+            long evicted = read(log, filter, 0, 1).evictedThrough();
+            List<Envelope> matching = published.stream()
+                    .filter(message -> Topic.matches(filter, message.topic()))
+                    .toList();
+            Map<Long, Envelope> byNumber = new HashMap<>();
+            matching.forEach(message -> byNumber.put(message.number(), message));
+            found.forEach(message -> assertThat(message).isEqualTo(byNumber.remove(message.number())));
+            assertThat(byNumber.keySet()).allMatch(missing -> missing <= evicted);
+        }
+        recorded.forEach((topic, all) -> {
+            for (Numbered kept : history.after(topic, 0, nowNs)) {
+                assertThat(kept.envelope()).isEqualTo(all.get((int) kept.sequence() - 1));
+            }
+        });
+    }
+
+    @Test
+    void shouldKeepAMessageOnceForLogAndHistory() {
+        for (int i = 0; i < 10_000; i++) {
+            publish("t/" + i % 100, 1000, 56 * MIB);
+        }
+
+        assertThat(history.messages()).isEqualTo(10_000);
+        assertThat(store.unlogged.bytes()).isZero();
+    }
+
+    @Test
+    void shouldKeepTheHistoryOfAMessageThatLeavesTheLog() {
+        Envelope small = publish("t", 10, MIB);
+        Envelope large = publish("t", 100_000, MIB);
+
+        log.removeThrough(number);
+
+        assertThat(history.after("t", 0, 0)).containsExactly(new Numbered(small, 1), new Numbered(large, 2));
+    }
+
+    @Test
+    void shouldKeepAnyIdAndSourceThatAnOlderPeerSends() {
+        Envelope odd = message("prüfer", "t", 5, Envelope.NEVER).withId("ö".repeat(300));
+
+        history.record(odd);
+
+        assertThat(history.after("t", 0, 0)).containsExactly(new Numbered(odd, 1));
+        assertThat(history.positionsAfter(odd.messageId(), List.of("t"))).isEmpty();
+    }
+
+    @Test
+    void shouldHoldThirtySecondsOnTenThousandTopics() {
+        for (int i = 0; i < 150_000; i++) {
+            publish("devices/" + i % 10_000 + "/state", 256, 56 * MIB);
+        }
+
+        assertThat(log.displacedThrough()).isZero();
+    }
+
+    @Test
+    void shouldKeepManyQuietTopicsBesideAFlood() {
+        for (int i = 0; i < 400_000; i++) {
+            publish(i % 40 == 0 ? "quiet/" + i / 40 % 1000 : "flood", 256, 8 * MIB);
+        }
+
+        assertThat(readAll(log, "quiet/#", 100_000)).hasSize(10_000);
+        assertThat(log.bytes()).isLessThan(8 * MIB + MIB / 8);
+    }
+
+    @Test
+    void shouldVisitOnlyTheTopicsThatBeginLikeAFilter() {
+        for (int i = 0; i < 30_000; i++) {
+            publish("cmd/" + i / 2 + "/" + i % 2, 1, 56 * MIB);
+        }
+
+        assertThat(store.topics.matching(List.of("cmd/77/#"), 2).orElseThrow())
+                .extracting(topic -> topic.name)
+                .containsExactly("cmd/77/0", "cmd/77/1");
+    }
+
+    @Test
+    void shouldBoundTheTopicsOfMessagesThatEachHaveTheirOwn() {
+        history.setMaxTopicBytes(MIB);
+        for (int i = 0; i < 100_000; i++) {
+            Envelope message = message("n", "order/" + i, 10, Envelope.NEVER);
+            log.append(message, MIB);
+            if (i % 2 == 0) {
+                history.record(message);
+            }
+        }
+
+        assertThat(store.topicBytes()).isLessThan(MIB + MIB / 8);
+        assertThat(read(log, "order/1", 0, 1).evictedThrough()).isGreaterThanOrEqualTo(2);
+    }
+
+    @Test
+    void shouldHandALogOverInAnyOrderOfItsTopics() {
+        for (int i = 0; i < 5000; i++) {
+            publish("t/" + i % 200, 100, MIB / 2);
+        }
+        List<Envelope> all = readAll(log, "#", 10_000);
+        List<Estate> parts = new ArrayList<>();
+        log.estates(10_000).forEachRemaining(parts::add);
+        List<Packed> byTopic = parts.stream()
+                .flatMap(part -> part.blocks().stream())
+                .sorted(Comparator.comparing(Packed::topic))
+                .toList();
+
+        OriginLog heir = new OriginLog(new Store("n"));
+        parts.forEach(part -> heir.inherit(part, MIB));
+        OriginLog heirOfOlder = new OriginLog(new Store("n"));
+        heirOfOlder.inherit(new Estate("n", byTopic, Map.of(), List.of(), List.of()), MIB);
+
+        assertThat(readAll(heir, "#", 10_000)).isEqualTo(all);
+        assertThat(readAll(heirOfOlder, "#", 10_000)).isEqualTo(all);
+        assertThat(read(heir, "t/7", 0, 1).evictedThrough())
+                .isPositive()
+                .isEqualTo(read(log, "t/7", 0, 1).evictedThrough());
+    }
+
+    private Envelope publish(String topic, int bytes, long logBytes) {
+        Envelope message = message("n", topic, bytes, Envelope.NEVER);
+        log.append(message, logBytes);
+        history.record(message);
+        return message;
+    }
+
+    private Envelope message(String source, String topic, int bytes, long expiresNs) {
+        byte[] payload = new byte[bytes];
+        Arrays.fill(payload, (byte) ++number);
+        String id = new UUID(0, number).toString();
+        return new Envelope(id, topic, Bytes.wrap(payload), "", 1, source, false, "", 0, Map.of(), expiresNs)
+                .numbered(number);
+    }
+
+    private List<Envelope> readAll(OriginLog from, String filter, int pageBytes) {
+        List<Envelope> all = new ArrayList<>();
+        Page page;
+        long after = 0;
+        do {
+            page = read(from, filter, after, pageBytes);
+            page.messages().forEach(packed -> all.add(packed.unpack()));
+            after = page.through();
+        } while (!page.isComplete());
+        return all;
+    }
+
+    private Page read(OriginLog from, String filter, long after, int pageBytes) {
+        return from.read(new Fetch(0, "n", List.of(filter), after, pageBytes), number, true);
+    }
+}
