@@ -10,6 +10,7 @@ import { Groups } from "./screens/groups";
 import { Ledger } from "./screens/ledger";
 import { Mesh } from "./screens/mesh";
 import { Messages } from "./screens/messages";
+import { Mqtt } from "./screens/mqtt";
 import { Nodes } from "./screens/nodes";
 import { Overview } from "./screens/overview";
 import { Rates } from "./screens/rates";
@@ -32,6 +33,7 @@ export const SCREENS = [
   { id: "topics", title: "Topics", key: "5", screen: Topics },
   { id: "clients", title: "Clients", key: "6", screen: Clients },
   { id: "groups", title: "Groups", key: "g", screen: Groups },
+  { id: "mqtt", title: "MQTT", key: "m", screen: Mqtt },
   { id: "explain", title: "Explain", key: "7", screen: Explain },
   { id: "ledger", title: "Ledger", key: "8", screen: Ledger },
   { id: "config", title: "Configuration", key: "9", screen: Config },

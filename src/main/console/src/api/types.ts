@@ -309,3 +309,27 @@ export interface Sample {
   total_clients: number;
   clients: Client[];
 }
+
+export interface MqttClient {
+  client_id: string;
+  node: string;
+  principal: string;
+  address: string;
+  connected: boolean;
+  version: string;
+  filters: number;
+  queued: number;
+  published: number;
+  since_ms: number;
+  expires_in_ms: number;
+}
+
+export interface MqttTotals {
+  connected: number;
+  away: number;
+  silent_nodes: string[];
+}
+
+export interface MqttClients extends MqttTotals {
+  clients: MqttClient[];
+}

@@ -9,6 +9,7 @@ export const SCREENS = [
   { name: "topics", hash: "topics", text: /^demo/ },
   { name: "clients", hash: "clients", text: /^demo\// },
   { name: "groups", hash: "groups", text: /^demo\// },
+  { name: "mqtt", hash: "mqtt", text: /connected, .* away/ },
   { name: "explain", hash: "explain?topic=demo/temperature", text: /receivers? for a message on/ },
   { name: "ledger", hash: "ledger", text: /Each published message has/ },
   { name: "config", hash: "config", text: "node.name" },

@@ -75,6 +75,19 @@ test("the groups name the nodes that did not answer", async () => {
   await page.close();
 });
 
+test("an MQTT session is ended by its exact client id, after a question", async () => {
+  const { page } = await open({});
+  await page.keyboard.press("m");
+  await page.getByRole("link", { name: "valve*7" }).click();
+  await page.getByRole("button", { name: "End…" }).click();
+  expect(await violations(page)).toEqual([]);
+  const sent = page.waitForRequest((request: { method: () => string }) => request.method() === "DELETE");
+  await page.getByRole("button", { name: "End", exact: true }).click();
+  expect(new URL((await sent).url()).searchParams.get("pattern")).toBe("valve\\*7");
+  await page.getByText("Ended: 1.").waitFor();
+  await page.close();
+});
+
 test("a lost connection is reported, the old values stay, and the console connects again", async () => {
   const { node, page } = await open({});
   await page.getByRole("heading", { name: /Whole/ }).waitFor();

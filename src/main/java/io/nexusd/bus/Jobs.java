@@ -21,6 +21,10 @@ public final class Jobs {
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
     public static final Address<Reported> REPORTED = new Address<>("jobs.reported");
 
+    /** The groups that collect jobs for members that are away, as if they were declared. Replaces the earlier ones. */
+    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
+    public static final Address<Kept> KEPT = new Address<>("jobs.kept");
+
     /** Asks whether the groups of a resumed worker have kept their jobs. On a node that has just started, the reply waits for its peers. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
     public static final Query<Resumed, Boolean> CONTINUES = Query.patient("jobs.continues");
@@ -34,6 +38,13 @@ public final class Jobs {
     public static final Query<Void, GroupTotals> FIGURES = new Query<>("jobs.figures");
 
     private Jobs() {}
+
+    /** Groups, each as its shared filter. */
+    public record Kept(List<String> groups) {
+        public Kept {
+            groups = List.copyOf(groups);
+        }
+    }
 
     /** Jobs in the order of their delivery. */
     public record Leased(List<Lease> leases) {

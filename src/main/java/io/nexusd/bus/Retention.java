@@ -28,8 +28,10 @@ public final class Retention {
     @Flow(from = MESH_LINK, to = CORE_ROUTING)
     public static final Query<DigestWanted, Digest> DIGEST = new Query<>("retention.digest");
 
-    /** Requests retained messages of this node by topic, to answer a peer. */
-    @Flow(from = MESH_LINK, to = CORE_ROUTING)
+    /** Requests retained messages of this node by topic, to answer a peer or to judge a late will. */
+    @Flow(
+            from = {MESH_LINK, FRONTEND_GRPC},
+            to = CORE_ROUTING)
     public static final Query<MessagesWanted, Messages> MESSAGES = new Query<>("retention.messages");
 
     /** Requests as many retained messages of this node as fit into one response, to answer a protocol-1 peer. */

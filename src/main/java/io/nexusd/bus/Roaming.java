@@ -1,10 +1,15 @@
 package io.nexusd.bus;
 
 import static io.nexusd.bus.Component.CORE_ROUTING;
+import static io.nexusd.bus.Component.FRONTEND_ADMIN;
 import static io.nexusd.bus.Component.FRONTEND_GRPC;
 
+import io.nexusd.model.MqttClients;
+import io.nexusd.model.NodeId;
 import io.nexusd.model.note.RoamingNote.Parcel;
+import io.nexusd.model.note.RoamingNote.Testament;
 import io.nexusd.model.note.RoamingNote.Title;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -32,7 +37,57 @@ public final class Roaming {
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
     public static final Address<Parcel> ARRIVED = new Address<>("roaming.arrived");
 
+    /** A session has arrived after its client has got a new one, so that its messages are lost. */
+    @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
+    public static final Address<Parcel> OUTDATED = new Address<>("roaming.outdated");
+
+    /** A session has become one that its principal cannot return to, or the opposite. */
+    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
+    public static final Address<Protection> PROTECTION = new Address<>("roaming.protection");
+
+    /** A session has a new will, or no longer has one. Another node publishes it if this one dies. */
+    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
+    public static final Address<Testament> WILL_CHANGED = new Address<>("roaming.will-changed");
+
+    /** A will is due just after this node has paused, so its client may be connected elsewhere. WILL_DUE follows unless it is. */
+    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
+    public static final Address<Testament> WILL_POSTPONED = new Address<>("roaming.will-postponed");
+
+    /** A will to publish, which may be that of another node. */
+    @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
+    public static final Address<DueWill> WILL_DUE = new Address<>("roaming.will-due");
+
+    /** Another node took this one for dead, and has published the will of a session. */
+    @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
+    public static final Address<Title> WILL_SPENT = new Address<>("roaming.will-spent");
+
+    /** Lists or ends the sessions of all nodes. */
+    @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
+    public static final Query<MqttClients.Selection, Census> CENSUS = Query.patient("roaming.census");
+
+    /** Lists or ends the sessions of this node. */
+    @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
+    public static final Query<MqttClients.Selection, MqttClients> CLIENTS = new Query<>("roaming.clients");
+
     private Roaming() {}
+
+    /** Whether a session keeps other principals from its client id. If not, their claim ends it. */
+    public record Protection(Title title, boolean isProtected) {}
+
+    /**
+     * A will to publish.
+     *
+     * @param holder the node of its connection
+     * @param lateMs the time since the connection is known to have ended; 0 if nothing can have been published since
+     */
+    public record DueWill(Testament will, NodeId holder, long lateMs) {}
+
+    /** The sessions of the mesh, and the names of the nodes that did not answer or cannot. */
+    public record Census(MqttClients clients, List<String> silent) {
+        public Census {
+            silent = List.copyOf(silent);
+        }
+    }
 
     /**
      * A request for a client id.
@@ -55,9 +110,19 @@ public final class Roaming {
     /** The outcome of the claim with this id, and the title if it is granted. */
     public record Decided(long id, Outcome outcome, Title title) {}
 
-    /** A session to give up. Unless it {@code moves}, it ends. */
-    public record Release(Title title, boolean moves) {}
+    /** The reasons to give up a session. */
+    public enum Cause {
+        /** Its client is connecting to a node that cannot publish the will. */
+        TAKEOVER,
+        /** Its client is connecting to a node that publishes the will. */
+        TAKEOVER_WITH_WILL,
+        /** Its client has got a new session while this node was out of reach. Its messages are lost, and its will is too late. */
+        OUTDATED
+    }
 
-    /** A session that was given up, with its content if it is to continue on another node. */
-    public record Released(Title title, Optional<Parcel> parcel) {}
+    /** A session to give up. Unless it {@code moves}, it ends. */
+    public record Release(Title title, boolean moves, Cause cause) {}
+
+    /** A session that was given up, with its content if it is to continue on another node, and the will that is to go there. */
+    public record Released(Title title, Optional<Parcel> parcel, Optional<Testament> will) {}
 }

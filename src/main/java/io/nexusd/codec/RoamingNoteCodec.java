@@ -4,14 +4,20 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Packed;
 import io.nexusd.model.note.RoamingNote;
+import io.nexusd.model.note.RoamingNote.Executed;
 import io.nexusd.model.note.RoamingNote.Parcel;
 import io.nexusd.model.note.RoamingNote.Piece;
+import io.nexusd.model.note.RoamingNote.Roll;
+import io.nexusd.model.note.RoamingNote.RollCall;
 import io.nexusd.model.note.RoamingNote.Seek;
 import io.nexusd.model.note.RoamingNote.Sought;
 import io.nexusd.model.note.RoamingNote.Taken;
+import io.nexusd.model.note.RoamingNote.Testament;
+import io.nexusd.model.note.RoamingNote.Testaments;
 import io.nexusd.model.note.RoamingNote.Title;
 import io.nexusd.model.note.RoamingNote.Titles;
 import io.nexusd.proto.notes.Wire;
+import java.util.Optional;
 
 /** The codec of the notes about client ids and sessions. */
 final class RoamingNoteCodec {
@@ -25,6 +31,22 @@ final class RoamingNoteCodec {
                     .setStamp(sought.stamp())
                     .setForeign(sought.isForeign())
                     .setMovedTo(sought.movedTo());
+            sought.will().ifPresent(will -> out.getSoughtBuilder().setWill(toWire(will)));
+        } else if (note instanceof Testaments wills) {
+            out.getTestamentsBuilder()
+                    .setFirst(wills.isFirst())
+                    .addAllChanges(wills.changes().stream()
+                            .map(RoamingNoteCodec::toWire)
+                            .toList());
+        } else if (note instanceof Executed executed) {
+            out.getExecutedBuilder()
+                    .addAllTitles(executed.titles().stream()
+                            .map(RoamingNoteCodec::toWire)
+                            .toList());
+        } else if (note instanceof RollCall call) {
+            out.setRollCall(RollCodec.toWire(call));
+        } else if (note instanceof Roll roll) {
+            out.setRoll(RollCodec.toWire(roll));
         } else if (note instanceof Piece piece) {
             Parcel content = piece.content();
             out.getPieceBuilder()
@@ -57,8 +79,23 @@ final class RoamingNoteCodec {
                 Wire.Sought sought = in.getSought();
                 String movedTo = sought.getMovedTo();
                 yield new Sought(
-                        sought.getStamp(), sought.getForeign(), movedTo.isEmpty() ? "" : NoteCodec.origin(movedTo));
+                        sought.getStamp(),
+                        sought.getForeign(),
+                        movedTo.isEmpty() ? "" : NoteCodec.origin(movedTo),
+                        sought.hasWill() ? Optional.of(fromWire(sought.getWill())) : Optional.empty());
             }
+            case TESTAMENTS ->
+                new Testaments(
+                        in.getTestaments().getFirst(),
+                        in.getTestaments().getChangesList().stream()
+                                .map(RoamingNoteCodec::fromWire)
+                                .toList());
+            case EXECUTED ->
+                new Executed(in.getExecuted().getTitlesList().stream()
+                        .map(RoamingNoteCodec::fromWire)
+                        .toList());
+            case ROLL_CALL -> RollCodec.fromWire(in.getRollCall());
+            case ROLL -> RollCodec.fromWire(in.getRoll());
             case PIECE -> fromWire(in.getPiece(), nowNs);
             case TAKEN -> new Taken(in.getTaken());
             case TITLES ->
@@ -97,6 +134,18 @@ final class RoamingNoteCodec {
                 .setOwner(title.owner())
                 .setStamp(title.stamp())
                 .build();
+    }
+
+    private static Wire.Testament toWire(Testament will) {
+        return Wire.Testament.newBuilder()
+                .setTitle(toWire(will.title()))
+                .setWill(EnvelopeEncoder.toProto(will.will()))
+                .setDelayMs(will.delayMs())
+                .build();
+    }
+
+    private static Testament fromWire(Wire.Testament in) {
+        return new Testament(fromWire(in.getTitle()), Bytes.wrap(in.getWill().toByteArray()), in.getDelayMs());
     }
 
     private static Title fromWire(Wire.Title in) {

@@ -121,6 +121,19 @@ public final class Audit {
         }
     }
 
+    /** An operator has ended MQTT sessions. */
+    public void endedSessions(Caller caller, String pattern, int sessions) {
+        if (isLogged(Kind.GRANTED, "end " + SafeText.excerpt(pattern) + " " + caller.principal())) {
+            LOG.warn(
+                    "MQTT sessions ended principal={} by={} from={} pattern={} sessions={}",
+                    shown(caller),
+                    by(caller),
+                    caller.address(),
+                    new LogValue(SafeText.excerpt(pattern)),
+                    sessions);
+        }
+    }
+
     /** A node stated the identity of another one. */
     public void refusedNode(String from, String problem) {
         meters.denied("join");

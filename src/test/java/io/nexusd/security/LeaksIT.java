@@ -64,6 +64,7 @@ class LeaksIT {
             Map.entry("GROUPS DELETE", List.of(RED)),
             Map.entry("GROUPS PURGE", List.of(RED)),
             Map.entry("MONITOR", List.of("--count", "1")),
+            Map.entry("MQTT END", List.of(RED)),
             Map.entry("PUBLISH", List.of(TOPIC, RED)),
             Map.entry("PUBSUB NUMSUB", List.of(TOPIC)),
             Map.entry("REPLY", List.of("--count", "1", TOPIC, "--", "echo", RED)),

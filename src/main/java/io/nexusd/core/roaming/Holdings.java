@@ -1,5 +1,6 @@
 package io.nexusd.core.roaming;
 
+import io.nexusd.bus.Roaming.Cause;
 import io.nexusd.bus.Roaming.Release;
 import io.nexusd.bus.Roaming.Released;
 import io.nexusd.core.peers.NotePeers;
@@ -7,19 +8,25 @@ import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.note.RoamingNote.Parcel;
+import io.nexusd.model.note.RoamingNote.Testament;
 import io.nexusd.model.note.RoamingNote.Title;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The sessions that this node holds, and those on their way from it. Does no I/O. Not thread-safe. */
 final class Holdings implements Transfers.Listener {
     /** A search that has begun before a session moved asks for it within the time in which this many others move. */
     private static final int REMEMBERED_MOVES = 65_536;
+
+    /** More than the windows of several senders. */
+    private static final int REMEMBERED_ARRIVALS = 4096;
 
     /** Each heir that is no neighbour needs a link. */
     private static final int SPARSE_HEIRS = 8;
@@ -31,7 +38,14 @@ final class Holdings implements Transfers.Listener {
     /** The sessions that the frontend was asked for or has given up, with the node that wants each. */
     private final Map<String, Optional<NodeId>> leaving = new HashMap<>();
 
+    /** The held sessions that another principal may end. */
+    private final Set<String> unprotected = new HashSet<>();
+    /** The wills that wait for the answer to the node that has taken their client id. */
+    private final Map<String, Testament> wills = new BoundedMap<>(REMEMBERED_MOVES);
+
     private final Map<String, NodeId> moved = new BoundedMap<>(REMEMBERED_MOVES);
+    /** A parcel comes again if its confirmation was lost. */
+    private final Map<String, Title> adopted = new BoundedMap<>(REMEMBERED_ARRIVALS);
     /** The sessions of a draining node that wait for an heir. */
     private final Deque<Parcel> orphans = new ArrayDeque<>();
 
@@ -70,6 +84,24 @@ final class Holdings implements Transfers.Listener {
     void hold(Title title) {
         held.put(title.key(), title);
         moved.remove(title.key());
+        unprotected.remove(title.key());
+    }
+
+    void setProtected(Title title, boolean isProtected) {
+        if (isProtected) {
+            unprotected.remove(title.key());
+        } else if (title.equals(held.get(title.key()))) {
+            unprotected.add(title.key());
+        }
+    }
+
+    /** Whether a held session keeps another principal from its client id. */
+    boolean excludes(Title own, Title other) {
+        return !own.owner().equals(other.owner()) && !unprotected.contains(own.key());
+    }
+
+    Optional<Testament> takeWill(String key) {
+        return Optional.ofNullable(wills.remove(key));
     }
 
     /** Passes a session to the frontend, unless this node has a later one under its id. */
@@ -78,19 +110,26 @@ final class Holdings implements Transfers.Listener {
         if (known == null || known.stamp() < parcel.title().stamp()) {
             hold(parcel.title());
             frontend.onArrived(parcel);
+        } else if (!parcel.title().equals(adopted.get(parcel.title().key()))) {
+            frontend.onOutdated(parcel);
         }
+        adopted.put(parcel.title().key(), parcel.title());
     }
 
     /** Takes a session from the frontend. Without a receiver it ends. */
-    void release(Title title, Optional<NodeId> receiver) {
+    void release(Title title, Optional<NodeId> receiver, Cause cause) {
         held.remove(title.key());
+        unprotected.remove(title.key());
         leaving.put(title.key(), receiver);
-        frontend.release(new Release(title, receiver.isPresent()));
+        frontend.release(new Release(title, receiver.isPresent(), cause));
     }
 
     void onReleased(Released released) {
         String key = released.title().key();
-        held.remove(key, released.title());
+        if (held.remove(key, released.title())) {
+            unprotected.remove(key);
+        }
+        released.will().ifPresent(will -> wills.put(key, will));
         Optional<NodeId> receiver = leaving.getOrDefault(key, Optional.empty());
         if (released.parcel().isEmpty()) {
             leaving.remove(key);

@@ -1,8 +1,11 @@
 package io.nexusd.core.roaming;
 
+import io.nexusd.bus.Roaming.Cause;
 import io.nexusd.bus.Roaming.Claim;
 import io.nexusd.bus.Roaming.Decided;
+import io.nexusd.bus.Roaming.DueWill;
 import io.nexusd.bus.Roaming.Outcome;
+import io.nexusd.bus.Roaming.Protection;
 import io.nexusd.bus.Roaming.Release;
 import io.nexusd.bus.Roaming.Released;
 import io.nexusd.core.peers.NotePeers;
@@ -11,12 +14,16 @@ import io.nexusd.core.peers.Waves;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.RemovalReason;
 import io.nexusd.model.note.RoamingNote;
+import io.nexusd.model.note.RoamingNote.Executed;
 import io.nexusd.model.note.RoamingNote.Parcel;
 import io.nexusd.model.note.RoamingNote.Piece;
 import io.nexusd.model.note.RoamingNote.Seek;
 import io.nexusd.model.note.RoamingNote.Sought;
 import io.nexusd.model.note.RoamingNote.Taken;
+import io.nexusd.model.note.RoamingNote.Testament;
+import io.nexusd.model.note.RoamingNote.Testaments;
 import io.nexusd.model.note.RoamingNote.Title;
 import io.nexusd.model.note.RoamingNote.Titles;
 import java.util.ArrayList;
@@ -45,6 +52,9 @@ public final class RoamingNode {
     /** The members that return from a partition within this time share one wave of titles. */
     private static final long GATHER_NS = 2_000_000_000L;
 
+    /** A member that has been out of reach for less may return with its sessions. Within the time limit of a search. */
+    private static final long SILENCE_NS = 8_000_000_000L;
+
     /** The owner of the state of the sessions. Its methods must not call back into this class. */
     public interface Frontend {
         void onDecided(Decided decided);
@@ -53,6 +63,14 @@ public final class RoamingNode {
         void release(Release release);
 
         void onArrived(Parcel parcel);
+
+        /** A session has come after its client has got a new one. */
+        void onOutdated(Parcel parcel);
+
+        void onWillDue(DueWill will);
+
+        /** Another node has published the will of a session of this one. */
+        void onWillSpent(Title title);
     }
 
     /** A claim of this node. */
@@ -77,6 +95,10 @@ public final class RoamingNode {
     private final NotePeers peers;
     private final Frontend frontend;
     private final Holdings holdings;
+    private final WillCopies copies;
+    private final InheritedWills wills;
+    /** When members were first found out of reach. */
+    private final Map<NodeId, Long> silentSinceNs = new HashMap<>();
     /** By stamp, the oldest first. There is at most one for each connection. */
     private final Map<Long, Search> searches = new LinkedHashMap<>();
 
@@ -89,6 +111,8 @@ public final class RoamingNode {
         this.peers = peers;
         this.frontend = frontend;
         holdings = new Holdings(peers, frontend);
+        copies = new WillCopies(peers);
+        wills = new InheritedWills(peers, frontend);
         startedNs = peers.clock().nowNs();
     }
 
@@ -102,9 +126,27 @@ public final class RoamingNode {
         isMoving |= released.parcel().isPresent();
     }
 
+    public void onProtection(Protection changed) {
+        holdings.setProtected(changed.title(), changed.isProtected());
+    }
+
+    public void onWillChanged(Testament will) {
+        copies.onChanged(will);
+    }
+
+    public void onWillPostponed(Testament will) {
+        wills.postpone(will);
+    }
+
+    /** The number of wills since the start that this node had no room to copy or to keep. */
+    public long uncopiedWills() {
+        return copies.uncopied() + wills.uncopied();
+    }
+
     public void onNote(NodeId from, RoamingNote note) {
         if (note instanceof Seek seek) {
             peers.clock().observe(seek.title().stamp());
+            wills.onClaimed(seek.title());
             if (unanswered.size() < MAX_UNANSWERED) {
                 unanswered.add(new Asked(from, seek, peers.clock().nowNs()));
             }
@@ -115,6 +157,10 @@ public final class RoamingNode {
             holdings.transfers().onPiece(from, piece).ifPresent(holdings::adopt);
         } else if (note instanceof Taken taken) {
             holdings.transfers().onTaken(from, taken);
+        } else if (note instanceof Testaments changed) {
+            wills.onCopies(from, changed);
+        } else if (note instanceof Executed executed) {
+            wills.onExecuted(executed);
         } else if (note instanceof Titles titles) {
             titles.titles().forEach(this::onTitle);
             if (peers.isOnDemand(from) || peers.isSparse()) {
@@ -125,6 +171,11 @@ public final class RoamingNode {
 
     private void onSought(NodeId from, Sought sought) {
         Search search = searches.get(sought.stamp());
+        if (search != null) {
+            sought.will().ifPresent(will -> frontend.onWillDue(new DueWill(will, from, 0)));
+        } else {
+            sought.will().ifPresent(wills::postpone);
+        }
         if (search != null && search.awaited.remove(from)) {
             search.isForeign |= sought.isForeign();
             if (!sought.movedTo().isEmpty()) {
@@ -137,8 +188,9 @@ public final class RoamingNode {
     /** Ends a session whose client has connected elsewhere while this node was out of reach. */
     private void onTitle(Title other) {
         Title own = holdings.get(other.key());
-        if (own != null && own.owner().equals(other.owner()) && own.stamp() < other.stamp()) {
-            holdings.release(own, Optional.empty());
+        wills.onClaimed(other);
+        if (own != null && !holdings.excludes(own, other) && own.stamp() < other.stamp()) {
+            holdings.release(own, Optional.empty(), Cause.OUTDATED);
         }
     }
 
@@ -155,6 +207,7 @@ public final class RoamingNode {
 
     /** A member was added. If it is no neighbour, the titles are spread unless it has only just joined the mesh of this node. */
     public void onUp(NodeIdentity peer) {
+        wills.onUp(peer.id());
         long nowNs = peers.clock().nowNs();
         boolean isNewcomer = peers.clock().next() - peer.startedAtMs() * 1_000_000 < YOUNG_NS;
         if (peers.isOnDemand(peer.id()) && titlesDueNs.isEmpty() && (!isNewcomer || nowNs - startedNs < YOUNG_NS)) {
@@ -164,6 +217,8 @@ public final class RoamingNode {
 
     /** To be called about once a second. */
     public void tick() {
+        wills.tick();
+        noteSilence();
         if (titlesDueNs.isPresent() && titlesDueNs.getAsLong() - peers.clock().nowNs() <= 0) {
             titlesDueNs = OptionalLong.empty();
             Parts.of(holdings.titles(), title -> 1, TITLES_PER_NOTE)
@@ -171,9 +226,19 @@ public final class RoamingNode {
         }
     }
 
+    private void noteSilence() {
+        silentSinceNs.keySet().removeIf(node -> !peers.isMember(node) || peers.isReachable(node));
+        for (NodeId node : peers.members(Capability.ROAMING)) {
+            if (!peers.isReachable(node) && !peers.isArriving(node)) {
+                silentSinceNs.putIfAbsent(node, peers.clock().nowNs());
+            }
+        }
+    }
+
     /** A member is a new neighbour, or notes to or from it may have been lost. */
     public void onReset(NodeId peer) {
         holdings.transfers().onReset(peer);
+        copies.onReset(peer);
         searches.values().forEach(search -> search.asked.remove(peer));
         List<Title> titles = holdings.titles();
         if (!titles.isEmpty() && peers.has(peer, Capability.ROAMING)) {
@@ -182,7 +247,8 @@ public final class RoamingNode {
     }
 
     /** A member was removed. It may have passed sessions to members that have answered already. */
-    public void onDown(NodeId peer) {
+    public void onDown(NodeId peer, RemovalReason reason) {
+        wills.onDown(peer, reason);
         holdings.transfers().onDown(peer);
         unanswered.removeIf(asked -> asked.by().equals(peer));
         for (Search search : searches.values()) {
@@ -206,15 +272,30 @@ public final class RoamingNode {
     /** Does what the last inputs allow; returns whether something waits for a timeout. */
     public boolean advance() {
         isMoving = holdings.advance();
+        if (peers.isDraining(peers.self())) {
+            wills.executeAll();
+        }
+        boolean isCopying = copies.advance();
         if (searches.isEmpty() && unanswered.isEmpty()) {
-            return isMoving;
+            return isMoving || isCopying;
         }
         Set<NodeId> reachable = new LinkedHashSet<>(searches.isEmpty() ? List.of() : peers.reachable());
         reachable.removeIf(node -> !peers.has(node, Capability.ROAMING));
+        Set<NodeId> expected = new LinkedHashSet<>(reachable);
+        if (!searches.isEmpty()) {
+            noteSilence();
+            silentSinceNs.forEach((node, sinceNs) -> {
+                if (peers.clock().nowNs() - sinceNs < SILENCE_NS && !peers.isDraining(node)) {
+                    expected.add(node);
+                }
+            });
+        }
         boolean isComplete = searches.isEmpty() || !peers.isAnyArriving();
         Map<String, Title> oldestOpen = new HashMap<>();
         searches.values().removeIf(search -> {
-            boolean isDecided = !oldestOpen.containsKey(search.title.key()) && decide(search, reachable, isComplete);
+            // A client that wants its session waits for a member that may only have paused.
+            Set<NodeId> members = search.claim.isClean() ? reachable : expected;
+            boolean isDecided = !oldestOpen.containsKey(search.title.key()) && decide(search, members, isComplete);
             if (!isDecided) {
                 oldestOpen.putIfAbsent(search.title.key(), search.title);
             }
@@ -222,7 +303,7 @@ public final class RoamingNode {
         });
         unanswered.removeIf(
                 asked -> answer(asked, oldestOpen.get(asked.seek().title().key())));
-        return isMoving || !searches.isEmpty() || !unanswered.isEmpty();
+        return isMoving || isCopying || !searches.isEmpty() || !unanswered.isEmpty();
     }
 
     private boolean decide(Search search, Set<NodeId> reachable, boolean isComplete) {
@@ -230,7 +311,7 @@ public final class RoamingNode {
         Title held = holdings.get(title.key());
         Outcome outcome = Outcome.GRANTED;
         if (held != null) {
-            outcome = held.owner().equals(title.owner()) ? Outcome.GRANTED : Outcome.FOREIGN;
+            outcome = holdings.excludes(held, title) ? Outcome.FOREIGN : Outcome.GRANTED;
         } else if (search.isForeign) {
             outcome = Outcome.FOREIGN;
         } else if (peers.isDraining(peers.self())) {
@@ -245,6 +326,11 @@ public final class RoamingNode {
         }
         if (outcome == Outcome.GRANTED) {
             holdings.hold(title);
+            wills.onClaimed(title);
+            if (held == null && !search.claim.isAssigned()) {
+                // They end their session under this id when they run again.
+                silentSinceNs.keySet().forEach(node -> peers.send(node, new Titles(List.of(title))));
+            }
         }
         frontend.onDecided(new Decided(search.claim.id(), outcome, title));
         return true;
@@ -276,21 +362,30 @@ public final class RoamingNode {
     private boolean answer(Asked asked, Title own) {
         Title wanted = asked.seek().title();
         Title held = holdings.get(wanted.key());
-        boolean isForeign = held != null && !held.owner().equals(wanted.owner());
+        boolean isForeign = held != null && holdings.excludes(held, wanted);
+        boolean ends = asked.seek().isClean() || (held != null && !held.owner().equals(wanted.owner()));
         if (holdings.isLeaving(wanted.key()) || (own != null && precedes(own, wanted, asked.by()))) {
             return false;
         }
-        if (held != null && !isForeign && !asked.seek().isClean() && !peers.isMember(asked.by())) {
+        if (held != null && !isForeign && !ends && !peers.isMember(asked.by())) {
             // A wave can precede the news of its author, which must not conclude that there is no session.
             return peers.clock().nowNs() - asked.atNs() > NotePeers.PATIENCE_NS;
         }
-        boolean isWanted = asked.seek().isClean() || !peers.isDraining(asked.by());
+        boolean isWanted = ends || !peers.isDraining(asked.by());
         if (held != null && !isForeign && isWanted) {
-            holdings.release(held, asked.seek().isClean() ? Optional.empty() : Optional.of(asked.by()));
+            // A node that is no member has given up on this one, and has granted the id long ago.
+            Cause cause = !peers.isMember(asked.by()) && peers.clock().next() - wanted.stamp() > NotePeers.PATIENCE_NS
+                    ? Cause.OUTDATED
+                    : peers.has(asked.by(), Capability.FLEET) ? Cause.TAKEOVER_WITH_WILL : Cause.TAKEOVER;
+            holdings.release(held, ends ? Optional.empty() : Optional.of(asked.by()), cause);
             return false;
         }
         String movedTo = holdings.movedTo(wanted.key()).map(NodeId::value).orElse("");
-        peers.waves().answer(asked.by(), asked.seek(), new Sought(wanted.stamp(), isForeign, movedTo));
+        peers.waves()
+                .answer(
+                        asked.by(),
+                        asked.seek(),
+                        new Sought(wanted.stamp(), isForeign, movedTo, holdings.takeWill(wanted.key())));
         return true;
     }
 

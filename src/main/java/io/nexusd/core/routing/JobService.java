@@ -53,6 +53,8 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     private final Consumer<List<Routing.Redelivery>> push;
     private final Predicate<String> hasOlderMembers = this::hasOlderMembers;
     private JobRules rules;
+    private Settings applied;
+    private List<String> kept = List.of();
 
     /** Creates the service. Jobs that no worker can pull, but other members could take, go to {@code push}. */
     JobService(
@@ -73,6 +75,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
         this.outlet = outlet;
         this.meters = new JobMeters(meters);
         this.push = push;
+        applied = settings;
         rules = rules(settings);
         node = new JobNode(peers, rules, outlet);
         this.meters.update(node, rules.backlogBytes());
@@ -81,6 +84,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     private JobRules rules(Settings settings) {
         Settings.Jobs jobs = settings.jobs();
         Map<String, BacklogPolicy> declared = new HashMap<>();
+        kept.forEach(group -> declared.put(group, jobs.whenFull()));
         jobs.groups()
                 .forEach(group ->
                         declared.put(SharedFilter.declared(group).orElseThrow().interest(), jobs.whenFull()));
@@ -94,6 +98,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     }
 
     void apply(Settings settings) {
+        applied = settings;
         rules = rules(settings);
         node.setRules(rules);
         notes.wake();
@@ -106,6 +111,10 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
         bus.answer(
                 Jobs.FIGURES,
                 () -> Future.succeededFuture(new Jobs.GroupTotals(node.census().here(), List.of())));
+        bus.on(Jobs.KEPT, changed -> {
+            kept = changed.groups();
+            apply(applied);
+        });
         bus.on(Jobs.REPORTED, reported -> {
             node.onReported(reported);
             notes.wake();

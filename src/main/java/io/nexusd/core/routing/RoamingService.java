@@ -3,6 +3,7 @@ package io.nexusd.core.routing;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Roaming;
+import io.nexusd.core.roaming.ClientCensus;
 import io.nexusd.core.roaming.RoamingNode;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
@@ -19,11 +20,19 @@ final class RoamingService implements NoteExchange.Protocol, RoamingNode.Fronten
     private final Bus bus;
     private final NoteExchange notes;
     private final RoamingNode node;
+    private final ClientCensus census;
+    private long warnedUncopied;
 
     RoamingService(Bus bus, NoteExchange notes) {
         this.bus = bus;
         this.notes = notes;
         node = new RoamingNode(notes.peers(), this);
+        census = new ClientCensus(
+                notes.peers(),
+                (selection, reply) -> bus.request(Roaming.CLIENTS, selection).onSuccess(clients -> {
+                    reply.accept(clients);
+                    notes.wake();
+                }));
     }
 
     void listen() {
@@ -31,6 +40,13 @@ final class RoamingService implements NoteExchange.Protocol, RoamingNode.Fronten
             node.onClaim(claim);
             notes.wake();
         });
+        bus.on(Roaming.PROTECTION, node::onProtection);
+        bus.on(Roaming.WILL_POSTPONED, node::onWillPostponed);
+        bus.on(Roaming.WILL_CHANGED, will -> {
+            node.onWillChanged(will);
+            notes.wake();
+        });
+        bus.answer(Roaming.CENSUS, selection -> notes.ask(reply -> census.take(selection, reply)));
         bus.on(Roaming.RELEASED, released -> {
             node.onReleased(released);
             notes.wake();
@@ -62,8 +78,27 @@ final class RoamingService implements NoteExchange.Protocol, RoamingNode.Fronten
     }
 
     @Override
+    public void onOutdated(RoamingNote.Parcel parcel) {
+        bus.publish(Roaming.OUTDATED, parcel);
+    }
+
+    @Override
+    public void onWillDue(Roaming.DueWill will) {
+        bus.publish(Roaming.WILL_DUE, will);
+    }
+
+    @Override
+    public void onWillSpent(RoamingNote.Title title) {
+        bus.publish(Roaming.WILL_SPENT, title);
+    }
+
+    @Override
     public void onNote(NodeId from, Note note) {
-        if (note instanceof RoamingNote roaming) {
+        if (note instanceof RoamingNote.RollCall call) {
+            census.onRollCall(from, call);
+        } else if (note instanceof RoamingNote.Roll roll) {
+            census.onRoll(from, roll);
+        } else if (note instanceof RoamingNote roaming) {
             node.onNote(from, roaming);
         }
     }
@@ -80,16 +115,23 @@ final class RoamingService implements NoteExchange.Protocol, RoamingNode.Fronten
 
     @Override
     public void onDown(Membership.PeerDown down) {
-        node.onDown(down.id());
+        node.onDown(down.id(), down.reason());
     }
 
     @Override
     public boolean advance() {
-        return node.advance();
+        boolean isCounting = census.advance();
+        return node.advance() || isCounting;
     }
 
     @Override
     public void tick() {
         node.tick();
+        if (node.uncopiedWills() > 2 * warnedUncopied) {
+            warnedUncopied = node.uncopiedWills();
+            LOG.warn(
+                    "no room for copies of MQTT wills, which are lost if their node is killed wills={}; use smaller wills or more nodes",
+                    warnedUncopied);
+        }
     }
 }

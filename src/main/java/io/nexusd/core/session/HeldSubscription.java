@@ -95,6 +95,11 @@ public final class HeldSubscription {
         session.acknowledged().releaseAll(System.nanoTime());
     }
 
+    /** The number of messages that wait for the sink or for their acknowledgements. */
+    public int waiting() {
+        return session.queued() + session.inFlight();
+    }
+
     /** Writes what the sink accepts. */
     public void flush() {
         session.flush(System.nanoTime());

@@ -6,7 +6,9 @@ import static io.nexusd.security.Requirement.INSPECT;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
 import io.nexusd.frontend.admin.inspect.Inspector;
+import io.nexusd.frontend.admin.inspect.MqttSessions;
 import io.nexusd.proto.admin.DeleteGroupRequest;
+import io.nexusd.proto.admin.EndMqttClientsRequest;
 import io.nexusd.proto.admin.ExplainRequest;
 import io.nexusd.proto.admin.GetClientsRequest;
 import io.nexusd.proto.admin.GetConfigRequest;
@@ -16,6 +18,7 @@ import io.nexusd.proto.admin.GetMemoryRequest;
 import io.nexusd.proto.admin.GetMeshConfigRequest;
 import io.nexusd.proto.admin.GetMeshHealthRequest;
 import io.nexusd.proto.admin.GetMeshRequest;
+import io.nexusd.proto.admin.GetMqttClientsRequest;
 import io.nexusd.proto.admin.GetObjectRequest;
 import io.nexusd.proto.admin.GetPeersRequest;
 import io.nexusd.proto.admin.GetRetainedRequest;
@@ -77,6 +80,7 @@ public final class AdminCalls {
         Inspector inspector = new Inspector(vertx, bus, meters, readiness);
         AdminService queries = new AdminService(vertx, bus, inspector, access);
         GroupCalls groups = new GroupCalls(bus, inspector, access, audit);
+        MqttCalls mqtt = new MqttCalls(new MqttSessions(bus, audit));
         GrpcService admin = new GrpcService(ServiceNames.ADMIN, Loop.CONNECTION, settings -> MAX_REQUEST_BYTES, false);
         return List.of(
                 admin.unary("GetInfo", INSPECT, GetInfoRequest.parser(), queries::getInfo),
@@ -97,6 +101,8 @@ public final class AdminCalls {
                 admin.unary("GetGroups", INSPECT, GetGroupsRequest.parser(), groups::list),
                 admin.unary("PurgeGroup", ADMINISTER, PurgeGroupRequest.parser(), groups::purge),
                 admin.unary("DeleteGroup", ADMINISTER, DeleteGroupRequest.parser(), groups::delete),
+                admin.unary("GetMqttClients", INSPECT, GetMqttClientsRequest.parser(), mqtt::list),
+                admin.unary("EndMqttClients", ADMINISTER, EndMqttClientsRequest.parser(), mqtt::end),
                 admin.unary("GetObject", INSPECT, GetObjectRequest.parser(), queries::getObject));
     }
 

@@ -173,7 +173,7 @@ final class AdminService {
     }
 
     /** Renders the answer to a query that may be refused. */
-    private static <T, R> Future<R> render(Future<T> answer, Function<T, R> renderer) {
+    static <T, R> Future<R> render(Future<T> answer, Function<T, R> renderer) {
         return answer.map(renderer)
                 .recover(e -> Future.failedFuture(e instanceof InspectionException refusal ? refusal(refusal) : e));
     }

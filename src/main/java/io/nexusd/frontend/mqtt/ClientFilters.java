@@ -31,6 +31,8 @@ final class ClientFilters {
     private int movedMessages;
 
     private int lastRequest;
+    /** Whether the shared filters count as those of an absent member. */
+    private boolean isAbsent;
 
     ClientFilters(ClientSession session) {
         this.session = session;
@@ -56,6 +58,7 @@ final class ClientFilters {
                 own.put(filter);
             }
         }
+        setAbsent(true);
         if (!own.all().isEmpty() || !moved.messages().isEmpty()) {
             openFeed(moved);
         }
@@ -139,12 +142,11 @@ final class ClientFilters {
         if (feed == null) {
             return Future.succeededFuture();
         }
-        int maxRetained = session.node().settings().retained().maxMessages() + movedMessages;
         List<String> wanted = retainedOf.stream().map(Filter::topics).toList();
         int request = wanted.isEmpty() ? 0 : ++lastRequest;
         wanted.forEach(topics -> own.put(own.get(topics).requestedBy(request)));
         return feed.subscription()
-                .setFilters(own.topics(), wanted, maxRetained, request)
+                .setFilters(own.topics(), wanted, maxRetained(), request)
                 .onSuccess(clock -> {
                     for (Filter filter : List.copyOf(own.all())) {
                         if (filter.since() == 0) {
@@ -193,6 +195,36 @@ final class ClientFilters {
             feed.subscription().restart(session.caller());
         }
         shared.values().forEach(this::join);
+        setAbsent(false);
+    }
+
+    private void setAbsent(boolean now) {
+        if (isAbsent != now) {
+            isAbsent = now;
+            session.services().absent().change(shared.values(), now ? 1 : -1);
+        }
+    }
+
+    /** Sends the state of a retained topic again, because the last message that the client got on it was an older one. */
+    void correct(RetainedOrder.Correction correction) {
+        if (feed != null && correction.isCleared()) {
+            feed.sendCleared(correction.topic());
+        } else if (feed != null) {
+            feed.subscription()
+                    .setFilters(own.topics(), List.of(correction.topic()), maxRetained(), FilterSet.CORRECTION)
+                    .onSuccess(clock -> flush());
+        }
+    }
+
+    private int maxRetained() {
+        return session.node().settings().retained().maxMessages() + movedMessages;
+    }
+
+    /** The number of messages that wait for the client or for its acknowledgement. */
+    long waiting() {
+        return Stream.concat(Stream.ofNullable(feed), members.values().stream())
+                .mapToLong(one -> one.subscription().waiting())
+                .sum();
     }
 
     /** The client has left. Other members of its groups get what it has not acknowledged. */
@@ -200,6 +232,7 @@ final class ClientFilters {
         flush();
         members.values().forEach(member -> member.subscription().end(false));
         members.clear();
+        setAbsent(true);
     }
 
     /** Reports acknowledgements, and writes what the client accepts. */
@@ -227,6 +260,7 @@ final class ClientFilters {
     }
 
     private void endShared() {
+        setAbsent(false);
         session.node().meters().sharedFilters -= shared.size();
     }
 }

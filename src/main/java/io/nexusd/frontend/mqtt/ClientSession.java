@@ -1,17 +1,16 @@
 package io.nexusd.frontend.mqtt;
 
-import io.nexusd.bus.Routing;
+import io.nexusd.bus.Roaming;
 import io.nexusd.core.publish.PlainPublication;
-import io.nexusd.core.publish.PublishRefusal;
+import io.nexusd.model.MqttClients;
 import io.nexusd.model.note.RoamingNote.Parcel;
+import io.nexusd.model.note.RoamingNote.Testament;
 import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.security.Access;
 import io.nexusd.security.Caller;
-import io.nexusd.security.Refusal;
-import io.nexusd.security.Requirement;
 import io.nexusd.telemetry.SafeText;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -22,7 +21,7 @@ final class ClientSession {
     private final MqttNode node;
     private final String clientId;
     private final String sender;
-    private final Consumer<ClientSession> onEnded;
+    private final SessionServices services;
     private final ClientFilters filters = new ClientFilters(this);
     private final PacketIds packets = new PacketIds();
     /** The ids of the client's QoS 2 packets that it has not released. */
@@ -41,15 +40,26 @@ final class ClientSession {
     private PlainPublication will;
 
     private long willNs;
+    /** The time for which the client was silent before the node gave up its connection. */
+    private long silentMs;
+    /** The title under which another node has a copy of the will; null for none. */
+    private Title insured;
+    /** Gets a will that becomes due in place of its publication; null unless another node is taking the client id. */
+    private Consumer<Testament> willReceiver;
+    /** The rules by which the router was told whether the session is protected; null if it was not told. */
+    private Access judged;
+
+    private boolean isProtected = true;
+    private boolean isOutdated;
     private boolean hasEnded;
 
     /** Creates a session whose client is away. */
-    ClientSession(MqttNode node, Title title, String clientId, Caller caller, Consumer<ClientSession> onEnded) {
-        this.node = node;
+    ClientSession(SessionServices services, Title title, String clientId, Caller caller) {
+        this.services = services;
+        node = services.node();
         this.title = title;
         this.clientId = SafeText.excerpt(clientId);
         this.caller = caller;
-        this.onEnded = onEnded;
         sender = title.key().substring(0, Math.min(SENDER_LENGTH, title.key().length()));
     }
 
@@ -67,6 +77,8 @@ final class ClientSession {
         caller = identified;
         sinceNs = System.nanoTime();
         will = null;
+        insureWill(connected.will(), connected.willDelayNs());
+        judge();
         packets.all().stream()
                 .filter(packet -> packet.state == PacketIds.State.RELEASED)
                 .forEach(connected.writer()::release);
@@ -78,15 +90,20 @@ final class ClientSession {
      * The connection has ended.
      *
      * @param lastWill null for none
+     * @param silentNs how long the client has been silent, if that has ended it
      */
-    void onDisconnected(long expiryNs, PlainPublication lastWill, long willDelayNs) {
+    void onDisconnected(long expiryNs, PlainPublication lastWill, long willDelayNs, long silentNs) {
         connection = null;
+        silentMs = silentNs / 1_000_000;
+        if (lastWill == null) {
+            insureWill(null, 0);
+        }
         packets.interrupt(Feed::isShared);
         filters.onDisconnected();
         long nowNs = System.nanoTime();
         await(nowNs, nowNs + expiryNs, lastWill, nowNs + willDelayNs);
         if (expiryNs == 0) {
-            finish(true);
+            finish(!isOutdated);
         }
         tick(nowNs);
     }
@@ -99,9 +116,59 @@ final class ClientSession {
         willNs = newWillNs;
     }
 
+    /** Gives another node a copy of the will, or withdraws it for null. */
+    void insureWill(PlainPublication message, long delayNs) {
+        if (message != null) {
+            services.wills().insure(title, new Wills.Will(clientId, caller, message), delayNs);
+        } else if (insured != null) {
+            services.wills().withdraw(insured);
+        }
+        insured = message == null ? null : title;
+    }
+
+    boolean isInsuredAs(Title other) {
+        return other.equals(insured);
+    }
+
+    /**
+     * Another node has published the will. A client that is still connected counts as offline now, and announces itself only when it
+     * connects.
+     */
+    void onWillSpent() {
+        will = null;
+        insureWill(null, 0);
+        if (connection != null) {
+            connection.dropWill();
+            disconnect(Reason.BUSY, "its will was published while this node was out of reach; connect again");
+        }
+    }
+
+    /**
+     * Another node takes the client id. If the session ends, its will goes to the receiver.
+     *
+     * @param isLate whether the client has a new session already, and so misses the messages of this one
+     */
+    void surrender(Consumer<Testament> receiver, boolean isLate) {
+        willReceiver = receiver;
+        isOutdated = isLate;
+    }
+
+    /** Tells the router whether the client id is reserved: not for anonymous clients, nor for a principal that cannot return. */
+    void judge() {
+        Access access = node.access();
+        if (access != judged && !hasEnded) {
+            judged = access;
+            if (isProtected == (caller.isAnonymous() || access.isWithdrawn(caller))) {
+                isProtected = !isProtected;
+                node.bus().publish(Roaming.PROTECTION, new Roaming.Protection(title, isProtected));
+            }
+        }
+    }
+
     /** Publishes the will and ends the session when their times have come. */
     void tick(long nowNs) {
-        if (connection == null && will != null && willNs - nowNs <= 0) {
+        // The will of a session that is moving stays with it, and is published on its arrival.
+        if (connection == null && will != null && willReceiver == null && willNs - nowNs <= 0) {
             publishWill();
         }
         if (connection == null && endsNs() - nowNs <= 0) {
@@ -124,7 +191,7 @@ final class ClientSession {
     /** Disconnects the client and ends the session. */
     void end(Reason reason, String text) {
         disconnect(reason, text);
-        finish(reason == Reason.TAKEN_OVER);
+        finish((reason == Reason.TAKEN_OVER && !isOutdated) || reason == Reason.ADMINISTRATIVE_ACTION);
     }
 
     private void finish(boolean isWanted) {
@@ -132,13 +199,14 @@ final class ClientSession {
             hasEnded = true;
             filters.end(isWanted);
             publishWill();
-            onEnded.accept(this);
+            services.onEnded().accept(this);
         }
     }
 
     /** Ends a session whose client is away without its will, and returns what another node needs to continue it. */
     Parcel leave() {
         hasEnded = true;
+        insureWill(null, 0);
         return SessionCodec.pack(this, filters.leave(), System.nanoTime());
     }
 
@@ -148,18 +216,33 @@ final class ClientSession {
         if (due == null) {
             return;
         }
-        Optional<String> problem = node.access()
-                .revocation(caller, Requirement.PUBLISH)
-                .map(Refusal::text)
-                .or(() -> node.publisher().refusal(caller, due).map(PublishRefusal::text));
-        if (problem.isPresent()) {
-            warn("its will is not published: " + problem.get());
-            return;
+        Wills.Will whole = new Wills.Will(clientId, caller, due);
+        if (willReceiver == null) {
+            services.wills().onDue(title, whole, silentMs);
+        } else {
+            willReceiver.accept(SessionCodec.pack(title, whole, 0));
         }
-        node.publisher()
-                .acceptOne(due, message -> node.bus().request(Routing.PUBLISH, new Routing.Publish(List.of(message))))
-                .onSuccess(published ->
-                        published.refused().forEach(refused -> warn("its will is not published: " + refused.reason())));
+        insureWill(null, 0);
+    }
+
+    /** The session as operators see it. */
+    MqttClients.Client view(long nowNs) {
+        return new MqttClients.Client(
+                clientId,
+                node.settings().node().name(),
+                caller.principal(),
+                caller.address(),
+                connection != null,
+                connection == null ? "" : connection.wire().dialect().text(),
+                filters.all().size(),
+                filters.waiting(),
+                connection == null ? 0 : connection.published(),
+                (nowNs - sinceNs) / 1_000_000,
+                connection == null ? Math.max(0, endsNs() - nowNs) / 1_000_000 : 0);
+    }
+
+    SessionServices services() {
+        return services;
     }
 
     void warn(String problem) {
@@ -195,6 +278,9 @@ final class ClientSession {
 
     void setTitle(Title granted) {
         title = granted;
+        // The router takes a new title for a protected one.
+        isProtected = true;
+        judged = null;
     }
 
     Caller caller() {

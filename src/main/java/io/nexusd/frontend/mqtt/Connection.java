@@ -16,6 +16,7 @@ import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
 import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
 import io.netty.util.ReferenceCountUtil;
 import io.nexusd.bus.Lifecycle.ListenerRole;
+import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.Meters.Closed;
 import io.nexusd.telemetry.SafeText;
@@ -49,6 +50,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private Publishes publishes;
     private Subscribes subscribes;
     private long expiryS;
+    /** 0 unless the keep-alive has passed. */
+    private long timedOutAfterNs;
+
     private boolean hasWill = true;
     private boolean hasAcknowledgements;
     private boolean hasEnded;
@@ -202,7 +206,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             throw new Violation(Reason.PROTOCOL_ERROR, "a session whose expiry interval was 0 cannot get another one");
         }
         expiryS = Math.min(wantedS, node.settings().mqtt().maxSessionExpiryS());
-        hasWill = farewell.reasonCode() != 0;
+        hasWill &= farewell.reasonCode() != 0;
         wire.close(null);
         end();
     }
@@ -262,6 +266,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         } else if (wire.hasIncompletePacket() && silentNs > limits.requestTimeoutNs()) {
             fail(Closed.UNFINISHED, Reason.UNSPECIFIED, "a packet makes no progress (connections.request-timeout-ms)");
         } else if (request != null && request.keepAliveS() > 0 && silentNs > request.keepAliveS() * NS_PER_S * 3 / 2) {
+            timedOutAfterNs = silentNs;
             fail(
                     Closed.SILENT,
                     Reason.KEEP_ALIVE_TIMEOUT,
@@ -322,12 +327,26 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (session != null) {
             node.meters().connections.decrementAndGet();
             publishes.flush();
-            session.onDisconnected(
-                    expiryS * NS_PER_S, hasWill ? request.will() : null, request.willDelayS() * NS_PER_S);
+            session.onDisconnected(expiryS * NS_PER_S, will(), willDelayNs(), timedOutAfterNs);
         }
     }
 
-    /** Gives up a will that the client may not publish. */
+    /** Null for none. */
+    PlainPublication will() {
+        return hasWill ? request.will() : null;
+    }
+
+    /** A will is due when its session ends, at the latest. */
+    long willDelayNs() {
+        return Math.min(request.willDelayS(), expiryS) * NS_PER_S;
+    }
+
+    /** The number of PUBLISH packets of the client. */
+    long published() {
+        return publishes.count();
+    }
+
+    /** Gives up a will that the client may not publish, or that is published already. */
     void dropWill() {
         hasWill = false;
     }

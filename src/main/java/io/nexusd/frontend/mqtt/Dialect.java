@@ -59,4 +59,9 @@ record Dialect(int level, boolean isBridge) {
     int normalizeHeader(int header) {
         return level == V3_1 && header >> 4 != PacketRules.PUBLISH ? header & ~DUP_FLAG : header;
     }
+
+    /** The version for operators. */
+    String text() {
+        return (level == V5 ? "5" : level == V3_1_1 ? "3.1.1" : "3.1") + (isBridge ? " bridge" : "");
+    }
 }

@@ -8,11 +8,13 @@ import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.core.session.SubscriberEvent;
 import io.nexusd.core.session.SubscriberSink;
+import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.transport.listen.SocketWrites;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * One subscription of the core, as the sink that writes its messages to a client. While the client is away, the sink takes messages of QoS 1
@@ -164,11 +166,29 @@ final class Feed implements SubscriberSink {
                 .toList());
     }
 
+    /** Tells a connected client that a topic has no retained message, with QoS 0. */
+    void sendCleared(String topic) {
+        long nowNs = System.nanoTime();
+        Envelope cleared = new Envelope("", topic, Bytes.EMPTY, "", 0, "", true, "", 0, Map.of(), Envelope.NEVER);
+        FilterSet.Match match =
+                filters.match(new QueuedMessage(cleared, 0, QueuedMessage.Kind.LIVE, false, nowNs), session.sender());
+        if (match != null
+                && !isAway()
+                && !session.connection().isClosed()
+                && session.connection().writer().problemWith(cleared, match) == null) {
+            session.connection().writer().publish(cleared, match, null, false, nowNs);
+            session.connection().wire().flush();
+        }
+    }
+
     private void send(QueuedMessage message, long nowNs) {
         PacketWriter writer = session.connection().writer();
         PacketIds packets = session.packets();
         Envelope envelope = message.envelope();
         FilterSet.Match match = match(message);
+        if (envelope.retain() && match != null && !isShared) {
+            session.services().order().onSent(session.title().key(), envelope, nowNs);
+        }
         if (message.deliveryId() == 0) {
             if (match != null && writer.problemWith(envelope, match) == null) {
                 writer.publish(envelope, match, null, false, nowNs);

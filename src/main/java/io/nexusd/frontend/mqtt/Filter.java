@@ -65,14 +65,17 @@ record Filter(
      * Whether a message on a matching topic is for this subscription. All filters of a client share one position, so a replay can have
      * messages from before this one was added.
      */
-    boolean wants(QueuedMessage message, String sender) {
+    boolean isDue(QueuedMessage message) {
         long number = message.envelope().number();
-        boolean isDue =
-                switch (message.kind()) {
-                    case RETAINED -> wantsRetained;
-                    case REPLAYED -> number == 0 || number > since;
-                    case LIVE -> number == 0 || number > since - SKEW_NS;
-                };
-        return isDue && !(noLocal && MessageMapping.isFrom(message.envelope(), sender));
+        return switch (message.kind()) {
+            case RETAINED -> wantsRetained;
+            case REPLAYED -> number == 0 || number > since;
+            case LIVE -> number == 0 || number > since - SKEW_NS;
+        };
+    }
+
+    /** Whether No Local keeps a message from the client. */
+    boolean isOwn(QueuedMessage message, String sender) {
+        return noLocal && MessageMapping.isFrom(message.envelope(), sender);
     }
 }

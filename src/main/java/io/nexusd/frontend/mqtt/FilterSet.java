@@ -10,6 +10,9 @@ import java.util.Map;
 
 /** The filters that feed one subscription of the core. A message that matches several is sent once, with their highest QoS. */
 final class FilterSet {
+    /** The request of a retained message that is sent like a live one, to correct the order. */
+    static final int CORRECTION = -1;
+
     /** How a message is sent to a client. */
     record Match(int qos, boolean retain, List<Integer> identifiers) {}
 
@@ -65,11 +68,13 @@ final class FilterSet {
     /** Null if the client does not want the message. */
     Match match(QueuedMessage message, String sender) {
         int qos = -1;
-        boolean retain = message.kind() == QueuedMessage.Kind.RETAINED;
+        boolean isStored = message.kind() == QueuedMessage.Kind.RETAINED;
+        boolean isCorrection = isStored && message.sequence() == CORRECTION;
+        boolean retain = isStored && !isCorrection;
         List<Integer> identifiers = List.of();
         List<Filter> matching = matching(message.envelope().topic());
         for (Filter filter : retain ? requesting(matching, message.sequence()) : matching) {
-            if (filter.wants(message, sender)) {
+            if ((isCorrection || filter.isDue(message)) && !filter.isOwn(message, sender)) {
                 qos = Math.max(qos, filter.qos());
                 retain |= filter.retainAsPublished() && message.envelope().retain();
                 if (filter.identifier() != 0) {

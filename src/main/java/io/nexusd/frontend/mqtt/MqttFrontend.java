@@ -46,6 +46,7 @@ public final class MqttFrontend {
     private final FailedAuthentications failures = new FailedAuthentications();
     private final SystemTopics systemTopics;
     private final Logins logins;
+    private final Wills wills;
     private long timer = NO_TIMER;
     private long reportedNs = System.nanoTime();
     private Access judgedAccess;
@@ -56,8 +57,9 @@ public final class MqttFrontend {
     public MqttFrontend(Vertx vertx, Bus bus, Sessions core, Publisher publisher, Sessions.Rules rules, Meters meters) {
         node = new MqttNode(vertx, bus, core, publisher, rules, new ClientLog(vertx), new MqttMeters(meters));
         systemTopics = new SystemTopics(node.meters());
+        wills = new Wills(node);
         logins = new Logins(node);
-        sessions = new SessionTable(node, this::startTicks);
+        sessions = new SessionTable(node, wills, this::startTicks);
         listener = RebindableListener.ofChannels(vertx, bus, ListenerRole.MQTT, this::onConnection);
     }
 
@@ -84,11 +86,13 @@ public final class MqttFrontend {
         if (!connections.isEmpty()) {
             judge();
         }
+        sessions.tick(System.nanoTime());
     }
 
     /** Accepts no further connections and delivers nothing more, so that the open exchanges can end. */
     public void drain() {
         isDraining = true;
+        wills.drain();
         listener.turnOff();
     }
 
@@ -207,12 +211,14 @@ public final class MqttFrontend {
 
     private void startTicks() {
         if (timer == NO_TIMER) {
+            wills.onTicksStarted(System.nanoTime());
             timer = node.vertx().setPeriodic(TICK_MS, id -> tick());
         }
     }
 
     private void tick() {
         long nowNs = System.nanoTime();
+        wills.tick(nowNs);
         ConnectionLimits limits = node.transport().limits();
         List.copyOf(connections).forEach(connection -> connection.tick(nowNs, limits));
         judge();

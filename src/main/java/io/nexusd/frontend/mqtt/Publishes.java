@@ -49,6 +49,7 @@ final class Publishes {
     private Burst burst;
 
     private Future<?> answered = Future.succeededFuture();
+    private long received;
     private long unroutedBytes;
     private int unacknowledged;
     /** The packets of QoS 2 that count against the Receive Maximum, which begins anew with each connection. */
@@ -71,6 +72,7 @@ final class Publishes {
         int id = header.packetId();
         String topic = topic(header);
         node.meters().publishesReceived++;
+        received++;
         if (qos == 0 && packet.fixedHeader().isDup()) {
             throw new Violation(Reason.PROTOCOL_ERROR, "a PUBLISH with QoS 0 must not have the flag DUP");
         }
@@ -190,6 +192,10 @@ final class Publishes {
             throw new Violation(Reason.PROTOCOL_ERROR, "a PUBLISH needs a topic, or an alias that was sent with one");
         }
         return topic;
+    }
+
+    long count() {
+        return received;
     }
 
     /** Completes the exchange of a QoS 2 packet. */

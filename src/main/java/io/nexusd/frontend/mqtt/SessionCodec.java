@@ -9,6 +9,8 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Position;
 import io.nexusd.model.note.RoamingNote.Parcel;
+import io.nexusd.model.note.RoamingNote.Testament;
+import io.nexusd.model.note.RoamingNote.Title;
 import io.nexusd.proto.mqtt.Stored;
 import io.nexusd.security.Caller;
 import io.nexusd.security.PasswordFile;
@@ -17,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** The form in which a session moves to another node. */
@@ -91,16 +92,15 @@ final class SessionCodec {
      *
      * @throws InvalidProtocolBufferException for bytes that no valid node sends
      */
-    static ClientSession unpack(Parcel parcel, MqttNode node, Consumer<ClientSession> onEnded, long nowNs)
+    static ClientSession unpack(Parcel parcel, SessionServices services, long nowNs)
             throws InvalidProtocolBufferException {
         Bytes state = parcel.state();
         Stored.Session in = Stored.Session.parser().parseFrom(state.array(), state.offset(), state.size());
         ClientSession session = new ClientSession(
-                node,
+                services,
                 parcel.title(),
                 in.getShownId().isEmpty() ? in.getClientId() : in.getShownId(),
-                fromStored(in.getCaller()),
-                onEnded);
+                fromStored(in.getCaller()));
         session.await(
                 nowNs - in.getAwayMs() * NS_PER_MS,
                 nowNs + in.getExpiresInMs() * NS_PER_MS,
@@ -132,7 +132,23 @@ final class SessionCodec {
                                 .map(SessionCodec::fromStored)
                                 .toList(),
                         new HeldSubscription.Remainder(messages, position));
+        session.insureWill(session.will(), session.willNs() - nowNs);
         return session;
+    }
+
+    static Testament pack(Title title, Wills.Will will, long delayNs) {
+        Stored.LastWill out = Stored.LastWill.newBuilder()
+                .setClientId(will.clientId())
+                .setCaller(toStored(will.caller()))
+                .setWill(toStored(will.message()))
+                .build();
+        return new Testament(title, Bytes.wrap(out.toByteArray()), delayNs / NS_PER_MS);
+    }
+
+    static Wills.Will unpack(Testament will) throws InvalidProtocolBufferException {
+        Bytes bytes = will.will();
+        Stored.LastWill in = Stored.LastWill.parser().parseFrom(bytes.array(), bytes.offset(), bytes.size());
+        return new Wills.Will(in.getClientId(), fromStored(in.getCaller()), fromStored(in.getWill()));
     }
 
     /** The client id in a parcel for the log, or its key if the parcel cannot be read. */

@@ -2,7 +2,10 @@ package io.nexusd.frontend.mqtt;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.nexusd.bus.Roaming;
+import io.nexusd.model.ClientIdPattern;
+import io.nexusd.model.MqttClients;
 import io.nexusd.model.note.RoamingNote.Parcel;
+import io.nexusd.model.note.RoamingNote.Testament;
 import io.nexusd.model.note.RoamingNote.Title;
 import io.nexusd.security.Action;
 import io.nexusd.security.Caller;
@@ -10,6 +13,8 @@ import io.nexusd.security.Refusal;
 import io.nexusd.security.Sha256;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.SafeText;
+import io.vertx.core.Future;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,20 +32,59 @@ final class SessionTable {
     /** One for each connection that waits for its CONNACK. */
     private final Map<Long, Connection> claims = new HashMap<>();
 
+    private final SessionServices services;
     private final Runnable onUsed;
+    /** The will of the session that is being released, for the node that takes its client id. */
+    private Optional<Testament> surrendered = Optional.empty();
+
     private long lastClaim;
     private boolean isSealed;
 
     /** Creates an empty table. It calls {@code onUsed} when a session arrives, which needs ticks even if the port is off. */
-    SessionTable(MqttNode node, Runnable onUsed) {
+    SessionTable(MqttNode node, Wills wills, Runnable onUsed) {
         this.node = node;
         this.onUsed = onUsed;
+        services = new SessionServices(node, wills, new RetainedOrder(), new AbsentMembers(node), this::onEnded);
     }
 
     void listen() {
         node.bus().on(Roaming.DECIDED, this::onDecided);
         node.bus().on(Roaming.RELEASE, this::onRelease);
         node.bus().on(Roaming.ARRIVED, this::onArrived);
+        node.bus()
+                .on(
+                        Roaming.OUTDATED,
+                        parcel -> countLost(parcel, "its node was out of reach when the client connected"));
+        node.bus().on(Roaming.WILL_DUE, services.wills()::onDue);
+        node.bus()
+                .on(
+                        Roaming.WILL_SPENT,
+                        title -> Optional.ofNullable(byKey.get(title.key()))
+                                .filter(session -> session.isInsuredAs(title))
+                                .ifPresent(ClientSession::onWillSpent));
+        node.bus().answer(Roaming.CLIENTS, selection -> Future.succeededFuture(select(selection)));
+    }
+
+    private MqttClients select(MqttClients.Selection selection) {
+        ClientIdPattern pattern = new ClientIdPattern(selection.pattern());
+        List<ClientSession> matching = byKey.values().stream()
+                .filter(session -> pattern.matches(session.clientId()))
+                .filter(session -> !selection.isAwayOnly() || session.connection() == null)
+                .toList();
+        int connected = (int) matching.stream()
+                .filter(session -> session.connection() != null)
+                .count();
+        long nowNs = System.nanoTime();
+        List<MqttClients.Client> first = matching.stream()
+                .filter(session -> session.clientId().compareTo(selection.after()) > 0)
+                .sorted(Comparator.comparing(ClientSession::clientId))
+                .limit(selection.limit())
+                .map(session -> session.view(nowNs))
+                .toList();
+        if (selection.ends()) {
+            matching.forEach(session -> session.end(Reason.ADMINISTRATIVE_ACTION, "an operator has ended its session"));
+        }
+        return new MqttClients(first, connected, matching.size() - connected);
     }
 
     /** Finds or creates the session of a connection, which is then accepted or refused. */
@@ -97,12 +141,15 @@ final class SessionTable {
     private void grant(Connection connection, Title title) {
         ConnectRequest request = connection.request();
         ClientSession known = byKey.get(title.key());
-        if (known != null && !connection.isClosed()) {
-            known.disconnect(Reason.TAKEN_OVER, TAKEN_OVER);
-            known.tick(System.nanoTime());
-            if (request.isClean() || !known.isAllowedTo(connection.caller())) {
-                known.end(Reason.TAKEN_OVER, TAKEN_OVER);
-            }
+        boolean isOfAnother = known != null && !known.title().owner().equals(title.owner());
+        if (known != null && (isOfAnother || !connection.isClosed())) {
+            services.wills().takeOver(() -> {
+                known.disconnect(Reason.TAKEN_OVER, TAKEN_OVER);
+                known.tick(System.nanoTime());
+                if (isOfAnother || request.isClean() || !known.isAllowedTo(connection.caller())) {
+                    known.end(Reason.TAKEN_OVER, TAKEN_OVER);
+                }
+            });
         }
         boolean isPresent = known != null && !known.hasEnded();
         int limit = node.settings().mqtt().maxSessions();
@@ -117,7 +164,7 @@ final class SessionTable {
         } else if (connection.isClosed()) {
             release(title, Optional.empty());
         } else {
-            add(new ClientSession(node, title, request.clientId(), connection.caller(), this::onEnded));
+            add(new ClientSession(services, title, request.clientId(), connection.caller()));
         }
         if (!connection.isClosed()) {
             connection.accept(byKey.get(title.key()), isPresent);
@@ -146,7 +193,18 @@ final class SessionTable {
             if (!isSealed) {
                 release(release.title(), Optional.empty());
             }
-        } else if (release.moves()) {
+            return;
+        }
+        if (release.cause() == Roaming.Cause.TAKEOVER_WITH_WILL) {
+            session.surrender(will -> surrendered = Optional.of(will), false);
+        } else if (release.cause() == Roaming.Cause.OUTDATED) {
+            session.surrender(will -> {}, true);
+            if (session.filters().waiting() > 0) {
+                session.warn("its session ends with " + session.filters().waiting()
+                        + " messages, because it has got a new one while this node was out of reach");
+            }
+        }
+        if (release.moves()) {
             send(session, Reason.TAKEN_OVER, TAKEN_OVER);
         } else {
             session.end(Reason.TAKEN_OVER, TAKEN_OVER);
@@ -162,7 +220,8 @@ final class SessionTable {
     }
 
     private void release(Title title, Optional<Parcel> parcel) {
-        node.bus().publish(Roaming.RELEASED, new Roaming.Released(title, parcel));
+        node.bus().publish(Roaming.RELEASED, new Roaming.Released(title, parcel, surrendered));
+        surrendered = Optional.empty();
     }
 
     private void onArrived(Parcel parcel) {
@@ -179,7 +238,7 @@ final class SessionTable {
             return;
         }
         try {
-            add(SessionCodec.unpack(parcel, node, this::onEnded, System.nanoTime()));
+            add(SessionCodec.unpack(parcel, services, System.nanoTime()));
             onUsed.run();
         } catch (InvalidProtocolBufferException | IllegalArgumentException | Violation e) {
             refuse(parcel, e.getMessage());
@@ -209,7 +268,14 @@ final class SessionTable {
     }
 
     void tick(long nowNs) {
-        List.copyOf(byKey.values()).forEach(session -> session.tick(nowNs));
+        for (ClientSession session : List.copyOf(byKey.values())) {
+            session.tick(nowNs);
+            session.judge();
+        }
+        for (RetainedOrder.Correction correction : services.order().takeDue(nowNs)) {
+            Optional.ofNullable(byKey.get(correction.subscriber()))
+                    .ifPresent(session -> session.filters().correct(correction));
+        }
     }
 
     boolean isEmpty() {

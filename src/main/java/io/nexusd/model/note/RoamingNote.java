@@ -2,7 +2,9 @@ package io.nexusd.model.note;
 
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.MqttClients;
 import java.util.List;
+import java.util.Optional;
 
 /** The notes by which a client id stays unique in the mesh, and its session follows the client. */
 public sealed interface RoamingNote extends Note {
@@ -39,8 +41,45 @@ public sealed interface RoamingNote extends Note {
      *
      * @param isForeign whether the sender has a session of another principal under the id
      * @param movedTo the node to which the sender has just passed the session, or empty
+     * @param will that of the connection that the sender has ended. The asking node publishes it, so that it precedes the new messages
      */
-    record Sought(long stamp, boolean isForeign, String movedTo) implements RoamingNote {}
+    record Sought(long stamp, boolean isForeign, String movedTo, Optional<Testament> will) implements RoamingNote {}
+
+    /**
+     * The will of a connection.
+     *
+     * @param will in the encoding of its frontend; empty once it is published or withdrawn
+     * @param delayMs the time from the end of the connection until it is due
+     */
+    record Testament(Title title, Bytes will, long delayMs) {
+        public static Testament withdrawn(Title title) {
+            return new Testament(title, Bytes.EMPTY, 0);
+        }
+    }
+
+    /**
+     * Wills that the receiver publishes if the sender dies.
+     *
+     * @param isFirst whether the receiver forgets the earlier ones
+     */
+    record Testaments(boolean isFirst, List<Testament> changes) implements RoamingNote {
+        public Testaments {
+            changes = List.copyOf(changes);
+        }
+    }
+
+    /** The sender took the receiver for dead, and has published the wills of these connections. */
+    record Executed(List<Title> titles) implements RoamingNote {
+        public Executed {
+            titles = List.copyOf(titles);
+        }
+    }
+
+    /** An operator lists or ends sessions. */
+    record RollCall(long id, MqttClients.Selection selection) implements RoamingNote {}
+
+    /** The answer to the {@link RollCall} with this id. */
+    record Roll(long id, MqttClients clients) implements RoamingNote {}
 
     /**
      * A piece of a parcel. The last one has the state.

@@ -94,6 +94,7 @@ class CompletionTest {
                         "MESH",
                         "CLIENT",
                         "GROUPS",
+                        "MQTT",
                         "EXPLAIN",
                         "DEBUG",
                         "HELP",

@@ -13,6 +13,7 @@ import io.nexusd.model.RemovalReason;
 import io.nexusd.model.note.Note;
 import io.nexusd.model.note.RoamingNote;
 import io.nexusd.model.note.RoamingNote.Parcel;
+import io.nexusd.model.note.RoamingNote.Testament;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +37,9 @@ class RoamingSimulationTest {
         final RoamingNode roaming = new RoamingNode(peers, this);
         final Map<String, Parcel> sessions = new HashMap<>();
         final List<Roaming.Outcome> outcomes = new ArrayList<>();
+        final Map<String, Testament> wills = new HashMap<>();
+        final List<String> published = new ArrayList<>();
+        final List<String> spent = new ArrayList<>();
         int claims;
 
         Node(SimulatedMesh mesh) {
@@ -47,10 +51,31 @@ class RoamingSimulationTest {
             roaming.onClaim(new Roaming.Claim(++claims, key, owner, false, false));
         }
 
+        void insure(String key, long delayMs) {
+            wills.put(key, new Testament(sessions.get(key).title(), Bytes.utf8("offline"), delayMs));
+            roaming.onWillChanged(wills.get(key));
+        }
+
+        @Override
+        public void onOutdated(Parcel parcel) {
+            mesh.log("outdated " + parcel.title());
+        }
+
+        @Override
+        public void onWillDue(Roaming.DueWill due) {
+            published.add(due.will().title().key());
+        }
+
+        @Override
+        public void onWillSpent(RoamingNote.Title title) {
+            spent.add(title.key());
+        }
+
         void drain() {
             peers.onDraining(id);
             mesh.nodes.forEach(other -> other.peers.onDraining(id));
-            List.copyOf(sessions.values()).forEach(session -> release(new Roaming.Release(session.title(), true)));
+            List.copyOf(sessions.values())
+                    .forEach(session -> release(new Roaming.Release(session.title(), true, Roaming.Cause.TAKEOVER)));
         }
 
         @Override
@@ -70,7 +95,9 @@ class RoamingSimulationTest {
         public void release(Roaming.Release release) {
             later(() -> roaming.onReleased(new Roaming.Released(
                     release.title(),
-                    Optional.ofNullable(sessions.remove(release.title().key())).filter(any -> release.moves()))));
+                    Optional.ofNullable(sessions.remove(release.title().key())).filter(any -> release.moves()),
+                    Optional.ofNullable(wills.remove(release.title().key()))
+                            .filter(any -> release.cause() == Roaming.Cause.TAKEOVER_WITH_WILL))));
         }
 
         @Override
@@ -85,7 +112,7 @@ class RoamingSimulationTest {
 
         @Override
         protected void onDown(NodeId peer, RemovalReason reason) {
-            roaming.onDown(peer);
+            roaming.onDown(peer, reason);
         }
 
         @Override
@@ -196,6 +223,91 @@ class RoamingSimulationTest {
         KEYS.forEach(key -> assertThat(sessionsOf(mesh, key))
                 .as("%s after %s", key, mesh.events)
                 .hasSize(1));
+    }
+
+    private static List<String> published(SimulatedMesh mesh) {
+        return running(mesh).flatMap(node -> node.published.stream()).toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void shouldWaitForTheSessionOfANodeThatIsOutOfReachForAMoment(long seed) {
+        SimulatedMesh mesh = start(seed);
+        mesh.isolate(mesh.nodes.get(0), 7 * SECOND / 2);
+        mesh.run(mesh.random.nextInt(3) * SECOND, () -> {});
+        Node asking = (Node) mesh.nodes.get(1);
+        asking.connect("a", "owner");
+        mesh.run(12 * SECOND, () -> {});
+        assertThat(asking.outcomes).as("%s", mesh.events).containsExactly(Roaming.Outcome.GRANTED);
+        assertThat(asking.sessions.get("a").messages()).as("%s", mesh.events).hasSize(MESSAGES);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void shouldPublishTheWillsOfAKilledNodeOnceUnlessTheirClientsReconnect(long seed) {
+        SimulatedMesh mesh = start(seed);
+        Node first = (Node) mesh.nodes.get(0);
+        first.insure("a", 0);
+        first.insure("b", 0);
+        first.insure("c", 40_000);
+        mesh.run(2 * SECOND, () -> {});
+        mesh.end(first, false);
+        mesh.any(running(mesh)).orElseThrow().connect("b", "owner");
+        mesh.run(25 * SECOND, () -> {});
+        assertThat(published(mesh)).as("%s", mesh.events).containsExactly("a");
+        mesh.run(35 * SECOND, () -> {});
+        assertThat(published(mesh)).as("%s", mesh.events).containsExactly("a", "c");
+    }
+
+    @Test
+    void shouldTellANodeThatReturnsWhichWillsAreSpent() {
+        SimulatedMesh mesh = start(1);
+        Node first = (Node) mesh.nodes.get(0);
+        first.insure("a", 0);
+        first.insure("b", 0);
+        first.roaming.onWillChanged(Testament.withdrawn(first.sessions.get("b").title()));
+        mesh.run(2 * SECOND, () -> {});
+        mesh.isolate(first, 20 * SECOND);
+        mesh.run(40 * SECOND, () -> {});
+        assertThat(published(mesh)).containsExactly("a");
+        assertThat(first.spent).containsExactly("a");
+    }
+
+    @Test
+    void shouldPublishAWillOnTheNodeThatTakesOver() {
+        SimulatedMesh mesh = start(1);
+        ((Node) mesh.nodes.get(0)).insure("a", 0);
+        Node asking = (Node) mesh.nodes.get(2);
+        asking.roaming.onClaim(new Roaming.Claim(1, "a", "owner", true, false));
+        mesh.run(3 * SECOND, () -> {});
+        assertThat(asking.published).containsExactly("a").isEqualTo(published(mesh));
+    }
+
+    @Test
+    void shouldPublishAPostponedWillOnlyIfItsClientHasNotConnectedElsewhere() {
+        SimulatedMesh mesh = start(1);
+        Node first = (Node) mesh.nodes.get(0);
+        Stream.of("a", "b")
+                .forEach(key -> first.roaming.onWillPostponed(
+                        new Testament(first.sessions.get(key).title(), Bytes.utf8("offline"), 0)));
+        ((Node) mesh.nodes.get(2)).connect("a", "owner");
+        mesh.run(15 * SECOND, () -> {});
+        assertThat(published(mesh)).containsExactly("b");
+    }
+
+    @Test
+    void shouldGiveAnUnprotectedIdToAnotherPrincipalWithoutItsMessages() {
+        SimulatedMesh mesh = start(1);
+        Node first = (Node) mesh.nodes.get(0);
+        first.roaming.onProtection(
+                new Roaming.Protection(first.sessions.get("a").title(), false));
+        Node asking = (Node) mesh.nodes.get(2);
+        asking.connect("a", "stranger");
+        mesh.run(3 * SECOND, () -> {});
+        assertThat(asking.outcomes).containsExactly(Roaming.Outcome.GRANTED);
+        assertThat(sessionsOf(mesh, "a"))
+                .singleElement()
+                .satisfies(session -> assertThat(session.messages()).isEmpty());
     }
 
     @Test

@@ -191,6 +191,23 @@ class MosquittoMigrationIT {
     }
 
     @Test
+    void shouldNotReserveAClientIdForAnonymousOrRemovedUsers() throws IOException {
+        addUser("former", "sha512");
+        addUser("meter", "sha512");
+        assertThat(answerTo(connect3("id-1", false))).isEqualTo("200000");
+        assertThat(answerTo(login("id-1", false, "meter", "of-meter"))).isEqualTo("200000");
+        assertThat(answerTo(connect3("id-1", false))).isEqualTo("200005");
+
+        assertThat(answerTo(login("id-2", false, "former", "of-former"))).isEqualTo("200000");
+        assertThat(answerTo(login("id-2", false, "meter", "of-meter"))).isEqualTo("200005");
+        ShellCommand.run("mosquitto_passwd", "-D", dir.resolve("passwd").toString(), "former");
+        await().atMost(LoopbackMesh.LIMIT)
+                .untilAsserted(() -> assertThat(answerTo(login("id-2", false, "meter", "of-meter")))
+                        .as("accepted, without the session")
+                        .isEqualTo("200000"));
+    }
+
+    @Test
     void shouldAnswerHealthChecks() throws IOException {
         assertThat(ShellCommand.output(mosquitto("sub", "-v -t $SYS/# -T $SYS/broker/connection/# -C 9")))
                 .containsPattern("broker/version nexusd version \\d")

@@ -8,6 +8,7 @@ import io.nexusd.bus.SessionOwner;
 import io.nexusd.frontend.admin.console.ApiRoutes.Route;
 import io.nexusd.frontend.admin.inspect.Inspector;
 import io.nexusd.frontend.admin.inspect.MessageWatch;
+import io.nexusd.frontend.admin.inspect.MqttSessions;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.TlsMode;
 import io.nexusd.security.Access;
@@ -91,6 +92,7 @@ public final class ConsoleFrontend {
         MessagePublisher publisher = new MessagePublisher(bus, settings, audit);
         LiveStreams live = new LiveStreams(vertx, new LiveSampler(inspector), access);
         MessageStreams messages = new MessageStreams(vertx, new MessageWatch(bus, SessionOwner.CONSOLE));
+        MqttQueries mqtt = new MqttQueries(new MqttSessions(bus, audit));
         routes = new ApiRoutes()
                         .answer("GET", "/caller", NONE, CallerQuery::answer)
                         .answer("GET", "/node", INSPECT, node::node)
@@ -101,6 +103,8 @@ public final class ConsoleFrontend {
                         .answer("DELETE", "/retained", INSPECT, publisher::clearRetained)
                         .answer("GET", "/clients", INSPECT, node::clients)
                         .answer("GET", "/groups", INSPECT, mesh::groups)
+                        .answer("GET", "/mqtt", INSPECT, mqtt::list)
+                        .answer("DELETE", "/mqtt", INSPECT, mqtt::end)
                         .answer("GET", "/explain", INSPECT, node::explain)
                         .answer("GET", "/ledger", INSPECT, node::ledger)
                         .answer("GET", "/config", INSPECT, node::configuration)

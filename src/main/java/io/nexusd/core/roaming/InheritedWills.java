@@ -1,0 +1,204 @@
+package io.nexusd.core.roaming;
+
+import io.nexusd.bus.Roaming.DueWill;
+import io.nexusd.core.peers.NotePeers;
+import io.nexusd.core.peers.Parts;
+import io.nexusd.model.BoundedMap;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.RemovalReason;
+import io.nexusd.model.note.RoamingNote.Executed;
+import io.nexusd.model.note.RoamingNote.Testament;
+import io.nexusd.model.note.RoamingNote.Testaments;
+import io.nexusd.model.note.RoamingNote.Title;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The wills whose clients may have connected elsewhere: the copies of other nodes, and those that this node has postponed. Each is published
+ * when it is due, unless a later connection with its client id is known. Does no I/O. Not thread-safe.
+ */
+final class InheritedWills {
+    /** The time for the clients of a dead node to reconnect, besides the time until its removal. */
+    private static final long GRACE_NS = 3_000_000_000L;
+    /** The time after a pause of this node in which it meets the others again, and learns what it has missed. */
+    private static final long DOUBT_NS = 2 * NotePeers.PATIENCE_NS;
+    /** A longer time between two ticks was a pause. */
+    private static final long PAUSE_NS = 3_000_000_000L;
+
+    private static final long MAX_DELAY_MS = Integer.MAX_VALUE * 1000L;
+    /** A node is the standby of about one other, and may still have the wills of a dead one. */
+    private static final long MAX_BYTES = 2 * WillCopies.MAX_BYTES;
+
+    private static final int REMEMBERED_CLAIMS = 32_768;
+    private static final int REMEMBERED_HOLDERS = 4;
+    private static final int TITLES_PER_NOTE = 2048;
+
+    private record Waiting(Testament will, NodeId holder, long sinceNs, long dueNs) {}
+
+    private final NotePeers peers;
+    private final RoamingNode.Frontend frontend;
+    private final Map<NodeId, Map<String, Testament>> copies = new HashMap<>();
+    private final Map<String, Waiting> waiting = new LinkedHashMap<>();
+    /** The stamps of the latest connections, by the hashes of their keys and owners. */
+    private final Map<Long, Long> latest = BoundedMap.leastRecentlyUsed(REMEMBERED_CLAIMS);
+    /** What was published for each holder, which learns of it if it returns. */
+    private final Map<NodeId, List<Title>> executed = new BoundedMap<>(REMEMBERED_HOLDERS);
+
+    private long bytes;
+    private long uncopied;
+    private long tickedNs;
+    private long doubtEndsNs;
+
+    InheritedWills(NotePeers peers, RoamingNode.Frontend frontend) {
+        this.peers = peers;
+        this.frontend = frontend;
+        tickedNs = peers.clock().nowNs();
+        doubtEndsNs = tickedNs;
+    }
+
+    private static long hash(Title title) {
+        long hash = title.owner().hashCode();
+        for (int i = 0; i < title.key().length(); i++) {
+            hash = hash * 1_099_511_628_211L + title.key().charAt(i);
+        }
+        return hash;
+    }
+
+    /** A client has connected, to this node or another. */
+    void onClaimed(Title title) {
+        latest.merge(hash(title), title.stamp(), Math::max);
+        Waiting one = waiting.get(title.key());
+        if (one != null && isOutdated(one.will())) {
+            forget(title.key());
+        }
+    }
+
+    private boolean isOutdated(Testament will) {
+        return latest.getOrDefault(hash(will.title()), 0L) > will.title().stamp();
+    }
+
+    private void forget(String key) {
+        Waiting one = waiting.remove(key);
+        bytes -= one == null ? 0 : WillCopies.bytes(one.will());
+    }
+
+    void onCopies(NodeId from, Testaments note) {
+        if (note.isFirst()) {
+            remove(from);
+        }
+        if (!peers.isMember(from)) {
+            return;
+        }
+        Map<String, Testament> kept = copies.computeIfAbsent(from, node -> new HashMap<>());
+        for (Testament will : note.changes()) {
+            bytes -= WillCopies.bytes(kept.remove(will.title().key()));
+            if (!will.will().isEmpty() && hasRoom(will)) {
+                kept.put(will.title().key(), will);
+            }
+        }
+    }
+
+    private boolean hasRoom(Testament will) {
+        boolean hasRoom = bytes + WillCopies.bytes(will) <= MAX_BYTES;
+        bytes += hasRoom ? WillCopies.bytes(will) : 0;
+        uncopied += hasRoom ? 0 : 1;
+        return hasRoom;
+    }
+
+    /** The number of wills since the start for which there was no room. */
+    long uncopied() {
+        return uncopied;
+    }
+
+    private List<Testament> remove(NodeId holder) {
+        Map<String, Testament> kept = copies.remove(holder);
+        List<Testament> wills = kept == null ? List.of() : List.copyOf(kept.values());
+        wills.forEach(will -> bytes -= WillCopies.bytes(will));
+        return wills;
+    }
+
+    /** A node that leaves has published its wills, and one that was dismissed still has its clients. */
+    void onDown(NodeId holder, RemovalReason reason) {
+        List<Testament> wills = remove(holder);
+        if (reason == RemovalReason.DEAD || reason == RemovalReason.REPLACED) {
+            wills.forEach(will ->
+                    await(will, holder, Math.max(GRACE_NS, Math.min(will.delayMs(), MAX_DELAY_MS) * 1_000_000)));
+        }
+    }
+
+    /** A node that returns has its wills still, and copies them again. */
+    void onUp(NodeId holder) {
+        waiting.values().stream()
+                .filter(one -> one.holder().equals(holder))
+                .map(one -> one.will().title().key())
+                .toList()
+                .forEach(this::forget);
+    }
+
+    /** Keeps a will of this node, or one that came too late for its takeover, until later connections would be known. */
+    void postpone(Testament will) {
+        if (peers.hasMet()) {
+            await(will, peers.self(), DOUBT_NS);
+        } else {
+            frontend.onWillDue(new DueWill(will, peers.self(), 0));
+        }
+    }
+
+    private void await(Testament will, NodeId holder, long delayNs) {
+        if (!isOutdated(will)) {
+            forget(will.title().key());
+            if (hasRoom(will)) {
+                long nowNs = peers.clock().nowNs();
+                waiting.put(will.title().key(), new Waiting(will, holder, nowNs, nowNs + delayNs));
+            }
+        }
+    }
+
+    /** The standby of this node has published these wills. */
+    void onExecuted(Executed note) {
+        for (Title title : note.titles()) {
+            // As if the client had connected again, which also stops a will that is about to be postponed.
+            onClaimed(new Title(title.key(), title.owner(), title.stamp() + 1));
+            frontend.onWillSpent(title);
+        }
+    }
+
+    /** To be called about once a second. */
+    void tick() {
+        long nowNs = peers.clock().nowNs();
+        doubtEndsNs = nowNs - tickedNs > PAUSE_NS ? nowNs + DOUBT_NS : doubtEndsNs;
+        tickedNs = nowNs;
+        if (nowNs - doubtEndsNs >= 0) {
+            waiting.values().stream()
+                    .filter(one -> one.dueNs() - nowNs <= 0)
+                    .toList()
+                    .forEach(this::execute);
+        }
+        executed.entrySet().removeIf(entry -> {
+            boolean hasReturned = peers.isReachable(entry.getKey());
+            if (hasReturned) {
+                Parts.of(entry.getValue(), title -> 1, TITLES_PER_NOTE)
+                        .forEach(part -> peers.send(entry.getKey(), new Executed(part)));
+            }
+            return hasReturned;
+        });
+    }
+
+    /** Publishes the waiting wills, early rather than never, because this node drains. */
+    void executeAll() {
+        List.copyOf(waiting.values()).forEach(this::execute);
+    }
+
+    private void execute(Waiting one) {
+        forget(one.will().title().key());
+        if (!one.holder().equals(peers.self())) {
+            executed.computeIfAbsent(one.holder(), node -> new ArrayList<>())
+                    .add(one.will().title());
+        }
+        long lateMs = (peers.clock().nowNs() - one.sinceNs()) / 1_000_000;
+        frontend.onWillDue(new DueWill(one.will(), one.holder(), Math.max(1, lateMs)));
+    }
+}

@@ -1,0 +1,7 @@
+package io.nexusd.frontend.mqtt;
+
+import java.util.function.Consumer;
+
+/** What the sessions of a node share. */
+record SessionServices(
+        MqttNode node, Wills wills, RetainedOrder order, AbsentMembers absent, Consumer<ClientSession> onEnded) {}
