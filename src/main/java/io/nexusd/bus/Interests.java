@@ -83,6 +83,7 @@ public final class Interests {
      * @param wantsRetained whether it gets retained messages
      * @param acknowledges whether a member of a group is a worker
      * @param whenFull the policy that it has chosen
+     * @param spreads whether a member wants no preference over those of other nodes, because its publishers are not beside it
      */
     public record Subscribe(
             long handle,
@@ -90,14 +91,15 @@ public final class Interests {
             String group,
             boolean wantsRetained,
             boolean acknowledges,
-            Optional<Settings.BackpressurePolicy> whenFull) {
+            Optional<Settings.BackpressurePolicy> whenFull,
+            boolean spreads) {
         public Subscribe {
             filters = List.copyOf(filters);
         }
 
         /** A subscription without acknowledgements. */
         public Subscribe(long handle, List<String> filters, String group, boolean wantsRetained) {
-            this(handle, filters, group, wantsRetained, false, Optional.empty());
+            this(handle, filters, group, wantsRetained, false, Optional.empty(), false);
         }
     }
 

@@ -34,6 +34,9 @@ final class Grants {
     /** The last reports of a node that leaves may follow the news of its departure. */
     private static final long LAST_REPORTS_MS = 1000;
 
+    /** Workers that were busy for long do not get all jobs to make up for it. */
+    private static final double MAX_LEAD = 64;
+
     private final NotePeers peers;
     private final GroupTable groups;
     private final GroupMembers members;
@@ -66,7 +69,7 @@ final class Grants {
         this.post = post;
     }
 
-    /** Offers to the workers of this node, which are preferred. */
+    /** Offers to the workers of this node, which are preferred unless their group spreads. */
     void offerHere() {
         if (isUncertain && !awaitsAnswers()) {
             isUncertain = false;
@@ -76,7 +79,31 @@ final class Grants {
         }
         for (GroupQueue queue : backlog.changed()) {
             queue.wake(peers.clock().nowNs());
-            offer(queue, peers.self(), 0);
+            if (!isTurnOfOthers(queue)) {
+                offer(queue, peers.self(), 0);
+            }
+        }
+    }
+
+    /** Whether the workers of this node are ahead, and another node is not known to be busy. */
+    private boolean isTurnOfOthers(GroupQueue queue) {
+        GroupTable.Group group = queue.lead > 0 ? groups.get(queue.group) : null;
+        return group != null
+                && members.isSpread(queue.group)
+                && group.nodes.keySet().stream()
+                        .anyMatch(node -> group.workersOn(node) > 0
+                                && peers.isReachable(node)
+                                && isServed(node)
+                                && queue.availableFor(node) > 0
+                                && (!queue.offered.contains(node) || queue.asked.containsKey(node)));
+    }
+
+    private void countLead(GroupQueue queue, boolean isHere, int jobs) {
+        GroupTable.Group group = groups.get(queue.group);
+        int here = group == null ? 0 : group.workersOn(peers.self());
+        if (here > 0 && group.workers > here && members.isSpread(queue.group)) {
+            double lead = queue.lead + (isHere ? (double) jobs / here : (double) -jobs / (group.workers - here));
+            queue.lead = Math.max(-MAX_LEAD, Math.min(lead, MAX_LEAD));
         }
     }
 
@@ -84,7 +111,8 @@ final class Grants {
     boolean offerElsewhere() {
         long nowNs = peers.clock().nowNs();
         backlog.changed().removeIf(queue -> {
-            queue.asked.values().removeIf(askedNs -> nowNs - askedNs > OFFER_NS);
+            // The workers of this node may have waited for the turn of a node that is silent.
+            boolean isDueHere = queue.asked.values().removeIf(askedNs -> nowNs - askedNs > OFFER_NS) && queue.lead > 0;
             GroupTable.Group group = groups.get(queue.group);
             List<NodeId> nodes = group == null || queue.queued() == 0 ? List.of() : List.copyOf(group.nodes.keySet());
             for (int i = 0, first = queue.turn; i < nodes.size(); i++) {
@@ -94,7 +122,9 @@ final class Grants {
                     queue.turn = at + 1;
                 }
             }
-            return queue.asked.isEmpty() && queue.jobs(State.DELAYED).isEmpty();
+            return !isDueHere
+                    && queue.asked.isEmpty()
+                    && queue.jobs(State.DELAYED).isEmpty();
         });
         return isUncertain || !backlog.changed().isEmpty();
     }
@@ -125,7 +155,7 @@ final class Grants {
         if (pull.jobs() <= 0) {
             return;
         }
-        boolean isServed = queue != null && isServed(from);
+        boolean isServed = queue != null && isServed(from) && !(from.equals(peers.self()) && isTurnOfOthers(queue));
         List<JobCopy> jobs = isServed ? lease(queue, from, pull.jobs()) : List.of();
         boolean hasMore = isServed && queue.availableFor(from) > queue.asked.size();
         if (queue != null && !hasMore) {
@@ -151,6 +181,7 @@ final class Grants {
                 backlog.lease(job, node);
             }
         }
+        countLead(queue, isHere, jobs.size());
         if (!isHere) {
             effects.forwarded(node, jobs.size());
         }

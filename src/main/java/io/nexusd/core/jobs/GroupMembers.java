@@ -59,6 +59,15 @@ public final class GroupMembers {
         announce(keys);
     }
 
+    /** While this worker stays, the jobs of this node are divided among the workers of all nodes. */
+    public void spread(long handle) {
+        workers.find(handle).ifPresent(worker -> worker.spreads = true);
+    }
+
+    boolean isSpread(String key) {
+        return workers.of(key).stream().anyMatch(worker -> worker.spreads);
+    }
+
     /** Adds a member that does not acknowledge. */
     public void addPlain(long handle, List<String> keys) {
         plainByHandle.put(handle, keys);

@@ -33,6 +33,8 @@ final class GroupQueue {
     long deadLetters;
     long progressNs;
     int turn;
+    /** In a group that spreads: the jobs that each worker of this node has got beyond each of the others. */
+    double lead;
 
     GroupQueue(String group, long nowNs) {
         this.group = group;

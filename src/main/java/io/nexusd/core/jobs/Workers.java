@@ -31,6 +31,7 @@ final class Workers {
         final List<String> groups;
         final Optional<BacklogPolicy> whenFull;
         final long joinedAt;
+        boolean spreads;
         int credit;
         int leases;
         long bytes;

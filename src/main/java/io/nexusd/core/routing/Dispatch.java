@@ -160,7 +160,9 @@ final class Dispatch {
             if (jobGroups.contains(sharedFilter)) {
                 continue;
             }
-            Optional<Long> member = routes.groups().assignMember(sharedFilter);
+            Optional<Long> member = routes.groups().isTurnOfNodes(sharedFilter)
+                    ? Optional.empty()
+                    : routes.groups().assignMember(sharedFilter);
             if (member.isPresent()) {
                 DispatchBatch.assign(assignments, new Assignment(member.get(), sharedFilter, 0));
             } else {

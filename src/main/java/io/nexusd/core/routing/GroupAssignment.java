@@ -4,6 +4,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,7 +13,7 @@ import java.util.function.Predicate;
 
 /**
  * The assignment of messages to group members, round-robin for each shared filter. A member on this node is preferred to one on another
- * node. Shared filters are in the form {@link SharedFilter#interest()}. Not thread-safe.
+ * node, unless one spreads. Shared filters are in the form {@link SharedFilter#interest()}. Not thread-safe.
  */
 final class GroupAssignment {
     private final TopicTrie<String> sharedFilters = new TopicTrie<>();
@@ -22,7 +23,11 @@ final class GroupAssignment {
     private static final class Holders {
         final List<Long> members = new ArrayList<>();
         final List<NodeId> nodes = new ArrayList<>();
+        /** The members that want no preference. */
+        final Set<Long> spreading = new HashSet<>();
+
         int turn;
+        int spreadTurn;
 
         boolean isEmpty() {
             return members.isEmpty() && nodes.isEmpty();
@@ -38,10 +43,25 @@ final class GroupAssignment {
         holders(sharedFilter).members.add(handle);
     }
 
+    /** While this member stays, each other node gets as many messages as a member of this one. */
+    void spread(String sharedFilter, long handle) {
+        holders(sharedFilter).spreading.add(handle);
+    }
+
+    /** Whether a message of this node goes to another node although there are members here. Advances that turn. */
+    boolean isTurnOfNodes(String sharedFilter) {
+        Holders holders = holdersBySharedFilter.get(sharedFilter);
+        return holders != null
+                && !holders.spreading.isEmpty()
+                && Math.floorMod(holders.spreadTurn++, holders.members.size() + holders.nodes.size())
+                        >= holders.members.size();
+    }
+
     void removeMember(String sharedFilter, long handle) {
         Holders holders = holdersBySharedFilter.get(sharedFilter);
         if (holders != null) {
             holders.members.remove(handle);
+            holders.spreading.remove(handle);
             removeIfEmpty(sharedFilter, holders);
         }
     }

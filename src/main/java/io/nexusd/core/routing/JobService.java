@@ -130,6 +130,9 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     void onJoined(Interests.Subscribe member, List<String> groups) {
         if (member.acknowledges()) {
             node.members().addWorker(member.handle(), groups, member.whenFull().map(BacklogPolicy::of));
+            if (member.spreads()) {
+                node.members().spread(member.handle());
+            }
         } else {
             node.members().addPlain(member.handle(), groups);
         }

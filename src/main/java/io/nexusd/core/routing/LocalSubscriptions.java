@@ -76,6 +76,9 @@ final class LocalSubscriptions {
                 : subscribe.filters();
         routes.addSubscription(subscribe.handle(), added);
         if (isMember) {
+            if (subscribe.spreads()) {
+                added.forEach(group -> routes.groups().spread(group, subscribe.handle()));
+            }
             jobs.onJoined(subscribe, added);
         }
         changeInterest(added, List.of());

@@ -124,7 +124,8 @@ final class SessionLifecycle {
                                 options.group(),
                                 options.retained(),
                                 options.acknowledgement().isPresent(),
-                                options.backpressure()))
+                                options.backpressure(),
+                                registry.isHeld(session)))
                 .andThen(added -> {
                     if (added.succeeded()) {
                         session.catchUp().begin(added.result().start());

@@ -249,6 +249,10 @@ final class SessionRegistry {
         held.add(session);
     }
 
+    boolean isHeld(Session session) {
+        return held.contains(session);
+    }
+
     /** The number of sessions to which {@code app.max-subscriptions} applies. */
     int limited() {
         return byId.size() - held.size();

@@ -145,6 +145,38 @@ class MqttFleetIT {
                 .until(() -> !mesh.nodes.node(1).body("/api/v1/groups").contains("meters"));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldSpreadASharedSubscriptionOverTheMembersOfAllNodes(int qos) {
+        String filter = "$share/g/spread/" + qos;
+        try (Device here = new Device("", mesh.port(0)).connect().subscribe(filter, qos);
+                Device one = new Device("", mesh.port(1)).connect().subscribe(filter, qos);
+                Device other = new Device("", mesh.port(2)).connect().subscribe(filter, qos);
+                Device publisher = new Device("", mesh.port(0)).connect()) {
+            List<Device> members = List.of(here, one, other);
+            IntStream.range(0, 300).forEach(i -> publisher.publish("spread/" + qos, String.valueOf(i), 1));
+            await().atMost(LoopbackMesh.LIMIT)
+                    .untilAsserted(() -> assertThat(members.stream().flatMap(member -> member.waiting().stream()))
+                            .hasSize(300)
+                            .doesNotHaveDuplicates());
+            assertThat(members)
+                    .allSatisfy(member -> assertThat(member.waiting()).hasSizeGreaterThan(10));
+        }
+    }
+
+    @Test
+    void shouldNotHoldJobsBackForAMemberThatTakesNoMore() throws IOException {
+        try (RawClient stuck = connected(mesh.port(1), connect3("", true));
+                Device here = new Device("", mesh.port(0)).connect().subscribe("$share/g/uneven", 1);
+                Device publisher = new Device("", mesh.port(0)).connect()) {
+            assertThat(stuck.send(packet(0x82, "0001" + text("$share/g/uneven") + "01"))
+                            .read())
+                    .isEqualTo("90000101");
+            IntStream.range(0, 132).forEach(i -> publisher.publish("uneven", String.valueOf(i), 1));
+            assertThat(here.take(100)).doesNotHaveDuplicates();
+        }
+    }
+
     @Test
     void shouldListAndEndTheSessionsOfAllNodes() throws Exception {
         connected(mesh.port(2), connect3("op-asleep", false)).close();
