@@ -1,5 +1,7 @@
 package io.nexusd.security;
 
+import io.nexusd.model.Sizes;
+import java.math.BigInteger;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -7,12 +9,17 @@ import java.util.Optional;
 public enum Quota {
     CONNECTIONS("connections", "close one"),
     SUBSCRIPTIONS("subscriptions", "end one"),
+    HELD_BYTES("bytes", "read faster"),
     PUBLISH_RATE("messages a second", "publish more slowly");
 
     /** The value of a limit that lifts those of less specific rules. */
     static final long UNLIMITED = Long.MAX_VALUE;
 
     private static final long MAX_COUNT = 1_000_000_000;
+    /** A smaller number probably lacks its unit. */
+    private static final long MIN_BYTES = 1024;
+
+    private static final long MAX_BYTES = 1L << 40;
 
     private final String unit;
     private final String remedy;
@@ -32,6 +39,12 @@ public enum Quota {
         if (value.equals("unlimited")) {
             return Optional.of(UNLIMITED);
         }
+        if (this == HELD_BYTES) {
+            return Sizes.bytes(value)
+                    .filter(size -> size.compareTo(BigInteger.valueOf(MIN_BYTES)) >= 0
+                            && size.compareTo(BigInteger.valueOf(MAX_BYTES)) <= 0)
+                    .map(BigInteger::longValue);
+        }
         return Optional.of(value)
                 .filter(text -> text.matches("[1-9][0-9]{0,9}"))
                 .map(Long::valueOf)
@@ -39,7 +52,9 @@ public enum Quota {
     }
 
     String rule() {
-        return "a number of " + unit + " from 1 to " + MAX_COUNT + ", in digits only, or unlimited";
+        return this == HELD_BYTES
+                ? "a size from 1K to 1T, such as 16M, or unlimited"
+                : "a number of " + unit + " from 1 to " + MAX_COUNT + ", in digits only, or unlimited";
     }
 
     /**

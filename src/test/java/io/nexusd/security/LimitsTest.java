@@ -16,7 +16,7 @@ class LimitsTest {
             roles: {gateways: [gw-1, gw-2, gw-3]}
             rules:
               - {who: [gw-1], limits: {connections: 50}}
-              - {who: ["*"], allow: [publish], topics: ["#"], limits: {connections: 1, subscriptions: 7}}
+              - {who: ["*"], allow: [publish], topics: ["#"], limits: {connections: 1, subscriptions: 7, held-bytes: 16 MiB}}
               - {who: ["role:gateways"], limits: {connections: 10}}
               - {who: ["role:small", "ns:*"], limits: {connections: 5}}
               - {who: [gw-3], limits: {connections: unlimited}}
@@ -36,6 +36,14 @@ class LimitsTest {
     }
 
     @Test
+    void shouldReadSizesAsTheConfigurationDoes() {
+        assertThat(limit(caller("other", "none"), Quota.HELD_BYTES)
+                        .orElseThrow()
+                        .value())
+                .isEqualTo(16 << 20);
+    }
+
+    @Test
     void shouldHaveNoLimitUnlessARuleSetsOne() {
         assertThat(limit(caller("gw-3", "none"), Quota.CONNECTIONS)).isEmpty();
         assertThat(limit(caller("gw-1", "none"), Quota.PUBLISH_RATE)).isEmpty();
@@ -51,6 +59,8 @@ class LimitsTest {
             limits: {subscriptions: 99999999999}    | from 1 to 1000000000
             limits: {subscriptions: [1]}            | the limit 'subscriptions' is a list
             limits: {subscriptions: }               | is empty
+            limits: {held-bytes: 16}                | write a size from 1K to 1T
+            limits: {held-bytes: 1.5G}              | write a size from 1K to 1T
             limits: {rate: 1}                       | 'rate' is not a key of 'limits'; the keys are connections, subscriptions
             limits: {}                              | 'limits' is empty
             limits: 5                               | write a mapping

@@ -9,6 +9,8 @@ import io.grpc.StatusRuntimeException;
 import io.nexusd.client.Collector;
 import io.nexusd.client.ForeignClient;
 import io.nexusd.client.ForeignSubscription;
+import io.nexusd.proto.sidecar.AckMode;
+import io.nexusd.proto.sidecar.MessageEvent;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.proto.sidecar.SubscribeRequest;
@@ -17,6 +19,7 @@ import io.nexusd.testkit.LiveFile;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -26,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -44,8 +48,10 @@ class QuotasIT {
     private static final String RULES = """
             rules:
               - {who: ["*"], allow: [publish, subscribe], topics: ["#"]}
+              - {who: [anonymous], allow: [admin, watch], topics: ["#"]}
               - {who: [connector], limits: {connections: 2}}
               - {who: [subscriber], limits: {subscriptions: 2}}
+              - {who: [holder], limits: {held-bytes: 256K}}
               - {who: [publisher], limits: {publish-rate: 5}}
             """;
 
@@ -56,7 +62,7 @@ class QuotasIT {
 
     @BeforeAll
     static void start() throws IOException {
-        String tokens = Stream.of("free", "connector", "subscriber", "publisher", "later")
+        String tokens = Stream.of("free", "connector", "subscriber", "publisher", "holder", "later")
                 .map(name -> name + ": [" + TokenFile.hash("nxd_" + name) + "]\n")
                 .collect(Collectors.joining());
         daemon = LiveFile.alone(dir.resolve("nexusd.yaml"), FreePort.tcp(), FreePort.tcp(), FreePort.tcp())
@@ -137,6 +143,45 @@ class QuotasIT {
                 "publish-rate",
                 "publish more slowly");
         await().atMost(LIMIT).until(() -> post("publisher").statusCode() == 200);
+    }
+
+    @Test
+    void shouldLimitWhatAllSubscriptionsOfAPrincipalHold() {
+        int count = 200;
+        SubscribeRequest stalled = SubscribeRequest.newBuilder()
+                .addTopics("held")
+                .setAckMode(AckMode.ACK_EXPLICIT)
+                .setMaxInFlight(1)
+                .build();
+        List<ForeignSubscription> limited =
+                List.of(as("holder").subscribe(stalled), as("holder").subscribe(stalled));
+        ForeignSubscription free = as("free").subscribe(stalled);
+        ForeignSubscription reading = as("holder").subscribe("held");
+        for (int i = 1; i <= count; i++) {
+            as("free").publish("held", "x".repeat(10_240));
+            reading.awaitMessages(i);
+        }
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(queued(limited.get(0)) + queued(limited.get(1)))
+                        .isBetween(10, 25));
+        assertThat(queued(free)).isEqualTo(count - 1);
+        limited.forEach(
+                one -> one.awaitEvents(events -> events.stream().anyMatch(MessageEvent::hasBackpressureWarning)));
+        assertThat(daemon.metric("nexusd_quota_exceeded_total", "limit=\"held-bytes\""))
+                .isPositive();
+        Stream.concat(limited.stream(), Stream.of(free))
+                .forEach(one -> as(one == free ? "free" : "holder").unsubscribe(one.id()));
+        as("holder").unsubscribe(reading.id());
+    }
+
+    private static int queued(ForeignSubscription subscription) {
+        return new JsonObject(daemon.body("/subz"))
+                .getJsonArray("subscriptions").stream()
+                        .map(JsonObject.class::cast)
+                        .filter(one -> one.getString("id").equals(subscription.id()))
+                        .findFirst()
+                        .orElseThrow()
+                        .getInteger("queue_depth");
     }
 
     @Test

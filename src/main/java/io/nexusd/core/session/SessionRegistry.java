@@ -428,6 +428,10 @@ final class SessionRegistry {
         if (sweep.isComplete()) {
             sweep.report(gauges);
         }
+        if (unflushed.isEmpty()) {
+            // Otherwise messages would count that are about to be written.
+            quotas.tick(System.nanoTime());
+        }
         shedding.tick(System.nanoTime());
         stopTicksIfIdle();
     }
@@ -466,6 +470,7 @@ final class SessionRegistry {
         if (several) {
             flushListener.onFlushEnded();
         }
+        quotas.onFlushed(ready, nowNs);
         shedding.balance(nowNs);
         List<Runnable> done = new ArrayList<>(afterFlush);
         afterFlush.clear();
