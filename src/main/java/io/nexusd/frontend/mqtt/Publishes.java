@@ -134,8 +134,9 @@ final class Publishes {
 
     private void refuse(int packetId, int qos, String topic, PublishRefusal refusal) {
         boolean hasAnswer = qos > 0 && connection.wire().isV5();
-        // A bridge reports its state unasked, and works without the right to.
+        // A message above the publish rate is accepted when it comes again. A bridge reports its state unasked.
         boolean isDropped = !hasAnswer
+                && refusal.reason() != PublishRefusal.Reason.LIMITED
                 && (node.settings().mqtt().onRefusedPublish() == Settings.RefusedPublish.DROP
                         || SystemTopics.isOfBridge(topic));
         if (isDropped) {
