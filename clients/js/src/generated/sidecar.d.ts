@@ -71,6 +71,7 @@ export namespace nexusd {
             subscribersBlocked?: (number|null);
             receipts?: (nexusd.sidecar.INodeReceipt[]|null);
             subscribersWaiting?: (number|null);
+            errorCode?: (number|null);
         }
 
         class PublishResponse implements IPublishResponse {
@@ -83,6 +84,7 @@ export namespace nexusd {
             public subscribersBlocked: number;
             public receipts: nexusd.sidecar.INodeReceipt[];
             public subscribersWaiting: number;
+            public errorCode: number;
             public static encode(message: nexusd.sidecar.IPublishResponse, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.PublishResponse;
         }
@@ -317,6 +319,7 @@ export namespace nexusd {
             extensionMs?: (Long|null);
             concurrency?: (number|null);
             prefetch?: (number|null);
+            giveUp?: (boolean|null);
         }
 
         class AckRequest implements IAckRequest {
@@ -331,6 +334,7 @@ export namespace nexusd {
             public extensionMs: Long;
             public concurrency?: (number|null);
             public prefetch?: (number|null);
+            public giveUp: boolean;
             public static encode(message: nexusd.sidecar.IAckRequest, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.AckRequest;
         }
@@ -444,12 +448,14 @@ export namespace nexusd {
         interface IUnsubscribeRequest {
             subscriptionId?: (string|null);
             pause?: (boolean|null);
+            drain?: (boolean|null);
         }
 
         class UnsubscribeRequest implements IUnsubscribeRequest {
             constructor(properties?: nexusd.sidecar.IUnsubscribeRequest);
             public subscriptionId: string;
             public pause: boolean;
+            public drain: boolean;
             public static encode(message: nexusd.sidecar.IUnsubscribeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.UnsubscribeRequest;
         }

@@ -294,6 +294,7 @@ $root.nexusd = (function() {
             PublishResponse.prototype.subscribersBlocked = 0;
             PublishResponse.prototype.receipts = $util.emptyArray;
             PublishResponse.prototype.subscribersWaiting = 0;
+            PublishResponse.prototype.errorCode = 0;
 
             PublishResponse.encode = function encode(message, writer, q) {
                 if (!writer)
@@ -319,6 +320,8 @@ $root.nexusd = (function() {
                         $root.nexusd.sidecar.NodeReceipt.encode(message.receipts[i], writer.uint32(58).fork(), q + 1).ldelim();
                 if (message.subscribersWaiting != null && Object.hasOwnProperty.call(message, "subscribersWaiting"))
                     writer.uint32(64).int32(message.subscribersWaiting);
+                if (message.errorCode != null && Object.hasOwnProperty.call(message, "errorCode"))
+                    writer.uint32(72).int32(message.errorCode);
                 return writer;
             };
 
@@ -377,6 +380,10 @@ $root.nexusd = (function() {
                         }
                     case 8: {
                             message.subscribersWaiting = reader.int32();
+                            break;
+                        }
+                    case 9: {
+                            message.errorCode = reader.int32();
                             break;
                         }
                     default:
@@ -1484,6 +1491,7 @@ $root.nexusd = (function() {
             AckRequest.prototype.extensionMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             AckRequest.prototype.concurrency = null;
             AckRequest.prototype.prefetch = null;
+            AckRequest.prototype.giveUp = false;
 
             var $oneOfFields;
 
@@ -1542,6 +1550,8 @@ $root.nexusd = (function() {
                     writer.uint32(72).int32(message.concurrency);
                 if (message.prefetch != null && Object.hasOwnProperty.call(message, "prefetch"))
                     writer.uint32(80).int32(message.prefetch);
+                if (message.giveUp != null && Object.hasOwnProperty.call(message, "giveUp"))
+                    writer.uint32(88).bool(message.giveUp);
                 return writer;
             };
 
@@ -1658,6 +1668,10 @@ $root.nexusd = (function() {
                         }
                     case 10: {
                             message.prefetch = reader.int32();
+                            break;
+                        }
+                    case 11: {
+                            message.giveUp = reader.bool();
                             break;
                         }
                     default:
@@ -2290,6 +2304,7 @@ $root.nexusd = (function() {
 
             UnsubscribeRequest.prototype.subscriptionId = "";
             UnsubscribeRequest.prototype.pause = false;
+            UnsubscribeRequest.prototype.drain = false;
 
             UnsubscribeRequest.encode = function encode(message, writer, q) {
                 if (!writer)
@@ -2302,6 +2317,8 @@ $root.nexusd = (function() {
                     writer.uint32(10).string(message.subscriptionId);
                 if (message.pause != null && Object.hasOwnProperty.call(message, "pause"))
                     writer.uint32(16).bool(message.pause);
+                if (message.drain != null && Object.hasOwnProperty.call(message, "drain"))
+                    writer.uint32(24).bool(message.drain);
                 return writer;
             };
 
@@ -2334,6 +2351,10 @@ $root.nexusd = (function() {
                         }
                     case 2: {
                             message.pause = reader.bool();
+                            break;
+                        }
+                    case 3: {
+                            message.drain = reader.bool();
                             break;
                         }
                     default:

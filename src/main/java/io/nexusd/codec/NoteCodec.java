@@ -5,6 +5,7 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Topic;
+import io.nexusd.model.note.CallNote;
 import io.nexusd.model.note.JobNote;
 import io.nexusd.model.note.Note;
 import io.nexusd.model.note.ReplayNote;
@@ -31,6 +32,8 @@ public final class NoteCodec {
             JobNoteCodec.encode(job, out, nowNs);
         } else if (note instanceof RoamingNote roaming) {
             RoamingNoteCodec.encode(roaming, out, nowNs);
+        } else if (note instanceof CallNote call) {
+            CallNoteCodec.encode(call, out);
         } else if (note instanceof Note.Hello hello) {
             out.setHello(hello.isNeighbour());
         } else {
@@ -58,6 +61,7 @@ public final class NoteCodec {
                 : Optional.<Note>ofNullable(ReplayNoteCodec.decode(in, nowNs))
                         .or(() -> Optional.ofNullable(JobNoteCodec.decode(in, nowNs)))
                         .or(() -> Optional.ofNullable(RoamingNoteCodec.decode(in, nowNs)))
+                        .or(() -> CallNoteCodec.decode(in))
                         .or(() -> RelayedNoteCodec.decode(in, nowNs));
     }
 

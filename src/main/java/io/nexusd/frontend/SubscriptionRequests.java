@@ -153,6 +153,7 @@ public final class SubscriptionRequests {
                         request.getExtendedList(),
                         request.getExtensionMs(),
                         request.hasConcurrency() ? OptionalInt.of(request.getConcurrency()) : OptionalInt.empty(),
-                        request.hasPrefetch() ? OptionalInt.of(request.getPrefetch()) : OptionalInt.empty()));
+                        request.hasPrefetch() ? OptionalInt.of(request.getPrefetch()) : OptionalInt.empty()),
+                request.getGiveUp());
     }
 }

@@ -68,7 +68,7 @@ public final class ForeignClient implements AutoCloseable {
             "ResumeSubscribe",
             ResumeSubscribeRequest.getDefaultInstance(),
             MessageEvent.getDefaultInstance());
-    private static final MethodDescriptor<UnsubscribeRequest, UnsubscribeResponse> UNSUBSCRIBE = method(
+    public static final MethodDescriptor<UnsubscribeRequest, UnsubscribeResponse> UNSUBSCRIBE = method(
             MethodType.UNARY,
             "Unsubscribe",
             UnsubscribeRequest.getDefaultInstance(),

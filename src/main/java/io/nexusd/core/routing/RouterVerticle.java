@@ -119,7 +119,7 @@ public final class RouterVerticle extends VerticleBase {
                 bus, meters, notes.peers(), routes, history, replay.node(), confirmations, this::onRouted);
         jobs = new JobService(bus.memory(), notes, routes, outlet, meters, settings, this::redeliver);
         RoamingService roaming = new RoamingService(bus, notes);
-        notes.listen(List.of(jobs, replay, roaming, this::onRetainedNote));
+        notes.listen(List.of(jobs, replay, roaming, new CallService(bus, notes), this::onRetainedNote));
         roaming.listen();
         jobs.listen(bus);
         replay.listen(vertx, history);

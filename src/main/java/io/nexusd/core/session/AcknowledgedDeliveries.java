@@ -61,6 +61,10 @@ final class AcknowledgedDeliveries {
         inFlight = new InFlightMessages(rules.timeoutMs(), slots, outlet.memory());
     }
 
+    void continueIdsAfter(long deliveryId) {
+        inFlight.continueIdsAfter(deliveryId);
+    }
+
     /** Returns the events to write next, of approximately the given size. The messages are in flight from now on. */
     List<SubscriberEvent> next(SubscriberSink to, int maxBytes, long nowNs) {
         sink = to;
@@ -252,6 +256,10 @@ final class AcknowledgedDeliveries {
             accepted += processedLate(id) ? 1 : 0;
         }
         inFlight.onReported(oldest, nowNs);
+        if (report.givesUp()) {
+            rejected.forEach(message -> giveUp(message, Redelivered.REJECTED));
+            rejected.clear();
+        }
         outlet.reassign(
                 fail(rejected, Redelivered.REJECTED, nowNs + InFlightMessages.toNs(report.redeliveryDelayMs()), nowNs));
         return new Outcome(accepted + through.size(), unknown);
@@ -372,10 +380,7 @@ final class AcknowledgedDeliveries {
                 continue;
             }
             if (rules.maxDeliveries() > 0 && message.deliveries() >= rules.maxDeliveries()) {
-                outlet.giveUp(session, message, reason);
-                if (message.lease() == 0) {
-                    settled(message, false);
-                }
+                giveUp(message, reason);
                 continue;
             }
             meters.redelivered(reason);
@@ -383,6 +388,13 @@ final class AcknowledgedDeliveries {
             deliverAgain(message, dueNs, nowNs, shared);
         }
         return shared;
+    }
+
+    private void giveUp(QueuedMessage message, Redelivered reason) {
+        outlet.giveUp(session, message, reason);
+        if (message.lease() == 0) {
+            settled(message, false);
+        }
     }
 
     private void deliverAgain(QueuedMessage message, long dueNs, long nowNs, List<Redelivery> shared) {

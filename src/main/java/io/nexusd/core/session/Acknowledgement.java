@@ -11,12 +11,30 @@ import java.util.OptionalInt;
  * @param upTo every delivery up to and including this one was processed, except for rejected ones; 0 for none
  * @param rejected the deliveries whose messages are to be delivered again
  * @param redeliveryDelayMs the time before rejected messages are delivered again
+ * @param givesUp whether rejected messages become dead letters instead
  */
 public record Acknowledgement(
-        String id, List<Long> processed, long upTo, List<Long> rejected, long redeliveryDelayMs, LeaseChanges leases) {
+        String id,
+        List<Long> processed,
+        long upTo,
+        List<Long> rejected,
+        long redeliveryDelayMs,
+        LeaseChanges leases,
+        boolean givesUp) {
     public Acknowledgement {
         processed = List.copyOf(processed);
         rejected = List.copyOf(rejected);
+    }
+
+    /** A report that gives nothing up. */
+    public Acknowledgement(
+            String id,
+            List<Long> processed,
+            long upTo,
+            List<Long> rejected,
+            long redeliveryDelayMs,
+            LeaseChanges leases) {
+        this(id, processed, upTo, rejected, redeliveryDelayMs, leases, false);
     }
 
     /** A report that changes no lease. */

@@ -99,6 +99,10 @@ final class InFlightMessages {
         return Math.min(ms, TEN_YEARS_MS) * 1_000_000;
     }
 
+    void continueIdsAfter(long deliveryId) {
+        lastDeliveryId = deliveryId;
+    }
+
     /** Adds a message that is delivered now; returns it as it is written, with its delivery id. */
     QueuedMessage deliver(QueuedMessage message, long nowNs) {
         Delivery delivery = new Delivery(message, ++lastDeliveryId);

@@ -27,6 +27,9 @@ final class Resumptions {
     /** The reply for a group member, which has no messages: other members have received them. */
     private static final Replayed NOTHING_REPLAYED = new Replayed(List.of(), List.of(), false);
 
+    /** Keeps the ids below 2^53, for JavaScript. */
+    private static final long DELIVERY_IDS_PER_MS = 1000;
+
     private final Bus bus;
     private final Meters meters;
     private final SessionRegistry registry;
@@ -96,7 +99,12 @@ final class Resumptions {
         checkUnknown(request, filters);
         boolean wantsRetained = request.retained() || request.options().retained();
         SubscribeOptions options = request.options().with(filters, wantsRetained);
-        resumeCreated(lifecycle.create(caller, request.id(), options), request, sink);
+        Session session = lifecycle.create(caller, request.id(), options);
+        if (options.acknowledgement().isPresent()) {
+            // A late report about a delivery of the previous node may be forwarded here, and must not match a new one.
+            session.acknowledged().continueIdsAfter(System.currentTimeMillis() * DELIVERY_IDS_PER_MS);
+        }
+        resumeCreated(session, request, sink);
     }
 
     /** Starts a new session as the continuation of a subscription. */

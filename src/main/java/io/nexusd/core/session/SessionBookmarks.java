@@ -80,7 +80,7 @@ final class SessionBookmarks {
     }
 
     /** A digest, because an id is enough to end a subscription, and links may be unencrypted. */
-    private static String key(Caller caller, String id) {
+    static String key(Caller caller, String id) {
         try {
             return HexFormat.of()
                     .formatHex(MessageDigest.getInstance("SHA-256")

@@ -34,6 +34,7 @@ import java.util.function.Supplier;
  * subscriptions to the router. Lives on the event loop of the verticle that calls {@link #start}.
  */
 public final class Sessions {
+    private static final long DRAIN_CHECK_MS = 20;
     private static final int JUDGED_PER_TURN = 1000;
 
     private final Vertx vertx;
@@ -47,6 +48,7 @@ public final class Sessions {
     private final SessionLifecycle lifecycle;
     private final Resumptions resumptions;
     private final SessionBookmarks bookmarks;
+    private final SessionKeys keys;
     private final NodeId self;
     private boolean isDraining;
     /** Streams that the node has ended because it is stopping, so the list does not grow for long. */
@@ -88,6 +90,16 @@ public final class Sessions {
         this.self = self;
         bookmarks = new SessionBookmarks(bus);
         resumptions = new Resumptions(bus, meters, registry, lifecycle, bookmarks);
+        keys = new SessionKeys(registry, bookmarks);
+    }
+
+    public boolean isDraining() {
+        return isDraining;
+    }
+
+    /** The view of these subscriptions for calls that go through another node. */
+    public SessionKeys keys() {
+        return keys;
     }
 
     /** Receives deliveries, and answers queries of operators, on the event loop of the calling verticle. */
@@ -280,6 +292,32 @@ public final class Sessions {
             sink.end(EndReason.UNSUBSCRIBED);
         }
         return keptMs;
+    }
+
+    /**
+     * Queues nothing more for a subscription, and ends it when its stream has sent the queued messages. One with acknowledgements ends at once.
+     *
+     * @throws SessionException if the caller has no subscription with this id
+     */
+    public void drain(Caller caller, String id) {
+        Session session = registry.get(caller, id);
+        if (session == null || session.options().acknowledgement().isPresent()) {
+            unsubscribe(caller, id, false);
+        } else if (registry.isRouted(session) || session.sink() == null) {
+            registry.unroute(session);
+            endWhenSent(session);
+        }
+    }
+
+    private void endWhenSent(Session session) {
+        if (!registry.has(session)) {
+            return;
+        }
+        if (session.sink() == null || session.queued() == 0) {
+            unsubscribe(session.caller(), session.id(), false);
+        } else {
+            vertx.setTimer(DRAIN_CHECK_MS, timer -> endWhenSent(session));
+        }
     }
 
     /**

@@ -1,16 +1,9 @@
 package io.nexusd.frontend.grpc;
 
-import io.nexusd.codec.MessageSlice;
-import io.nexusd.core.session.Acknowledgement;
-import io.nexusd.core.session.SessionException;
-import io.nexusd.core.session.Sessions;
-import io.nexusd.frontend.SessionStatus;
-import io.nexusd.frontend.SubscriptionRequests;
 import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.AckResponse;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Requirement;
-import io.nexusd.transport.grpc.GrpcFrames;
 import io.nexusd.transport.grpc.GrpcMethod;
 import io.nexusd.transport.grpc.GrpcMethod.Shape;
 import io.nexusd.transport.grpc.GrpcService;
@@ -18,7 +11,6 @@ import io.nexusd.transport.grpc.GrpcService.Loop;
 import io.nexusd.transport.grpc.ServerCall;
 import io.nexusd.transport.grpc.ServiceNames;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.HashSet;
 import java.util.List;
@@ -31,11 +23,11 @@ import java.util.Set;
 final class AcknowledgeCalls {
     private static final int MAX_REQUEST_BYTES = 1024 * 1024;
 
-    private final Sessions sessions;
+    private final NamedCalls calls;
     private final Set<ServerCall> streams = new HashSet<>();
 
-    AcknowledgeCalls(Sessions sessions) {
-        this.sessions = sessions;
+    AcknowledgeCalls(NamedCalls calls) {
+        this.calls = calls;
     }
 
     List<GrpcMethod> methods() {
@@ -52,36 +44,14 @@ final class AcknowledgeCalls {
     }
 
     private Future<AckResponse> acknowledge(Caller caller, AckRequest request) {
-        return Future.succeededFuture(response(caller, request));
+        return calls.acknowledge(caller, request);
     }
 
     private void serveStream(Caller caller, ServerCall call) {
         streams.add(call);
         call.onClosed(reason -> streams.remove(call));
-        call.onHalfClose(() -> call.end(GrpcStatus.OK, ""));
-        call.onMessages(requests -> {
-            Buffer responses = Buffer.buffer();
-            try {
-                for (MessageSlice request : requests) {
-                    responses.appendBuffer(GrpcFrames.frame(response(caller, request.parsed(AckRequest.parser()))));
-                }
-            } finally {
-                // The requests before an invalid one have been applied.
-                call.write(responses);
-            }
-        });
-    }
-
-    private AckResponse response(Caller caller, AckRequest request) {
-        try {
-            Acknowledgement.Outcome outcome =
-                    sessions.acknowledge(caller, SubscriptionRequests.acknowledgement(request));
-            return AckResponse.newBuilder()
-                    .setAccepted(outcome.accepted())
-                    .setUnknown(outcome.unknown())
-                    .build();
-        } catch (SessionException e) {
-            throw SessionStatus.of(e);
-        }
+        AcknowledgeStream stream = new AcknowledgeStream(calls, caller, call);
+        call.onHalfClose(stream::onHalfClose);
+        call.onMessages(stream::onMessages);
     }
 }

@@ -3,6 +3,7 @@ package io.nexusd.frontend.grpc;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.OverflowCount;
 import io.nexusd.bus.Routing.Published;
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.ProtoFieldWriter;
 import io.nexusd.core.publish.Publisher;
 import io.nexusd.model.Envelope;
@@ -12,6 +13,7 @@ import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.telemetry.Spans;
 import io.nexusd.transport.grpc.GrpcFrames;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.grpc.common.GrpcStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,6 +31,9 @@ final class PublishBurst implements Publisher.Accepted {
         private String messageId;
         /** The reason of a refusal; empty for an accepted request. */
         private byte[] error;
+
+        /** The gRPC status of a refusal. */
+        private int errorCode;
 
         private int receivers;
         private int dropped;
@@ -69,6 +74,7 @@ final class PublishBurst implements Publisher.Accepted {
                     + numberBytes(dropped)
                     + numberBytes(blocked)
                     + numberBytes(waiting)
+                    + numberBytes(errorCode)
                     + receipts.length;
         }
 
@@ -95,7 +101,8 @@ final class PublishBurst implements Publisher.Accepted {
                 System.arraycopy(receipts, 0, target, at, receipts.length);
                 at += receipts.length;
             }
-            return number(target, at, PublishResponse.SUBSCRIBERS_WAITING_FIELD_NUMBER, waiting);
+            at = number(target, at, PublishResponse.SUBSCRIBERS_WAITING_FIELD_NUMBER, waiting);
+            return number(target, at, PublishResponse.ERROR_CODE_FIELD_NUMBER, errorCode);
         }
 
         /** The number of receivers that get the message at once. */
@@ -193,8 +200,10 @@ final class PublishBurst implements Publisher.Accepted {
     }
 
     /** Adds a refused request. */
-    void refuse(String reason) {
-        results.add(new Result("", reason.getBytes(StandardCharsets.UTF_8)));
+    void refuse(GrpcStatusException refusal) {
+        Result result = new Result("", refusal.getMessage().getBytes(StandardCharsets.UTF_8));
+        result.errorCode = refusal.status().code;
+        results.add(result);
     }
 
     /** Ends a frame whose requests have been added. */
@@ -219,6 +228,7 @@ final class PublishBurst implements Publisher.Accepted {
             Result result = result(first + refused.index());
             result.messageId = "";
             result.error = refused.reason().getBytes(StandardCharsets.UTF_8);
+            result.errorCode = GrpcStatus.RESOURCE_EXHAUSTED.code;
             routerRefusal = Optional.of(refused.reason());
         }
         for (OverflowCount overflow : published.overflows()) {

@@ -148,7 +148,7 @@ final class PublishCall {
             if (shape == Shape.UNARY) {
                 throw problem.get();
             }
-            burst.refuse(problem.get().getMessage());
+            burst.refuse(problem.get());
         }
     }
 

@@ -108,7 +108,8 @@ public final class SidecarVerticle extends VerticleBase {
         vertx.setTimer(
                 LOAD_DESCRIPTORS_AFTER_MS,
                 timer -> vertx.executeBlocking(ResumeSubscribeRequest::getDescriptor, false));
-        acknowledgements = new AcknowledgeCalls(sessions);
+        NamedCalls named = new NamedCalls(bus, sessions);
+        acknowledgements = new AcknowledgeCalls(named);
         admin = new AdminCalls(vertx, bus, meters, () -> access, audit);
         bus.on(Lifecycle.READINESS_CHANGED, this::onReadiness);
         bus.on(Lifecycle.DRAINING, draining -> onDraining());
@@ -130,7 +131,7 @@ public final class SidecarVerticle extends VerticleBase {
                 audit,
                 newestId,
                 methods(
-                        new SubscriptionCalls(sessions, encoder),
+                        new SubscriptionCalls(sessions, named, encoder),
                         acknowledgements,
                         new SidecarQueries(bus, () -> access),
                         new RestoreCalls(bus, () -> settings, () -> access, audit),

@@ -1,5 +1,6 @@
 package io.nexusd.frontend.grpc;
 
+import io.nexusd.core.session.ResumeOptions;
 import io.nexusd.core.session.SessionException;
 import io.nexusd.core.session.Sessions;
 import io.nexusd.frontend.SessionStatus;
@@ -10,14 +11,19 @@ import io.nexusd.proto.sidecar.UnsubscribeRequest;
 import io.nexusd.proto.sidecar.UnsubscribeResponse;
 import io.nexusd.security.Caller;
 import io.nexusd.transport.grpc.ServerCall;
+import io.nexusd.transport.grpc.StatusTexts;
 import io.vertx.core.Future;
+import io.vertx.grpc.common.GrpcStatus;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The calls of the SidecarService that concern subscriptions. Translates requests and refusals; the rest is up to {@link Sessions}. */
 final class SubscriptionCalls {
     private final Sessions sessions;
+    private final NamedCalls named;
     private final EventBatchEncoder encoder;
 
-    SubscriptionCalls(Sessions sessions, EventBatchEncoder encoder) {
+    SubscriptionCalls(Sessions sessions, NamedCalls named, EventBatchEncoder encoder) {
+        this.named = named;
         this.sessions = sessions;
         this.encoder = encoder;
     }
@@ -27,26 +33,33 @@ final class SubscriptionCalls {
     }
 
     void resume(Caller caller, ResumeSubscribeRequest request, ServerCall call) {
-        refusing(() -> sessions.resume(caller, SubscriptionRequests.options(request), sink(call)));
+        refusing(() -> {
+            ResumeOptions options = SubscriptionRequests.options(request);
+            named.release(caller, options)
+                    .ifPresentOrElse(
+                            released -> resumeAfter(released, caller, options, call),
+                            () -> sessions.resume(caller, options, sink(call)));
+        });
+    }
+
+    private void resumeAfter(Future<?> released, Caller caller, ResumeOptions options, ServerCall call) {
+        AtomicBoolean isClosed = new AtomicBoolean();
+        call.onClosed(reason -> isClosed.set(true));
+        released.onComplete(done -> {
+            try {
+                if (sessions.isDraining()) {
+                    call.end(GrpcStatus.UNAVAILABLE, StatusTexts.DRAINING);
+                } else if (!isClosed.get() && !call.isOver()) {
+                    sessions.resume(caller, options, sink(call));
+                }
+            } catch (SessionException e) {
+                call.end(SessionStatus.of(e).status(), e.getMessage());
+            }
+        });
     }
 
     Future<UnsubscribeResponse> unsubscribe(Caller caller, UnsubscribeRequest request) {
-        return Future.succeededFuture(response(caller, request));
-    }
-
-    private UnsubscribeResponse response(Caller caller, UnsubscribeRequest request) {
-        try {
-            long keptMs = sessions.unsubscribe(caller, request.getSubscriptionId(), request.getPause());
-            return UnsubscribeResponse.newBuilder()
-                    .setSuccess(true)
-                    .setPauseTtlMs(keptMs)
-                    .build();
-        } catch (SessionException e) {
-            // The call succeeds: an application that ends a subscription twice, or late, has what it wants.
-            return UnsubscribeResponse.newBuilder()
-                    .setErrorMessage(e.getMessage())
-                    .build();
-        }
+        return named.unsubscribe(caller, request);
     }
 
     private GrpcSink sink(ServerCall call) {

@@ -83,7 +83,7 @@ class ApplicationMethodsTest {
                 audit,
                 new AtomicLong(),
                 SidecarVerticle.methods(
-                        new SubscriptionCalls(null, null),
+                        new SubscriptionCalls(null, null, null),
                         new AcknowledgeCalls(null),
                         new SidecarQueries(bus, () -> Access.OPEN),
                         new RestoreCalls(bus, () -> null, () -> Access.OPEN, audit),

@@ -1,0 +1,183 @@
+package io.nexusd.core.peers;
+
+import io.nexusd.model.BoundedMap;
+import io.nexusd.model.Bytes;
+import io.nexusd.model.Capability;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.note.CallNote.Call;
+import io.nexusd.model.note.CallNote.Method;
+import io.nexusd.model.note.CallNote.Outcome;
+import io.nexusd.model.note.CallNote.Presence;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Passes calls to the nodes of their subscriptions. It asks all members for an unknown one, and remembers the node that has its stream. A node
+ * that only keeps it gets the call if no other has a stream. Does no I/O. Not thread-safe.
+ */
+public final class CallForwarder {
+    static final long SEARCH_NS = 2_000_000_000L;
+    static final int MAX_CALLS = 10_000;
+
+    private static final long MAX_BYTES = 4L * 1024 * 1024;
+    private static final int MAX_HOMES = 10_000;
+    private static final int UNAVAILABLE = 14;
+
+    private record Open(Call call, Consumer<Outcome> done) {}
+
+    /** A call at another node. If that node was only {@code remembered}, a miss starts a search. */
+    private record Sent(Open open, NodeId node, boolean remembered, long untilNs) {}
+
+    private static final class Search {
+        private final String key;
+        private final long untilNs;
+        private final List<Open> calls = new ArrayList<>();
+        private final Set<NodeId> silent = new HashSet<>();
+        private Optional<NodeId> keeper = Optional.empty();
+
+        Search(String key, long untilNs) {
+            this.key = key;
+            this.untilNs = untilNs;
+        }
+    }
+
+    private final NotePeers peers;
+    private final Map<String, NodeId> homes = BoundedMap.leastRecentlyUsed(MAX_HOMES);
+    private final Map<Long, Search> searches = new LinkedHashMap<>();
+    private final Map<String, Search> searchesByKey = new HashMap<>();
+    private final Map<Long, Sent> sent = new LinkedHashMap<>();
+    private long lastSerial;
+    private int calls;
+    private long bytes;
+
+    public CallForwarder(NotePeers peers) {
+        this.peers = peers;
+    }
+
+    /** Forwards a call. Its outcome is ABSENT with the status 0 only if every member has said so. */
+    public void forward(Call call, Consumer<Outcome> done) {
+        if (calls >= MAX_CALLS || bytes + call.request().size() > MAX_BYTES) {
+            done.accept(unavailable("too many calls wait for the nodes of their subscriptions; try again"));
+            return;
+        }
+        calls++;
+        bytes += call.request().size();
+        Open open = new Open(call, done);
+        NodeId home = homes.get(call.key());
+        if (home != null && peers.isReachable(home) && !searchesByKey.containsKey(call.key())) {
+            send(open, home, true);
+        } else {
+            search(open);
+        }
+    }
+
+    public void onOutcome(NodeId from, Outcome outcome) {
+        Search search = searches.get(outcome.serial());
+        if (search != null && search.silent.remove(from)) {
+            if (outcome.presence() == Presence.STREAMING) {
+                homes.put(search.key, from);
+                remove(outcome.serial()).calls.forEach(open -> send(open, from, false));
+            } else if (outcome.presence() == Presence.KEPT) {
+                search.keeper = Optional.of(from);
+            }
+        }
+        Sent call = sent.get(outcome.serial());
+        if (call != null && call.node().equals(from)) {
+            sent.remove(outcome.serial());
+            if (outcome.presence() == Presence.ABSENT && call.remembered()) {
+                homes.remove(call.open().call().key(), from);
+                search(call.open());
+            } else {
+                finish(call.open(), outcome);
+            }
+        }
+    }
+
+    /** Ends the searches and calls that are complete or overdue; returns whether any are open. */
+    public boolean advance() {
+        if (calls == 0) {
+            return false;
+        }
+        long nowNs = peers.clock().nowNs();
+        for (long serial : List.copyOf(searches.keySet())) {
+            Search search = searches.get(serial);
+            search.silent.removeIf(node -> !peers.isMember(node));
+            if (search.untilNs - nowNs <= 0 || search.silent.stream().noneMatch(this::mayAnswer)) {
+                conclude(remove(serial));
+            }
+        }
+        for (long serial : List.copyOf(sent.keySet())) {
+            Sent call = sent.get(serial);
+            if (call.untilNs() - nowNs <= 0 || !peers.isMember(call.node())) {
+                sent.remove(serial);
+                homes.remove(call.open().call().key());
+                finish(call.open(), silence(call.node()));
+            }
+        }
+        return calls > 0;
+    }
+
+    private void search(Open open) {
+        String key = open.call().key();
+        Search search = searchesByKey.get(key);
+        if (search == null) {
+            search = new Search(key, peers.clock().nowNs() + SEARCH_NS);
+            search.silent.addAll(peers.members(Capability.CALLS));
+            searches.put(++lastSerial, search);
+            searchesByKey.put(key, search);
+            peers.waves()
+                    .ask(
+                            search.silent.stream().filter(this::mayAnswer).toList(),
+                            new Call(lastSerial, key, Method.FIND, Bytes.EMPTY, false),
+                            search.silent::contains);
+        }
+        search.calls.add(open);
+    }
+
+    private boolean mayAnswer(NodeId node) {
+        return peers.isReachable(node) || peers.isArriving(node);
+    }
+
+    private Search remove(long serial) {
+        Search search = searches.remove(serial);
+        searchesByKey.remove(search.key);
+        return search;
+    }
+
+    /** No member has a stream. */
+    private void conclude(Search search) {
+        for (Open open : search.calls) {
+            if (search.keeper.isPresent() && !open.call().needsStream()) {
+                send(open, search.keeper.get(), false);
+            } else {
+                finish(open, search.silent.stream().findAny().map(this::silence).orElse(Outcome.absent(0)));
+            }
+        }
+    }
+
+    private void send(Open open, NodeId node, boolean remembered) {
+        sent.put(++lastSerial, new Sent(open, node, remembered, peers.clock().nowNs() + NotePeers.PATIENCE_NS));
+        peers.send(node, open.call().addressed(lastSerial, remembered));
+    }
+
+    private void finish(Open open, Outcome outcome) {
+        calls--;
+        bytes -= open.call().request().size();
+        open.done().accept(outcome);
+    }
+
+    private Outcome silence(NodeId node) {
+        return unavailable("the subscription may be on the node " + peers.name(node) + ", which does not answer");
+    }
+
+    private static Outcome unavailable(String text) {
+        return new Outcome(0, Presence.ABSENT, UNAVAILABLE, Bytes.utf8(text));
+    }
+}

@@ -1,0 +1,86 @@
+package io.nexusd.core.session;
+
+import io.nexusd.model.BoundedMap;
+import io.nexusd.model.note.CallNote.Presence;
+import io.nexusd.security.Caller;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Finds sessions for calls that other nodes forward. A key is the hash code of the id, which makes the search cheap, and a digest of id and
+ * principal. It hides the id, which is enough to end a subscription, from those who can read an unencrypted link.
+ */
+public final class SessionKeys {
+    private static final int MAX_REMEMBERED = 10_000;
+
+    /** A subscription as its application names it. */
+    public record Name(Caller caller, String id) {}
+
+    private final SessionRegistry registry;
+    private final SessionBookmarks bookmarks;
+    private final Map<String, Name> found = BoundedMap.leastRecentlyUsed(MAX_REMEMBERED);
+
+    SessionKeys(SessionRegistry registry, SessionBookmarks bookmarks) {
+        this.registry = registry;
+        this.bookmarks = bookmarks;
+    }
+
+    public static String of(Caller caller, String id) {
+        return id.hashCode() + ":" + SessionBookmarks.key(caller, id);
+    }
+
+    public Presence presence(Caller caller, String id) {
+        Session session = registry.get(caller, id);
+        if (session == null) {
+            return Presence.ABSENT;
+        }
+        return session.sink() == null ? Presence.KEPT : Presence.STREAMING;
+    }
+
+    /** Returns the subscription of a key, which may have ended since. */
+    public Optional<Name> find(String key) {
+        return Optional.ofNullable(found.computeIfAbsent(key, this::search));
+    }
+
+    private Name search(String key) {
+        int hash;
+        try {
+            hash = Integer.parseInt(key.substring(0, Math.max(0, key.indexOf(':'))));
+        } catch (NumberFormatException e) {
+            return null;
+        }
+        for (Session session : registry.all()) {
+            if (session.id().hashCode() == hash
+                    && of(session.caller(), session.id()).equals(key)) {
+                return new Name(session.caller(), session.id());
+            }
+        }
+        return null;
+    }
+
+    /** Whether a request to resume would gain from the bookmark of another node that still has the subscription. */
+    public boolean needsRelease(Caller caller, ResumeOptions request) {
+        return request.position().isEmpty()
+                && SubscriptionIds.isIssued(request.id())
+                && !SubscriptionIds.isOfMember(request.id())
+                && presence(caller, request.id()) == Presence.ABSENT
+                && bookmarks.mayServe(request);
+    }
+
+    /**
+     * Ends a subscription that is being resumed on another node, and leaves its bookmark.
+     *
+     * @param isAcknowledged whether it is resumed with acknowledgements; a bookmark does not have the options
+     */
+    public void release(Name name, boolean isAcknowledged) {
+        Session session = registry.get(name.caller(), name.id());
+        if (session != null && session.options().acknowledgement().isPresent() == isAcknowledged) {
+            SubscriberSink sink = session.sink();
+            bookmarks.leave(session);
+            registry.remove(session);
+            if (sink != null) {
+                sink.end(EndReason.RESUMED_ELSEWHERE);
+            }
+        }
+    }
+}

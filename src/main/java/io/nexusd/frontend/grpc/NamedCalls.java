@@ -1,0 +1,201 @@
+package io.nexusd.frontend.grpc;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Calls;
+import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.codec.MessageSlice;
+import io.nexusd.core.session.Acknowledgement;
+import io.nexusd.core.session.ResumeOptions;
+import io.nexusd.core.session.SessionException;
+import io.nexusd.core.session.SessionKeys;
+import io.nexusd.core.session.SessionKeys.Name;
+import io.nexusd.core.session.Sessions;
+import io.nexusd.frontend.SessionStatus;
+import io.nexusd.frontend.SubscriptionRequests;
+import io.nexusd.model.Bytes;
+import io.nexusd.model.note.CallNote.Call;
+import io.nexusd.model.note.CallNote.Method;
+import io.nexusd.model.note.CallNote.Outcome;
+import io.nexusd.model.note.CallNote.Presence;
+import io.nexusd.proto.sidecar.AckMode;
+import io.nexusd.proto.sidecar.AckRequest;
+import io.nexusd.proto.sidecar.AckResponse;
+import io.nexusd.proto.sidecar.SubscribeRequest;
+import io.nexusd.proto.sidecar.UnsubscribeRequest;
+import io.nexusd.proto.sidecar.UnsubscribeResponse;
+import io.nexusd.security.Caller;
+import io.vertx.core.Future;
+import io.vertx.grpc.common.GrpcStatus;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Applies calls that name a subscription, on the node that has its stream: behind a proxy that balances each call, that is often another one.
+ * Lives on the event loop of the sessions.
+ */
+final class NamedCalls {
+    private final Bus bus;
+    private final Sessions sessions;
+    private final SessionKeys keys;
+
+    NamedCalls(Bus bus, Sessions sessions) {
+        this.bus = bus;
+        this.sessions = sessions;
+        keys = sessions.keys();
+        bus.answer(Calls.SERVE, call -> Future.succeededFuture(serve(call)));
+    }
+
+    /** Whether a call is applied here without asking other nodes. */
+    boolean isLocal(Caller caller, String id) {
+        return id.isEmpty() || keys.presence(caller, id) == Presence.STREAMING;
+    }
+
+    Future<AckResponse> acknowledge(Caller caller, AckRequest request) {
+        String id = request.getSubscriptionId();
+        if (isLocal(caller, id)) {
+            return attempt(() -> acknowledgeHere(caller, request));
+        }
+        return forward(
+                        caller,
+                        id,
+                        Method.ACKNOWLEDGE,
+                        request.toBuilder().clearSubscriptionId().build())
+                .compose(outcome -> attempt(() -> isForHere(caller, id, outcome)
+                        ? acknowledgeHere(caller, request)
+                        : response(outcome, AckResponse.parser())));
+    }
+
+    Future<UnsubscribeResponse> unsubscribe(Caller caller, UnsubscribeRequest request) {
+        String id = request.getSubscriptionId();
+        if (isLocal(caller, id)) {
+            return Future.succeededFuture(unsubscribeHere(caller, request));
+        }
+        return forward(
+                        caller,
+                        id,
+                        Method.UNSUBSCRIBE,
+                        request.toBuilder().clearSubscriptionId().build())
+                .compose(outcome -> attempt(() -> isForHere(caller, id, outcome)
+                        ? unsubscribeHere(caller, request)
+                        : response(outcome, UnsubscribeResponse.parser())));
+    }
+
+    /** Completes when no other node has the subscription any more, if a resume needs its bookmark; empty if there is nothing to wait for. */
+    Optional<Future<Outcome>> release(Caller caller, ResumeOptions request) {
+        if (!keys.needsRelease(caller, request)) {
+            return Optional.empty();
+        }
+        AckMode mode = request.options().acknowledgement().isPresent() ? AckMode.ACK_EXPLICIT : AckMode.ACK_NONE;
+        SubscribeRequest options =
+                SubscribeRequest.newBuilder().setAckMode(mode).build();
+        return Optional.of(forward(caller, request.id(), Method.RELEASE, options));
+    }
+
+    AckResponse acknowledgeHere(Caller caller, AckRequest request) {
+        try {
+            Acknowledgement.Outcome outcome =
+                    sessions.acknowledge(caller, SubscriptionRequests.acknowledgement(request));
+            return AckResponse.newBuilder()
+                    .setAccepted(outcome.accepted())
+                    .setUnknown(outcome.unknown())
+                    .build();
+        } catch (SessionException e) {
+            throw SessionStatus.of(e);
+        }
+    }
+
+    private UnsubscribeResponse unsubscribeHere(Caller caller, UnsubscribeRequest request) {
+        try {
+            long keptMs = 0;
+            if (request.getDrain() && !request.getPause()) {
+                sessions.drain(caller, request.getSubscriptionId());
+            } else {
+                keptMs = sessions.unsubscribe(caller, request.getSubscriptionId(), request.getPause());
+            }
+            return UnsubscribeResponse.newBuilder()
+                    .setSuccess(true)
+                    .setPauseTtlMs(keptMs)
+                    .build();
+        } catch (SessionException e) {
+            // The call succeeds: an application that ends a subscription twice, or late, has what it wants.
+            return UnsubscribeResponse.newBuilder()
+                    .setErrorMessage(e.getMessage())
+                    .build();
+        }
+    }
+
+    private Future<Outcome> forward(Caller caller, String id, Method method, Message request) {
+        boolean isKeptHere = keys.presence(caller, id) == Presence.KEPT;
+        Call call = new Call(0, SessionKeys.of(caller, id), method, Bytes.wrap(request.toByteArray()), isKeptHere);
+        return bus.request(Calls.FORWARD, call).otherwise(Outcome.absent(0));
+    }
+
+    /** No other node has taken the call. If one was silent, only a subscription on this node settles it. */
+    private boolean isForHere(Caller caller, String id, Outcome outcome) {
+        return outcome.presence() == Presence.ABSENT
+                && (outcome.status() == 0 || keys.presence(caller, id) != Presence.ABSENT);
+    }
+
+    private Outcome serve(Call call) {
+        Optional<Name> name = keys.find(call.key());
+        Presence presence =
+                name.map(known -> keys.presence(known.caller(), known.id())).orElse(Presence.ABSENT);
+        if (presence == Presence.ABSENT || (call.needsStream() && presence != Presence.STREAMING)) {
+            return Outcome.absent(call.serial());
+        }
+        try {
+            return new Outcome(call.serial(), presence, 0, apply(name.orElseThrow(), call));
+        } catch (GrpcStatusException e) {
+            return new Outcome(call.serial(), presence, e.status().code, Bytes.utf8(e.getMessage()));
+        }
+    }
+
+    private Bytes apply(Name name, Call call) {
+        return switch (call.method()) {
+            case FIND -> Bytes.EMPTY;
+            case ACKNOWLEDGE -> {
+                AckRequest.Builder request = parsed(call.request(), AckRequest.parser()).toBuilder();
+                yield Bytes.wrap(acknowledgeHere(
+                                name.caller(),
+                                request.setSubscriptionId(name.id()).build())
+                        .toByteArray());
+            }
+            case UNSUBSCRIBE -> {
+                UnsubscribeRequest.Builder request = parsed(call.request(), UnsubscribeRequest.parser()).toBuilder();
+                yield Bytes.wrap(unsubscribeHere(
+                                name.caller(),
+                                request.setSubscriptionId(name.id()).build())
+                        .toByteArray());
+            }
+            case RELEASE -> {
+                keys.release(
+                        name, parsed(call.request(), SubscribeRequest.parser()).getAckMode() == AckMode.ACK_EXPLICIT);
+                yield Bytes.EMPTY;
+            }
+        };
+    }
+
+    private static <T extends Message> T response(Outcome outcome, Parser<T> parser) {
+        if (outcome.status() != 0) {
+            throw new GrpcStatusException(
+                    Objects.requireNonNullElse(GrpcStatus.valueOf(outcome.status()), GrpcStatus.UNKNOWN),
+                    outcome.response().toUtf8String());
+        }
+        return parsed(outcome.response(), parser);
+    }
+
+    private static <T extends Message> T parsed(Bytes bytes, Parser<T> parser) {
+        return new MessageSlice(bytes.array(), bytes.offset(), bytes.offset() + bytes.size()).parsed(parser);
+    }
+
+    private static <T> Future<T> attempt(Supplier<T> operation) {
+        try {
+            return Future.succeededFuture(operation.get());
+        } catch (GrpcStatusException e) {
+            return Future.failedFuture(e);
+        }
+    }
+}

@@ -1,0 +1,196 @@
+package io.nexusd.client.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.nexusd.client.ForeignClient;
+import io.nexusd.client.ForeignSubscription;
+import io.nexusd.client.NexusdClient;
+import io.nexusd.proto.sidecar.AckMode;
+import io.nexusd.proto.sidecar.AckRequest;
+import io.nexusd.proto.sidecar.GapRecoveryMode;
+import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
+import io.nexusd.proto.sidecar.SubscribeRequest;
+import io.nexusd.proto.sidecar.UnsubscribeRequest;
+import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.Needs;
+import io.nexusd.testkit.Program;
+import io.nexusd.testkit.ShowLogs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Calls that name a subscription and reach another node than its stream. */
+@LongRun
+@ExtendWith(ShowLogs.class)
+class CallBalancerIT {
+    private static RestartableMesh mesh;
+
+    @BeforeAll
+    static void start() {
+        mesh = new RestartableMesh("balanced");
+        mesh.complete();
+    }
+
+    @AfterAll
+    static void stop() {
+        mesh.close();
+    }
+
+    @Test
+    void shouldFinishTheJobsOfEachClientBehindNginx(@TempDir Path directory) throws IOException {
+        Needs.NGINX.require();
+        int port = FreePort.tcp();
+        List<Application> applications = Application.inEachLanguage();
+        try (Program nginx = nginx(directory, port);
+                NexusdClient publisher = NexusdClient.connect(mesh.at(0))) {
+            // One after the other, so that the two calls of each worker reach different nodes.
+            for (Application application : applications) {
+                JobQueue queue = new JobQueue(publisher, application);
+                Role worker = queue.worker("127.0.0.1:" + port);
+                queue.publish(100, "sleep 0");
+                queue.assertEachRanOnce();
+                assertThat(worker.events("resumed")).as(nginx.output()).isEmpty();
+                worker.close();
+                for (int node = 0; node < 3; node++) {
+                    ForeignClient client = client(node);
+                    Application.waitFor(
+                            "the end of " + worker,
+                            () -> client.topics().keySet().stream()
+                                    .noneMatch(
+                                            filter -> filter.endsWith(queue.topic()) && !filter.startsWith("dead/")));
+                }
+            }
+        } finally {
+            applications.forEach(Application::close);
+        }
+    }
+
+    @Test
+    void shouldAcknowledgeAndUnsubscribeThroughOtherNodes() {
+        try (ForeignSubscription subscription = client(0).subscribe(acknowledged("plain"))) {
+            client(0).publish("plain", "one");
+            AckRequest first = acknowledging(subscription.awaitMessages(1));
+
+            assertThat(client(1).acknowledge(first).getAccepted()).isOne();
+            assertThat(client(2).acknowledge(first).getUnknown()).isOne();
+            assertThatThrownBy(() ->
+                            client(1).acknowledge(first.toBuilder().setUpTo(-1).build()))
+                    .hasMessageContaining("INVALID_ARGUMENT");
+
+            assertThat(client(1).unsubscribe(subscription.id()).getSuccess()).isTrue();
+            assertThat(subscription.awaitEnd().isOk()).isTrue();
+            assertThat(client(1).unsubscribe(subscription.id()).getSuccess()).isFalse();
+            assertThatThrownBy(() -> client(2).acknowledge(first)).hasMessageContaining("NOT_FOUND");
+        }
+    }
+
+    @Test
+    void shouldFollowASubscriptionToTheNodeOfItsStream() {
+        SubscribeRequest options =
+                acknowledged("moving").toBuilder().setGroup("g").build();
+        ForeignSubscription before = client(0).subscribe(options);
+        client(0).publish("moving", "one");
+        AckRequest late = acknowledging(before.awaitMessages(1));
+        assertThat(client(2).acknowledge(late).getAccepted()).isOne();
+        before.cancel();
+
+        try (ForeignSubscription after =
+                client(1).resume(resuming(before).setOptions(options).build())) {
+            client(1).publish("moving", "two");
+            AckRequest current = acknowledging(after.awaitMessages(1));
+
+            assertThat(client(2).acknowledge(late).getUnknown()).isOne();
+            // This node still keeps the subscription, without a stream.
+            assertThat(client(0).acknowledge(current).getAccepted()).isOne();
+        }
+    }
+
+    @Test
+    void shouldPauseAndResumeThroughOtherNodes() {
+        ForeignSubscription before = client(0).subscribe("paused");
+        client(0).publish("paused", "one");
+        before.awaitMessages(1);
+        assertThat(client(1).pause(before.id()).getPauseTtlMs()).isPositive();
+        before.awaitEnd();
+        client(0).publish("paused", "two");
+
+        try (ForeignSubscription after = client(2).resume(resuming(before).build())) {
+            after.awaitEvents(events -> !after.replayed().isEmpty());
+            assertThat(after.replayed()).containsExactly("two");
+            assertThat(after.info().getGapDetected()).isFalse();
+        }
+    }
+
+    @Test
+    void shouldSendTheQueueBeforeADrainedSubscriptionEnds() {
+        SubscribeRequest request =
+                SubscribeRequest.newBuilder().addTopics("drained").build();
+        try (ForeignSubscription subscription = client(0).subscribe(request).withoutPayloads()) {
+            subscription.pause();
+            // More than the windows of HTTP/2 hold.
+            for (int i = 0; i < 100; i++) {
+                client(0).publish("drained", "x".repeat(100_000));
+            }
+            UnsubscribeRequest drain = UnsubscribeRequest.newBuilder()
+                    .setSubscriptionId(subscription.id())
+                    .setDrain(true)
+                    .build();
+            assertThat(client(1).call(ForeignClient.UNSUBSCRIBE, drain).getSuccess())
+                    .isTrue();
+            assertThat(client(0).publish("drained", "late").getSubscriberCount())
+                    .isZero();
+
+            subscription.resume();
+            assertThat(subscription.awaitEnd().isOk()).isTrue();
+            assertThat(subscription.messages()).hasSize(100);
+        }
+    }
+
+    private static ForeignClient client(int node) {
+        return mesh.node(node).client();
+    }
+
+    private static SubscribeRequest acknowledged(String topic) {
+        return SubscribeRequest.newBuilder()
+                .addTopics(topic)
+                .setAckMode(AckMode.ACK_EXPLICIT)
+                .build();
+    }
+
+    private static AckRequest acknowledging(ForeignSubscription subscription) {
+        return AckRequest.newBuilder()
+                .setSubscriptionId(subscription.id())
+                .addDeliveryIds(subscription.messages().get(0).getDeliveryId())
+                .build();
+    }
+
+    private static ResumeSubscribeRequest.Builder resuming(ForeignSubscription subscription) {
+        return ResumeSubscribeRequest.newBuilder()
+                .setSubscriptionId(subscription.id())
+                .setGapRecoveryMode(GapRecoveryMode.GAP_RECOVERY_REPLAY_BUFFER);
+    }
+
+    private static Program nginx(Path directory, int port) throws IOException {
+        String documented = Files.readString(Path.of("docs/grpc.md")).replaceFirst("(?s).*```nginx(.*?)```.*", "$1");
+        Path file = Files.writeString(
+                directory.resolve("nginx.conf"), """
+                daemon off; master_process off; pid nginx.pid; error_log stderr;
+                events {}
+                http {
+                  access_log off;
+                  client_body_temp_path t; proxy_temp_path t; fastcgi_temp_path t; uwsgi_temp_path t; scgi_temp_path t;
+                  upstream nexusd { server %s; server %s; server %s; }
+                  server { listen 127.0.0.1:%d http2; %s }
+                }
+                """.formatted(mesh.at(0), mesh.at(1), mesh.at(2), port, documented));
+        return new Program(List.of("nginx", "-p", directory.toString(), "-c", file.toString()));
+    }
+}
