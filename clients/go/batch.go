@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/proto"
 
 	pb "nexusd.io/nexusd/internal/generated"
@@ -62,21 +63,23 @@ func (b *batch) placeOf(index int) int {
 	return index - before
 }
 
-// unawaitedFailures returns the number of failures for which no caller waits, and the first.
-func (b *batch) unawaitedFailures() (count int, first error) {
+// failures returns the number of all failures, that of those for which no caller waits, and the first of these.
+func (b *batch) failures() (all, unawaited int, first error) {
+	all = len(b.withdrawn)
 	if b.err == nil && areAllAccepted(b.responses) {
-		return 0, nil
+		return all, 0, nil
 	}
 	for index := range b.messages {
-		if _, isAwaited := slices.BinarySearch(b.awaited, index); !isAwaited {
-			if _, err := b.receipt(index); err != nil {
-				if count++; first == nil {
+		if _, err := b.receipt(index); err != nil && !slices.Contains(b.withdrawn, index) {
+			all++
+			if _, isAwaited := slices.BinarySearch(b.awaited, index); !isAwaited {
+				if unawaited++; first == nil {
 					first = err
 				}
 			}
 		}
 	}
-	return count, first
+	return all, unawaited, first
 }
 
 // areAllAccepted relies on the field success coming first. If it does not, each response is decoded.
@@ -110,14 +113,9 @@ func (b *batch) receipt(index int) (Receipt, error) {
 		return Receipt{}, fmt.Errorf("%w: %w", ErrUnconfirmed, errMalformed)
 	}
 	if !response.Success {
-		return Receipt{}, fmt.Errorf("%w: %s", ErrRefused, response.ErrorMessage)
+		return Receipt{}, refusal(codes.Code(response.ErrorCode), response.ErrorMessage)
 	}
-	return Receipt{
-		MessageID: response.MessageId,
-		Receivers: int(response.SubscriberCount),
-		Waiting:   int(response.SubscribersWaiting),
-		Dropped:   int(response.SubscribersDropped),
-	}, nil
+	return receiptOf(&response), nil
 }
 
 // Pending is a message that [Client.Enqueue] has accepted.

@@ -7,6 +7,7 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"log/slog"
 	"maps"
 	"slices"
 	"sync"
@@ -22,6 +23,7 @@ type Client struct {
 	connector *connector
 	outbox    *outbox
 	requests  *requests
+	log       *logQueue
 	endLife   context.CancelFunc
 	// Closed when every message has its outcome after the end of life.
 	published chan struct{}
@@ -47,8 +49,10 @@ func New(config Config) (*Client, error) {
 	}
 	life, endLife := context.WithCancel(context.Background())
 	c := &Client{config: config, endLife: endLife, published: make(chan struct{}), subscriptions: map[*Subscription]bool{}}
+	c.log = &logQueue{target: config.Logger.Handler()}
+	c.config.Logger = slog.New(queuedHandler{queue: c.log})
 	c.connector = &connector{life: life, config: &c.config, addresses: addresses, tokens: tokens}
-	c.outbox = &outbox{config: &c.config, explain: c.connector.explain}
+	c.outbox = &outbox{config: &c.config, counters: &c.connector.counters, explain: c.connector.explain}
 	c.requests = &requests{client: c, topic: config.ReplyTopic + "/" + rand.Text(), calls: map[string]chan *Delivery{}}
 	p := &publisher{outbox: c.outbox, connector: c.connector}
 	go p.expire(life)
@@ -119,18 +123,30 @@ func (c *Client) Close() error {
 
 // Shutdown ends all subscriptions as [Subscription.Shutdown] does, sends the outbox, and disconnects. Running handlers may
 // still publish. It returns an error if work was cut off, or if an enqueued message has failed since the last Flush.
-func (c *Client) Shutdown(ctx context.Context) error {
+// Called by a handler, it returns at once and completes after that.
+func (c *Client) Shutdown(ctx context.Context) error { return c.end(ctx, discarding) }
+
+// Drain is like [Client.Shutdown], and ends the subscriptions as [Subscription.Drain] does.
+func (c *Client) Drain(ctx context.Context) error { return c.end(ctx, draining) }
+
+func (c *Client) end(ctx context.Context, mode closeMode) error {
 	c.mu.Lock()
 	c.isClosing = true
 	subscriptions := slices.Collect(maps.Keys(c.subscriptions))
 	c.mu.Unlock()
 	for _, s := range subscriptions {
-		s.beginClosing(true)
+		s.beginClosing(mode)
+	}
+	if slices.ContainsFunc(subscriptions, (*Subscription).isCalledByHandler) {
+		inBackground(ctx, &c.config, c.Shutdown)
+		return nil
+	}
+	for _, s := range subscriptions {
 		defer context.AfterFunc(ctx, s.stopWork)()
 	}
 	var failures []error
 	for _, s := range subscriptions {
-		failures = append(failures, s.Shutdown(ctx))
+		failures = append(failures, s.awaitEnd(ctx))
 	}
 	c.outbox.refuse()
 	last, cancel := forLastCalls(ctx, flushTime)
@@ -140,6 +156,7 @@ func (c *Client) Shutdown(ctx context.Context) error {
 	c.endLife()
 	c.connector.close()
 	<-c.published
+	c.log.flush()
 	return errors.Join(append(failures, c.outbox.takeFailure())...)
 }
 
@@ -164,7 +181,7 @@ func (c *Client) subscribe(ctx context.Context, filter string, handler Handler, 
 	ctx, cancel := context.WithTimeout(ctx, max(c.config.Timeout, c.config.Timeout+interest))
 	defer cancel()
 	if err := s.awaitBegin(ctx); err != nil {
-		s.beginClosing(true)
+		s.beginClosing(discarding)
 		return nil, err
 	}
 	return s, nil

@@ -2,8 +2,10 @@ package nexusd
 
 import (
 	"cmp"
+	"context"
 	"crypto/tls"
 	"log/slog"
+	"maps"
 	"net"
 	"os"
 	"strconv"
@@ -42,8 +44,22 @@ type Config struct {
 	ResendUnconfirmed bool
 	// ReplyTopic is the topic below which replies come. The default is "replies".
 	ReplyTopic string
-	// Logger gets warnings. The default is [slog.Default].
+	// Logger gets warnings, on a goroutine of its own. The default is [slog.Default].
 	Logger *slog.Logger
+	// InjectTrace adds the headers for the trace in the context of a publish or a request, such as traceparent.
+	InjectTrace func(ctx context.Context, headers map[string]string)
+	// ExtractTrace returns the context of a handler, given the headers of its message.
+	ExtractTrace func(ctx context.Context, headers map[string]string) context.Context
+}
+
+// addTrace leaves the application's map unchanged. Its headers take precedence.
+func (c *Config) addTrace(ctx context.Context, m *Message) {
+	if c.InjectTrace != nil {
+		headers := map[string]string{}
+		c.InjectTrace(ctx, headers)
+		maps.Copy(headers, m.Headers)
+		m.Headers = headers
+	}
 }
 
 func (c Config) withDefaults() (Config, error) {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"net"
+	"strings"
 	"sync"
 	"time"
 
@@ -29,6 +31,10 @@ type connector struct {
 	config    *Config
 	addresses []string
 	tokens    tokenSource
+	counters  counters
+	watching  sync.Once
+	// How often the hosts of a name were tried. Only the dialing goroutine uses it.
+	turn int
 
 	mu          sync.Mutex
 	dialed      broadcast
@@ -107,7 +113,7 @@ func (c *connector) close() {
 
 func (c *connector) dial(address string, backoff time.Duration) {
 	sleep(c.life, backoff)
-	l, err := dial(c.life, address, c.config.TLS, c.tokens, c.config.ConnectTimeout)
+	l, err := c.dialAny(address)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
@@ -117,9 +123,46 @@ func (c *connector) dial(address string, backoff time.Duration) {
 		l.release()
 	default:
 		c.current = l
+		c.counters.connections.Add(1)
 	}
 	c.isDialing = false
 	c.dialed.wakeAll()
+}
+
+// dialAny tries the hosts of a name in turn, and begins after the one that it has tried last. gRPC would stay with the
+// first one that accepts a connection, which a frozen or draining daemon does too.
+func (c *connector) dialAny(address string) (l *link, err error) {
+	hosts, err := resolve(c.life, address, c.config.ConnectTimeout)
+	for range hosts {
+		host := hosts[c.turn%len(hosts)]
+		if len(hosts) > 1 {
+			c.turn++
+		}
+		if l, err = dial(c.life, address, host, c.config.TLS, c.tokens, c.config.ConnectTimeout); err == nil {
+			break
+		}
+	}
+	return l, err
+}
+
+// resolve returns the IP addresses of a name with its port, and any other address as it is.
+func resolve(life context.Context, address string, limit time.Duration) ([]string, error) {
+	name, port, err := net.SplitHostPort(address)
+	if err != nil || name == "" || strings.HasPrefix(address, "unix:") {
+		return []string{address}, nil
+	}
+	ctx, cancel := context.WithTimeout(life, limit)
+	defer cancel()
+	hosts, err := lookupHost(ctx, name)
+	for i, host := range hosts {
+		hosts[i] = net.JoinHostPort(host, port)
+	}
+	return hosts, err
+}
+
+// lookupHost is a variable for tests, which cannot add a name to the system.
+var lookupHost = func(ctx context.Context, name string) ([]string, error) {
+	return net.DefaultResolver.LookupHost(ctx, name)
 }
 
 // backoff waits only between rounds, and briefly in a short outage: a balancer may have led to a stopping daemon.

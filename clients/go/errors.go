@@ -30,6 +30,8 @@ var (
 	ErrNoResponders = errors.New("nexusd: no responders")
 	// ErrResponderFailed means that the responder has returned an error, or that its reply was refused.
 	ErrResponderFailed = errors.New("nexusd: the responder has failed")
+	// ErrUnreadable means that no delivery of a message can succeed. If a handler returns it, the message is given up.
+	ErrUnreadable = errors.New("nexusd: unreadable message")
 	// ErrNoReply means that a request was sent and no reply came in time.
 	ErrNoReply = errors.New("nexusd: no reply")
 )
@@ -37,6 +39,23 @@ var (
 func invalid(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrInvalid, fmt.Sprintf(format, args...))
 }
+
+// refusal returns the error for a message that the daemon has refused.
+func refusal(code codes.Code, text string) error {
+	switch code {
+	case codes.PermissionDenied, codes.Unauthenticated:
+		return fmt.Errorf("%w: %s", ErrDenied, text)
+	case codes.InvalidArgument:
+		return invalidRefusal{fmt.Errorf("%w: %s", ErrRefused, text)}
+	default:
+		return fmt.Errorf("%w: %s", ErrRefused, text)
+	}
+}
+
+// invalidRefusal is also an ErrInvalid.
+type invalidRefusal struct{ error }
+
+func (e invalidRefusal) Unwrap() []error { return []error{e.error, ErrInvalid} }
 
 // ending is the status with which a call has ended.
 type ending struct {

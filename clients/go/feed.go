@@ -88,6 +88,28 @@ func (f *feed) close(ctx context.Context) {
 	}
 }
 
+// drain has the daemon queue nothing more, and waits until the stream has brought what it has queued.
+func (f *feed) drain(ctx context.Context) {
+	for ctx.Err() == nil {
+		f.mu.Lock()
+		f.isClosing = true
+		id, l := f.id, f.current
+		if l == nil || id == "" {
+			f.mu.Unlock()
+			return
+		}
+		l.acquire()
+		f.mu.Unlock()
+		err := l.call(ctx, service+"Unsubscribe", &pb.UnsubscribeRequest{SubscriptionId: id, Drain: true})
+		l.release()
+		if err == nil {
+			awaitClosed(ctx, f.ended)
+			return
+		}
+		sleep(ctx, retryInterval)
+	}
+}
+
 // use notes the link of the current stream, and reports whether the feed is to go on.
 func (f *feed) use(l *link) bool {
 	f.mu.Lock()
@@ -192,6 +214,7 @@ func (f *feed) onMessages(ctx context.Context, event *fields) error {
 	if event.number == retainedField {
 		messages[0].Retain = true
 	}
+	f.connector.counters.received.Add(int64(len(messages)))
 	isLive := event.number == batchField || event.number == liveField
 	switch {
 	case f.inbox.leases != nil:
@@ -221,6 +244,7 @@ func (f *feed) onEvent(ctx context.Context, l *link, abort context.CancelCauseFu
 	} else if gap := event.GetGap(); gap != nil {
 		f.inbox.addEvent(ctx, Gap{Missed: -1, Reason: gap.Reason})
 	} else if warning := event.GetBackpressureWarning(); warning != nil {
+		f.connector.counters.dropped.Add(int64(warning.MessagesDropped + warning.MessagesExpired))
 		f.inbox.addEvent(ctx, Dropped{warning.MessagesDropped, warning.MessagesExpired, warning.Reason})
 	}
 	return nil
@@ -242,6 +266,7 @@ func (f *feed) onInfo(ctx context.Context, l *link, abort context.CancelCauseFun
 		close(f.begun)
 	}
 	if info.GapDetected {
+		f.connector.counters.missed.Add(max(0, int64(info.MissedMessageCount)))
 		f.inbox.addEvent(ctx, Gap{Missed: int(info.MissedMessageCount)})
 	}
 }

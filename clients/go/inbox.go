@@ -33,6 +33,8 @@ type inbox struct {
 	bytes     int
 	// Why nothing more is added; nil until then.
 	end error
+	// The messages that the application did not get because the inbox was closed.
+	discarded int
 }
 
 // add blocks while the inbox is full.
@@ -43,7 +45,22 @@ func (b *inbox) add(ctx context.Context, c chunk) {
 		c.bytes += itemBytes * max(1, len(c.messages))
 		b.push(c)
 		b.room.await(ctx, &b.mu, func() bool { return b.bytes < inboxBytes || b.end != nil })
+	} else {
+		b.discarded += len(c.messages)
 	}
+}
+
+// awaitEmpty waits until the application has taken everything.
+func (b *inbox) awaitEmpty(ctx context.Context) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.room.await(ctx, &b.mu, func() bool { return len(b.chunks) == 0 })
+}
+
+func (b *inbox) discardedMessages() int {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.discarded
 }
 
 func (b *inbox) addEvent(ctx context.Context, event Event) {
@@ -85,7 +102,9 @@ func (b *inbox) take(ctx context.Context, isHeld bool) (*Delivery, error) {
 		case message != nil:
 			return message, nil
 		case event != nil:
-			b.onEvent(event)
+			if err := protected(func() error { b.onEvent(event); return nil }); err != nil {
+				b.logger.Error("nexusd: the receiver of events has failed", attributesOf(err)...)
+			}
 		case end != nil:
 			return nil, end
 		default:
@@ -135,6 +154,9 @@ func (b *inbox) close(reason error, discards bool) {
 		}
 	}
 	if discards {
+		for _, c := range b.chunks {
+			b.discarded += len(c.messages)
+		}
 		b.chunks, b.bytes = nil, 0
 	}
 	b.available.wake()

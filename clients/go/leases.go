@@ -125,19 +125,19 @@ func (s *leases) start(l *lease, isHeld bool) bool {
 	return true
 }
 
-func (s *leases) report(l *lease, isDone bool, delay time.Duration) {
+func (s *leases) report(l *lease, outcome Outcome, delay time.Duration) {
 	s.inbox.mu.Lock()
 	defer s.inbox.mu.Unlock()
 	if l.isReported {
 		return
 	}
 	l.isReported = true
-	if isDone {
+	if outcome == Acked {
 		l.reports.acknowledge(l.deliveryID)
 		delete(s.acknowledged, s.acknowledgedOrder.add(l.messageID))
 		s.acknowledged[l.messageID] = true
 	} else {
-		l.reports.send(&pb.AckRequest{Rejected: []int64{l.deliveryID}, RedeliveryDelayMs: milliseconds(delay)})
+		l.reports.send(&pb.AckRequest{Rejected: []int64{l.deliveryID}, RedeliveryDelayMs: milliseconds(delay), GiveUp: outcome == GivenUp})
 	}
 	if !l.isHeld {
 		s.onFinished(l)
@@ -149,6 +149,19 @@ func (s *leases) extend(l *lease, limit time.Duration) {
 	defer s.inbox.mu.Unlock()
 	if !l.isReported {
 		l.reports.send(&pb.AckRequest{Extended: []int64{l.deliveryID}, ExtensionMs: milliseconds(limit)})
+	}
+}
+
+// keepExtending extends each running delivery for the total time from its start, until the context ends.
+func (s *leases) keepExtending(ctx context.Context, interval, total time.Duration) {
+	for sleep(ctx, interval) {
+		s.inbox.mu.Lock()
+		for l := range s.running {
+			if !l.isReported && time.Since(l.since) < total {
+				l.reports.send(&pb.AckRequest{Extended: []int64{l.deliveryID}})
+			}
+		}
+		s.inbox.mu.Unlock()
 	}
 }
 

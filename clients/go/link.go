@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/tls"
 	"math"
+	"net"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -34,19 +35,24 @@ type link struct {
 	users   atomic.Int32
 }
 
-// dial returns a connection on which a daemon has answered.
-func dial(life context.Context, address string, encryption *tls.Config, tokens tokenSource, limit time.Duration) (*link, error) {
+// dial returns a connection on which a daemon has answered. The host is one of those that the address stands for.
+func dial(life context.Context, address, host string, encryption *tls.Config, tokens tokenSource, limit time.Duration) (*link, error) {
 	security := insecure.NewCredentials()
 	if encryption != nil {
 		security = credentials.NewTLS(encryption)
 	}
-	target := address
+	target, route := address, grpc.DialOption(grpc.EmptyDialOption{})
 	if !strings.HasPrefix(address, "unix:") {
 		target = "passthrough:///" + strings.ReplaceAll(address, "%", "%25")
+		// The target keeps the name, which the certificate must have.
+		route = grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) {
+			return new(net.Dialer).DialContext(ctx, "tcp", host)
+		})
 	}
 	conn, err := grpc.NewClient(target,
 		grpc.WithTransportCredentials(security),
 		grpc.WithNoProxy(),
+		route,
 		grpc.WithDisableRetry(),
 		grpc.WithIdleTimeout(0),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 10 * time.Second}),
@@ -84,20 +90,28 @@ func (l *link) release() {
 }
 
 func (l *link) call(ctx context.Context, path string, request any) error {
-	ctx, _, err := l.tokens.authorize(ctx)
-	if err != nil {
-		return err
+	_, err := l.ask(ctx, path, request)
+	return err
+}
+
+func (l *link) ask(ctx context.Context, path string, request any) (response encoded, err error) {
+	if ctx, _, err = l.tokens.authorize(ctx); err == nil {
+		err = l.conn.Invoke(ctx, path, request, &response)
 	}
-	return l.conn.Invoke(ctx, path, request, new(encoded))
+	return response, err
 }
 
 // open begins a streaming call, and returns it with its token.
 func (l *link) open(ctx context.Context, method string) (grpc.ClientStream, string, error) {
+	return l.openPath(ctx, service+method)
+}
+
+func (l *link) openPath(ctx context.Context, path string) (grpc.ClientStream, string, error) {
 	ctx, token, err := l.tokens.authorize(ctx)
 	if err != nil {
 		return nil, "", err
 	}
-	stream, err := l.conn.NewStream(ctx, &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, service+method)
+	stream, err := l.conn.NewStream(ctx, &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, path)
 	return stream, token, err
 }
 

@@ -1,6 +1,10 @@
 package nexusd
 
 import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"sync/atomic"
 	"time"
 	"unicode/utf8"
 )
@@ -55,26 +59,52 @@ type Delivery struct {
 
 	timestampMs int64
 	// lease is nil without acknowledgements.
-	lease *lease
+	lease   *lease
+	outcome uint32
+}
+
+// Outcome is what the application has reported about a [Delivery].
+type Outcome uint32
+
+// Only the first outcome of a delivery counts.
+const (
+	Unreported Outcome = iota
+	Acked
+	Rejected
+	GivenUp
+)
+
+// Outcome returns what was reported, also for a Delivery that a test has written as a literal.
+func (d *Delivery) Outcome() Outcome { return Outcome(atomic.LoadUint32(&d.outcome)) }
+
+// JSON decodes the payload into a value. Its error is an [ErrUnreadable], unless the value is no pointer.
+func (d *Delivery) JSON(value any) error {
+	err := json.Unmarshal(d.Payload, value)
+	if misuse := (*json.InvalidUnmarshalError)(nil); err == nil || errors.As(err, &misuse) {
+		return err
+	}
+	return fmt.Errorf("%w: %w", ErrUnreadable, err)
 }
 
 // Time returns when the message was published.
 func (d *Delivery) Time() time.Time { return time.UnixMilli(d.timestampMs) }
 
 // Ack acknowledges the message. Only the first outcome counts, and only in an [Acknowledged] subscription.
-func (d *Delivery) Ack() {
-	if d.lease != nil {
-		d.lease.owner.report(d.lease, true, 0)
-	}
-}
+func (d *Delivery) Ack() { d.report(Acked, 0) }
 
 // Reject has the message delivered again, after a random time that doubles with each delivery.
 func (d *Delivery) Reject() { d.RejectAfter(retryDelay(d.Count)) }
 
 // RejectAfter has the message delivered again after the delay.
-func (d *Delivery) RejectAfter(delay time.Duration) {
+func (d *Delivery) RejectAfter(delay time.Duration) { d.report(Rejected, delay) }
+
+// GiveUp makes the message a dead letter at once, because no further delivery could succeed.
+func (d *Delivery) GiveUp() { d.report(GivenUp, retryDelay(d.Count)) }
+
+func (d *Delivery) report(outcome Outcome, delay time.Duration) {
+	atomic.CompareAndSwapUint32(&d.outcome, uint32(Unreported), uint32(outcome))
 	if d.lease != nil {
-		d.lease.owner.report(d.lease, false, delay)
+		d.lease.owner.report(d.lease, d.Outcome(), delay)
 	}
 }
 

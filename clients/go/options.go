@@ -11,6 +11,8 @@ import (
 	pb "nexusd.io/nexusd/internal/generated"
 )
 
+const defaultAckTimeout = 30 * time.Second
+
 // An Option is a setting of a subscription.
 type Option func(*subscribeOptions) error
 
@@ -18,6 +20,7 @@ type subscribeOptions struct {
 	request     *pb.SubscribeRequest
 	concurrency int32
 	onEvent     func(Event)
+	autoExtend  time.Duration
 	// The name of an option that has no effect without acknowledgements.
 	needsAck string
 }
@@ -110,6 +113,24 @@ func AckTimeout(limit time.Duration) Option {
 	}
 }
 
+// AutoExtend has the client keep extending the [AckTimeout] of a running job, for this time from its start.
+func AutoExtend(total time.Duration) Option {
+	return func(o *subscribeOptions) error {
+		o.needsAck = "AutoExtend"
+		o.autoExtend = total
+		return checkDuration("AutoExtend", total)
+	}
+}
+
+// DeadLetters names the topic for messages that are given up, without limiting their deliveries.
+func DeadLetters(topic string) Option {
+	return func(o *subscribeOptions) error {
+		o.needsAck = "DeadLetters"
+		o.request.DeadLetterTopic = topic
+		return nil
+	}
+}
+
 // MaxInFlight limits the messages that are delivered and not acknowledged.
 func MaxInFlight(messages int) Option {
 	return func(o *subscribeOptions) error {
@@ -160,3 +181,15 @@ func applyOptions(filter, clientID string, options []Option) (*subscribeOptions,
 }
 
 func (o *subscribeOptions) isAcknowledged() bool { return o.request.AckMode == pb.AckMode_ACK_EXPLICIT }
+
+// extensionInterval returns 0 if deliveries are not extended. Two extensions may be late before the time is over.
+func (o *subscribeOptions) extensionInterval() time.Duration {
+	switch {
+	case o.autoExtend == 0:
+		return 0
+	case o.request.AckTimeoutMs == nil:
+		return defaultAckTimeout / 3
+	default:
+		return time.Duration(*o.request.AckTimeoutMs) * time.Millisecond / 3
+	}
+}

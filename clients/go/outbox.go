@@ -19,7 +19,8 @@ const (
 
 // outbox has the messages of a client from their publishing to their outcome, of which each gets exactly one.
 type outbox struct {
-	config *Config
+	config   *Config
+	counters *counters
 	// explain returns why nothing is sent.
 	explain func() string
 
@@ -34,6 +35,9 @@ type outbox struct {
 
 // add encodes a message into the last batch as soon as there is room.
 func (o *outbox) add(ctx context.Context, m *Message, isAwaited bool) (Pending, error) {
+	if o.config.InjectTrace != nil {
+		o.config.addTrace(ctx, m)
+	}
 	if err := m.check(); err != nil {
 		return Pending{}, err
 	}
@@ -268,7 +272,10 @@ func (o *outbox) settle(b *batch, responses []byte, err error) {
 	o.messages -= b.messages
 	o.bytes -= b.bytes
 	o.room.wakeAll()
-	if count, first := b.unawaitedFailures(); count > 0 {
+	failed, count, first := b.failures()
+	o.counters.failed.Add(int64(failed))
+	o.counters.confirmed.Add(int64(b.messages - failed))
+	if count > 0 {
 		if o.unreported == nil {
 			o.unreported = first
 		}

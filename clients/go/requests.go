@@ -97,6 +97,7 @@ func (r *requests) register(id string, reply chan *Delivery) (*Subscription, err
 		}
 		// Not among the others, since handlers still make requests while those are closing.
 		r.replies = newSubscription(r.client, options, r.onReply, false)
+		r.replies.isQuiet.Store(true)
 	}
 	r.calls[id] = reply
 	return r.replies, nil

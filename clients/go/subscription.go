@@ -12,6 +12,17 @@ import (
 
 const unsubscribeTime = 2 * time.Second
 
+// closeMode says what becomes of the messages that the application has not taken yet.
+type closeMode int
+
+const (
+	discarding closeMode = iota
+	// They can still be taken after the subscription has ended.
+	keeping
+	// Closing waits until they are taken, also those in the daemon.
+	draining
+)
+
 // Handler processes a message. In an [Acknowledged] subscription, nil acknowledges it, and an error or a panic rejects it.
 // The context ends when closing has waited long enough.
 type Handler func(ctx context.Context, message *Delivery) error
@@ -28,6 +39,10 @@ type Subscription struct {
 	drains bool
 	// Closed when the handlers have returned; nil without a handler.
 	idle chan struct{}
+	// The ids of their goroutines.
+	workers sync.Map
+	// Whether discarded messages are no loss.
+	isQuiet atomic.Bool
 
 	closing sync.Once
 	closed  chan struct{}
@@ -51,6 +66,9 @@ func newSubscription(c *Client, options *subscribeOptions, handler Handler, drai
 		cancel()
 	}
 	s.feed = startFeed(c.connector, options.request, b)
+	if interval := options.extensionInterval(); interval > 0 {
+		go b.leases.keepExtending(work, interval, options.autoExtend)
+	}
 	if handler != nil {
 		s.idle = make(chan struct{})
 		go s.serve(handler, options.concurrency)
@@ -92,9 +110,30 @@ func (s *Subscription) Close() error {
 
 // Shutdown ends the subscription. Unstarted jobs go back to the daemon. It waits for running handlers, and for the
 // outcomes of deliveries that Next has returned, and returns an error if the context ends before them.
-// A handler must therefore call it in a goroutine of its own.
-func (s *Subscription) Shutdown(ctx context.Context) error {
-	s.beginClosing(true)
+// Without acknowledgements, the backlog is discarded and its size is logged. Called by a handler, it returns at once and
+// completes after that.
+func (s *Subscription) Shutdown(ctx context.Context) error { return s.end(ctx, discarding) }
+
+// Drain is like [Subscription.Shutdown], but first waits until the handler or Next has had the messages that were
+// received or wait in the daemon. No new ones come.
+func (s *Subscription) Drain(ctx context.Context) error { return s.end(ctx, draining) }
+
+func (s *Subscription) isCalledByHandler() bool {
+	_, isWorker := s.workers.Load(goroutineID())
+	return isWorker
+}
+
+func (s *Subscription) end(ctx context.Context, mode closeMode) error {
+	s.beginClosing(mode)
+	if s.isCalledByHandler() {
+		inBackground(ctx, &s.client.config, s.Shutdown)
+		return nil
+	}
+	defer s.client.log.flush()
+	return s.awaitEnd(ctx)
+}
+
+func (s *Subscription) awaitEnd(ctx context.Context) error {
 	if !awaitClosed(ctx, s.closed) {
 		s.stopWork()
 		<-s.closed
@@ -124,30 +163,51 @@ func (s *Subscription) awaitBegin(ctx context.Context) error {
 	}
 }
 
-func (s *Subscription) beginClosing(discards bool) {
+func (s *Subscription) beginClosing(mode closeMode) {
+	if mode == draining && s.inbox.leases != nil {
+		// Jobs go back to the daemon.
+		mode = discarding
+	}
 	s.closing.Do(func() {
-		if discards && !s.drains {
+		if mode == discarding && !s.drains {
 			s.inbox.close(ErrClosed, true)
 		}
-		go s.close(discards)
+		go s.close(mode)
 	})
 }
 
-func (s *Subscription) close(discards bool) {
+func (s *Subscription) close(mode closeMode) {
 	defer close(s.closed)
 	defer s.client.forget(s)
 	defer s.stopWork()
 	leases := s.inbox.leases
+	if mode == draining {
+		s.drain()
+	}
 	if leases == nil {
 		s.unsubscribe()
 	}
 	if (s.idle != nil && !awaitClosed(s.work, s.idle)) || (leases != nil && !leases.awaitIdle(s.work)) {
 		s.isOverdue.Store(true)
 	}
-	s.inbox.close(ErrClosed, discards)
+	s.inbox.close(ErrClosed, mode != keeping)
 	if leases != nil {
 		// The daemon gives what is not acknowledged at this point to others.
 		s.unsubscribe()
+	} else if count := s.inbox.discardedMessages(); count > 0 && !s.isQuiet.Load() {
+		s.client.connector.counters.dropped.Add(int64(count))
+		s.inbox.logger.Warn("nexusd: closing has discarded received messages; Drain handles them, given the time", "count", count)
+	}
+}
+
+func (s *Subscription) drain() {
+	s.feed.drain(s.work)
+	s.inbox.awaitEmpty(s.work)
+	if s.work.Err() != nil {
+		s.inbox.close(ErrClosed, true)
+		if s.inbox.discardedMessages() > 0 {
+			s.isOverdue.Store(true)
+		}
 	}
 }
 
@@ -163,7 +223,7 @@ func (s *Subscription) unsubscribe() {
 // closeAfterFailure frees a subscription that the daemon has ended. What it has received can still be taken.
 func (s *Subscription) closeAfterFailure() {
 	<-s.feed.ended
-	s.beginClosing(false)
+	s.beginClosing(keeping)
 }
 
 func (s *Subscription) serve(handler Handler, concurrency int32) {
@@ -172,6 +232,7 @@ func (s *Subscription) serve(handler Handler, concurrency int32) {
 		workers.Add(1)
 		go func() {
 			defer workers.Done()
+			s.workers.Store(goroutineID(), true)
 			for s.work.Err() == nil {
 				// The end of the inbox ends the wait.
 				message, err := s.inbox.take(context.Background(), true)
@@ -184,19 +245,30 @@ func (s *Subscription) serve(handler Handler, concurrency int32) {
 	}
 	workers.Wait()
 	close(s.idle)
-	s.beginClosing(true)
+	s.beginClosing(discarding)
 }
 
 func (s *Subscription) handle(handler Handler, message *Delivery) {
-	err := protected(func() error { return handler(s.work, message) })
+	err := protected(func() error {
+		if extract := s.client.config.ExtractTrace; extract != nil && len(message.Headers) > 0 {
+			return handler(extract(s.work, message.Headers), message)
+		}
+		return handler(s.work, message)
+	})
 	if message.lease != nil {
 		s.inbox.leases.finish(message.lease)
+		switch {
+		case err == nil:
+			message.Ack()
+		case errors.Is(err, ErrUnreadable):
+			message.GiveUp()
+		default:
+			message.Reject()
+		}
 	}
 	if err == nil {
-		message.Ack()
 		return
 	}
-	message.Reject()
 	s.inbox.logger.Error("nexusd: a handler has failed", append(attributesOf(err), "topic", message.Topic, "id", message.ID)...)
 }
 

@@ -47,6 +47,9 @@ class Role(BaseRole):
         await asyncio.gather(*self._publishing)
         await self._client.close()
 
+    async def drain(self) -> None:
+        await self._client.drain(120)
+
     async def _read(self, subscription: nexusd.AsyncSubscription) -> None:
         async for message in subscription:
             self.on_message(message)

@@ -50,6 +50,9 @@ class Role(BaseRole):
             self._confirming.join()
         self._client.close()
 
+    def drain(self) -> None:
+        self._client.drain(120)
+
     def _read(self, subscription: nexusd.Subscription) -> None:
         for message in subscription:
             self.on_message(message)

@@ -28,6 +28,7 @@ class BaseRole:
             "concurrency": self._number("concurrency"),
             "max_in_flight": self._number("window"),
             "ack_timeout": limit_ms and limit_ms / 1000,
+            "auto_extend": 600 if "extends" in self.options else None,
             "max_deliveries": self._number("deliveries"),
             "dead_letter_topic": self.options.get("dead"),
             "await_interest": 60,
@@ -39,6 +40,7 @@ class BaseRole:
 
     def on_failed_request(self, error: nexusd.NexusdError) -> None:
         names = {nexusd.NoRespondersError: "NO_RESPONDERS", nexusd.ResponderFailedError: "RESPONDER_FAILED"}
+        names[nexusd.DeniedError] = "DENIED"
         self.print("reply", f"{names.get(type(error), repr(error))} {error}")
 
     def begin_job(self, message: nexusd.Message) -> tuple[str, float]:
@@ -58,6 +60,8 @@ class BaseRole:
                 # It blocks an event loop, as a computation does.
                 time.sleep(time_s if message.delivery_count == 1 else 0)
                 return job, 0
+            case "json":
+                message.json()
             case "extend":
                 message.extend(300)
         return job, time_s

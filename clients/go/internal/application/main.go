@@ -73,6 +73,8 @@ func (r *role) run(ctx context.Context, command string) {
 		r.isClosing.Store(true)
 		r.publishing.Lock()
 		err = r.client.Close()
+	case "drain":
+		err = r.client.Drain(ctx)
 	}
 	if err != nil {
 		r.print("problem", err)
@@ -92,6 +94,8 @@ func (r *role) subscribeOptions() []nexusd.Option {
 			options = append(options, nexusd.MaxInFlight(number))
 		case "limit":
 			options = append(options, nexusd.AckTimeout(time.Duration(number)*time.Millisecond))
+		case "extends":
+			options = append(options, nexusd.AutoExtend(10*time.Minute))
 		case "deliveries":
 			options = append(options, nexusd.GiveUpAfter(number, r.options["dead"]))
 		}
@@ -134,6 +138,8 @@ func (r *role) work(_ context.Context, message *nexusd.Delivery) error {
 		if message.Count > 1 {
 			ms = 0
 		}
+	case "json":
+		return message.JSON(new(any))
 	case "extend":
 		message.Extend(5 * time.Minute)
 	}
@@ -153,6 +159,8 @@ func (r *role) request(ctx context.Context, topic string) string {
 		return "NO_RESPONDERS " + err.Error()
 	case errors.Is(err, nexusd.ErrResponderFailed):
 		return "RESPONDER_FAILED " + err.Error()
+	case errors.Is(err, nexusd.ErrDenied) && errors.Is(err, nexusd.ErrRefused):
+		return "DENIED " + err.Error()
 	case err != nil:
 		return err.Error()
 	default:

@@ -2,7 +2,7 @@
 // versions:
 // 	protoc-gen-go v1.36.10
 // 	protoc        v3.21.6
-// source: nexusd/sidecar.proto
+// source: nexusd/generated/sidecar.proto
 
 package generated
 
@@ -53,11 +53,11 @@ func (x WaitFor) String() string {
 }
 
 func (WaitFor) Descriptor() protoreflect.EnumDescriptor {
-	return file_nexusd_sidecar_proto_enumTypes[0].Descriptor()
+	return file_nexusd_generated_sidecar_proto_enumTypes[0].Descriptor()
 }
 
 func (WaitFor) Type() protoreflect.EnumType {
-	return &file_nexusd_sidecar_proto_enumTypes[0]
+	return &file_nexusd_generated_sidecar_proto_enumTypes[0]
 }
 
 func (x WaitFor) Number() protoreflect.EnumNumber {
@@ -66,7 +66,7 @@ func (x WaitFor) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use WaitFor.Descriptor instead.
 func (WaitFor) EnumDescriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{0}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{0}
 }
 
 type ReceiptOutcome int32
@@ -109,11 +109,11 @@ func (x ReceiptOutcome) String() string {
 }
 
 func (ReceiptOutcome) Descriptor() protoreflect.EnumDescriptor {
-	return file_nexusd_sidecar_proto_enumTypes[1].Descriptor()
+	return file_nexusd_generated_sidecar_proto_enumTypes[1].Descriptor()
 }
 
 func (ReceiptOutcome) Type() protoreflect.EnumType {
-	return &file_nexusd_sidecar_proto_enumTypes[1]
+	return &file_nexusd_generated_sidecar_proto_enumTypes[1]
 }
 
 func (x ReceiptOutcome) Number() protoreflect.EnumNumber {
@@ -122,7 +122,7 @@ func (x ReceiptOutcome) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ReceiptOutcome.Descriptor instead.
 func (ReceiptOutcome) EnumDescriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{1}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{1}
 }
 
 type AckMode int32
@@ -157,11 +157,11 @@ func (x AckMode) String() string {
 }
 
 func (AckMode) Descriptor() protoreflect.EnumDescriptor {
-	return file_nexusd_sidecar_proto_enumTypes[2].Descriptor()
+	return file_nexusd_generated_sidecar_proto_enumTypes[2].Descriptor()
 }
 
 func (AckMode) Type() protoreflect.EnumType {
-	return &file_nexusd_sidecar_proto_enumTypes[2]
+	return &file_nexusd_generated_sidecar_proto_enumTypes[2]
 }
 
 func (x AckMode) Number() protoreflect.EnumNumber {
@@ -170,7 +170,7 @@ func (x AckMode) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use AckMode.Descriptor instead.
 func (AckMode) EnumDescriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{2}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{2}
 }
 
 type Backpressure int32
@@ -211,11 +211,11 @@ func (x Backpressure) String() string {
 }
 
 func (Backpressure) Descriptor() protoreflect.EnumDescriptor {
-	return file_nexusd_sidecar_proto_enumTypes[3].Descriptor()
+	return file_nexusd_generated_sidecar_proto_enumTypes[3].Descriptor()
 }
 
 func (Backpressure) Type() protoreflect.EnumType {
-	return &file_nexusd_sidecar_proto_enumTypes[3]
+	return &file_nexusd_generated_sidecar_proto_enumTypes[3]
 }
 
 func (x Backpressure) Number() protoreflect.EnumNumber {
@@ -224,7 +224,7 @@ func (x Backpressure) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Backpressure.Descriptor instead.
 func (Backpressure) EnumDescriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{3}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{3}
 }
 
 type GapRecoveryMode int32
@@ -263,11 +263,11 @@ func (x GapRecoveryMode) String() string {
 }
 
 func (GapRecoveryMode) Descriptor() protoreflect.EnumDescriptor {
-	return file_nexusd_sidecar_proto_enumTypes[4].Descriptor()
+	return file_nexusd_generated_sidecar_proto_enumTypes[4].Descriptor()
 }
 
 func (GapRecoveryMode) Type() protoreflect.EnumType {
-	return &file_nexusd_sidecar_proto_enumTypes[4]
+	return &file_nexusd_generated_sidecar_proto_enumTypes[4]
 }
 
 func (x GapRecoveryMode) Number() protoreflect.EnumNumber {
@@ -276,7 +276,7 @@ func (x GapRecoveryMode) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use GapRecoveryMode.Descriptor instead.
 func (GapRecoveryMode) EnumDescriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{4}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{4}
 }
 
 type PublishRequest struct {
@@ -293,7 +293,7 @@ type PublishRequest struct {
 	// Extension: passed on to subscribers unchanged.
 	Headers map[string]string `protobuf:"bytes,7,rep,name=headers,proto3" json:"headers,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// Extension: the event after which the response is sent.
-	WaitFor WaitFor `protobuf:"varint,8,opt,name=wait_for,json=waitFor,proto3,enum=nexusd.sidecar.WaitFor" json:"wait_for,omitempty"`
+	WaitFor WaitFor `protobuf:"varint,8,opt,name=wait_for,json=waitFor,proto3,enum=nexusd.client.WaitFor" json:"wait_for,omitempty"`
 	// Extension: the maximum wait with WAIT_DELIVERED; 0: 5000.
 	WaitTimeoutMs int32 `protobuf:"varint,9,opt,name=wait_timeout_ms,json=waitTimeoutMs,proto3" json:"wait_timeout_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -302,7 +302,7 @@ type PublishRequest struct {
 
 func (x *PublishRequest) Reset() {
 	*x = PublishRequest{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[0]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[0]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -314,7 +314,7 @@ func (x *PublishRequest) String() string {
 func (*PublishRequest) ProtoMessage() {}
 
 func (x *PublishRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[0]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[0]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -327,7 +327,7 @@ func (x *PublishRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishRequest.ProtoReflect.Descriptor instead.
 func (*PublishRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{0}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{0}
 }
 
 func (x *PublishRequest) GetTopic() string {
@@ -398,7 +398,7 @@ type NodeReceipt struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	NodeId   string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
 	NodeName string                 `protobuf:"bytes,2,opt,name=node_name,json=nodeName,proto3" json:"node_name,omitempty"`
-	Outcome  ReceiptOutcome         `protobuf:"varint,3,opt,name=outcome,proto3,enum=nexusd.sidecar.ReceiptOutcome" json:"outcome,omitempty"`
+	Outcome  ReceiptOutcome         `protobuf:"varint,3,opt,name=outcome,proto3,enum=nexusd.client.ReceiptOutcome" json:"outcome,omitempty"`
 	// The number of subscriptions that have the message.
 	Subscribers int32 `protobuf:"varint,4,opt,name=subscribers,proto3" json:"subscribers,omitempty"`
 	// The number of subscriptions that will not get it.
@@ -409,7 +409,7 @@ type NodeReceipt struct {
 
 func (x *NodeReceipt) Reset() {
 	*x = NodeReceipt{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[1]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[1]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -421,7 +421,7 @@ func (x *NodeReceipt) String() string {
 func (*NodeReceipt) ProtoMessage() {}
 
 func (x *NodeReceipt) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[1]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[1]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -434,7 +434,7 @@ func (x *NodeReceipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeReceipt.ProtoReflect.Descriptor instead.
 func (*NodeReceipt) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{1}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{1}
 }
 
 func (x *NodeReceipt) GetNodeId() string {
@@ -489,13 +489,15 @@ type PublishResponse struct {
 	Receipts []*NodeReceipt `protobuf:"bytes,7,rep,name=receipts,proto3" json:"receipts,omitempty"`
 	// Extension: the number of local subscriptions without a stream. They get the message when they are resumed.
 	SubscribersWaiting int32 `protobuf:"varint,8,opt,name=subscribers_waiting,json=subscribersWaiting,proto3" json:"subscribers_waiting,omitempty"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	// Extension, without success: the gRPC status with which Publish would have ended, such as 7 for PERMISSION_DENIED. 0: not stated.
+	ErrorCode     int32 `protobuf:"varint,9,opt,name=error_code,json=errorCode,proto3" json:"error_code,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *PublishResponse) Reset() {
 	*x = PublishResponse{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[2]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -507,7 +509,7 @@ func (x *PublishResponse) String() string {
 func (*PublishResponse) ProtoMessage() {}
 
 func (x *PublishResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[2]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -520,7 +522,7 @@ func (x *PublishResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishResponse.ProtoReflect.Descriptor instead.
 func (*PublishResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{2}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *PublishResponse) GetSuccess() bool {
@@ -579,6 +581,13 @@ func (x *PublishResponse) GetSubscribersWaiting() int32 {
 	return 0
 }
 
+func (x *PublishResponse) GetErrorCode() int32 {
+	if x != nil {
+		return x.ErrorCode
+	}
+	return 0
+}
+
 type SubscribeRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Topic filters: `+` matches one level, a final `#` all remaining levels.
@@ -594,7 +603,7 @@ type SubscribeRequest struct {
 	// Extension: the client supports message_batch events, which are faster.
 	AcceptBatches bool `protobuf:"varint,6,opt,name=accept_batches,json=acceptBatches,proto3" json:"accept_batches,omitempty"`
 	// Extension: whether the application acknowledges messages. The next four fields apply to ACK_EXPLICIT only.
-	AckMode AckMode `protobuf:"varint,7,opt,name=ack_mode,json=ackMode,proto3,enum=nexusd.sidecar.AckMode" json:"ack_mode,omitempty"`
+	AckMode AckMode `protobuf:"varint,7,opt,name=ack_mode,json=ackMode,proto3,enum=nexusd.client.AckMode" json:"ack_mode,omitempty"`
 	// The largest number of unacknowledged messages, 1 to 10000; 0: 256.
 	MaxInFlight int32 `protobuf:"varint,8,opt,name=max_in_flight,json=maxInFlight,proto3" json:"max_in_flight,omitempty"`
 	// The time after which an unacknowledged message is delivered again. Not set: 30000; 0: never.
@@ -606,7 +615,7 @@ type SubscribeRequest struct {
 	// Extension: delays subscription_info until all nodes route messages to this subscription, at most for this time; 0: no delay.
 	AwaitInterestMs int32 `protobuf:"varint,12,opt,name=await_interest_ms,json=awaitInterestMs,proto3" json:"await_interest_ms,omitempty"`
 	// Extension: the policy for a full queue of this subscription.
-	Backpressure Backpressure `protobuf:"varint,13,opt,name=backpressure,proto3,enum=nexusd.sidecar.Backpressure" json:"backpressure,omitempty"`
+	Backpressure Backpressure `protobuf:"varint,13,opt,name=backpressure,proto3,enum=nexusd.client.Backpressure" json:"backpressure,omitempty"`
 	// Extension: the client keeps a position (see ResumeSubscribeRequest) and supports gap events.
 	AcceptPositions bool `protobuf:"varint,14,opt,name=accept_positions,json=acceptPositions,proto3" json:"accept_positions,omitempty"`
 	// Extension, with ACK_EXPLICIT: the application starts its deliveries in order, and runs this many at a time. It gets only these and
@@ -619,7 +628,7 @@ type SubscribeRequest struct {
 
 func (x *SubscribeRequest) Reset() {
 	*x = SubscribeRequest{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[3]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -631,7 +640,7 @@ func (x *SubscribeRequest) String() string {
 func (*SubscribeRequest) ProtoMessage() {}
 
 func (x *SubscribeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[3]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -644,7 +653,7 @@ func (x *SubscribeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubscribeRequest.ProtoReflect.Descriptor instead.
 func (*SubscribeRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{3}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *SubscribeRequest) GetTopics() []string {
@@ -762,7 +771,7 @@ type ResumeSubscribeRequest struct {
 	LastMessageId string `protobuf:"bytes,3,opt,name=last_message_id,json=lastMessageId,proto3" json:"last_message_id,omitempty"`
 	// The last sequence_number that the application has received, by topic. More precise than last_message_id.
 	LastSequencePerTopic map[string]int64 `protobuf:"bytes,4,rep,name=last_sequence_per_topic,json=lastSequencePerTopic,proto3" json:"last_sequence_per_topic,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
-	GapRecoveryMode      GapRecoveryMode  `protobuf:"varint,5,opt,name=gap_recovery_mode,json=gapRecoveryMode,proto3,enum=nexusd.sidecar.GapRecoveryMode" json:"gap_recovery_mode,omitempty"`
+	GapRecoveryMode      GapRecoveryMode  `protobuf:"varint,5,opt,name=gap_recovery_mode,json=gapRecoveryMode,proto3,enum=nexusd.client.GapRecoveryMode" json:"gap_recovery_mode,omitempty"`
 	ReceiveRetained      bool             `protobuf:"varint,6,opt,name=receive_retained,json=receiveRetained,proto3" json:"receive_retained,omitempty"`
 	// Extension: the original SubscribeRequest, for a daemon that does not know the id. A member of a group needs it there. A daemon that
 	// knows the id uses the options it has. The topics are used only if the field topics is empty.
@@ -778,7 +787,7 @@ type ResumeSubscribeRequest struct {
 
 func (x *ResumeSubscribeRequest) Reset() {
 	*x = ResumeSubscribeRequest{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[4]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -790,7 +799,7 @@ func (x *ResumeSubscribeRequest) String() string {
 func (*ResumeSubscribeRequest) ProtoMessage() {}
 
 func (x *ResumeSubscribeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[4]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -803,7 +812,7 @@ func (x *ResumeSubscribeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResumeSubscribeRequest.ProtoReflect.Descriptor instead.
 func (*ResumeSubscribeRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{4}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *ResumeSubscribeRequest) GetSubscriptionId() string {
@@ -889,7 +898,7 @@ type MessageEvent struct {
 
 func (x *MessageEvent) Reset() {
 	*x = MessageEvent{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[5]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -901,7 +910,7 @@ func (x *MessageEvent) String() string {
 func (*MessageEvent) ProtoMessage() {}
 
 func (x *MessageEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[5]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -914,7 +923,7 @@ func (x *MessageEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageEvent.ProtoReflect.Descriptor instead.
 func (*MessageEvent) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{5}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *MessageEvent) GetEvent() isMessageEvent_Event {
@@ -1098,7 +1107,7 @@ type SubscriptionInfo struct {
 
 func (x *SubscriptionInfo) Reset() {
 	*x = SubscriptionInfo{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[6]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1110,7 +1119,7 @@ func (x *SubscriptionInfo) String() string {
 func (*SubscriptionInfo) ProtoMessage() {}
 
 func (x *SubscriptionInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[6]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1123,7 +1132,7 @@ func (x *SubscriptionInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubscriptionInfo.ProtoReflect.Descriptor instead.
 func (*SubscriptionInfo) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{6}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *SubscriptionInfo) GetSubscriptionId() string {
@@ -1234,7 +1243,7 @@ type Message struct {
 
 func (x *Message) Reset() {
 	*x = Message{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[7]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1246,7 +1255,7 @@ func (x *Message) String() string {
 func (*Message) ProtoMessage() {}
 
 func (x *Message) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[7]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1259,7 +1268,7 @@ func (x *Message) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Message.ProtoReflect.Descriptor instead.
 func (*Message) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{7}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Message) GetMessageId() string {
@@ -1372,7 +1381,7 @@ type RestoreRequest struct {
 
 func (x *RestoreRequest) Reset() {
 	*x = RestoreRequest{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[8]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1384,7 +1393,7 @@ func (x *RestoreRequest) String() string {
 func (*RestoreRequest) ProtoMessage() {}
 
 func (x *RestoreRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[8]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1397,7 +1406,7 @@ func (x *RestoreRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreRequest.ProtoReflect.Descriptor instead.
 func (*RestoreRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{8}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *RestoreRequest) GetMessages() []*Message {
@@ -1418,7 +1427,7 @@ type RestoreResponse struct {
 
 func (x *RestoreResponse) Reset() {
 	*x = RestoreResponse{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[9]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1430,7 +1439,7 @@ func (x *RestoreResponse) String() string {
 func (*RestoreResponse) ProtoMessage() {}
 
 func (x *RestoreResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[9]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1443,7 +1452,7 @@ func (x *RestoreResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreResponse.ProtoReflect.Descriptor instead.
 func (*RestoreResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{9}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *RestoreResponse) GetVersions() []*RetainedVersion {
@@ -1468,7 +1477,7 @@ type RetainedVersion struct {
 
 func (x *RetainedVersion) Reset() {
 	*x = RetainedVersion{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[10]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1480,7 +1489,7 @@ func (x *RetainedVersion) String() string {
 func (*RetainedVersion) ProtoMessage() {}
 
 func (x *RetainedVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[10]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1493,7 +1502,7 @@ func (x *RetainedVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetainedVersion.ProtoReflect.Descriptor instead.
 func (*RetainedVersion) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{10}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *RetainedVersion) GetTimestampMs() int64 {
@@ -1545,14 +1554,16 @@ type AckRequest struct {
 	// Changes the concurrency of this stream. 0: no further delivery, as for an application that is closing.
 	Concurrency *int32 `protobuf:"varint,9,opt,name=concurrency,proto3,oneof" json:"concurrency,omitempty"`
 	// The number of deliveries that the application takes beyond its concurrency. Each stream begins with 0.
-	Prefetch      *int32 `protobuf:"varint,10,opt,name=prefetch,proto3,oneof" json:"prefetch,omitempty"`
+	Prefetch *int32 `protobuf:"varint,10,opt,name=prefetch,proto3,oneof" json:"prefetch,omitempty"`
+	// The rejected messages can never be processed: they are treated as after their last delivery.
+	GiveUp        bool `protobuf:"varint,11,opt,name=give_up,json=giveUp,proto3" json:"give_up,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *AckRequest) Reset() {
 	*x = AckRequest{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[11]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1564,7 +1575,7 @@ func (x *AckRequest) String() string {
 func (*AckRequest) ProtoMessage() {}
 
 func (x *AckRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[11]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1577,7 +1588,7 @@ func (x *AckRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AckRequest.ProtoReflect.Descriptor instead.
 func (*AckRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{11}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *AckRequest) GetSubscriptionId() string {
@@ -1650,6 +1661,13 @@ func (x *AckRequest) GetPrefetch() int32 {
 	return 0
 }
 
+func (x *AckRequest) GetGiveUp() bool {
+	if x != nil {
+		return x.GiveUp
+	}
+	return false
+}
+
 // Extension.
 type AckResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1663,7 +1681,7 @@ type AckResponse struct {
 
 func (x *AckResponse) Reset() {
 	*x = AckResponse{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[12]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1675,7 +1693,7 @@ func (x *AckResponse) String() string {
 func (*AckResponse) ProtoMessage() {}
 
 func (x *AckResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[12]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1688,7 +1706,7 @@ func (x *AckResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AckResponse.ProtoReflect.Descriptor instead.
 func (*AckResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{12}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *AckResponse) GetAccepted() int32 {
@@ -1715,7 +1733,7 @@ type PublishBatch struct {
 
 func (x *PublishBatch) Reset() {
 	*x = PublishBatch{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[13]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1727,7 +1745,7 @@ func (x *PublishBatch) String() string {
 func (*PublishBatch) ProtoMessage() {}
 
 func (x *PublishBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[13]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1740,7 +1758,7 @@ func (x *PublishBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishBatch.ProtoReflect.Descriptor instead.
 func (*PublishBatch) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{13}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *PublishBatch) GetRequests() []*PublishRequest {
@@ -1760,7 +1778,7 @@ type PublishBatchResponse struct {
 
 func (x *PublishBatchResponse) Reset() {
 	*x = PublishBatchResponse{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[14]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1772,7 +1790,7 @@ func (x *PublishBatchResponse) String() string {
 func (*PublishBatchResponse) ProtoMessage() {}
 
 func (x *PublishBatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[14]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1785,7 +1803,7 @@ func (x *PublishBatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishBatchResponse.ProtoReflect.Descriptor instead.
 func (*PublishBatchResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{14}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *PublishBatchResponse) GetResponses() []*PublishResponse {
@@ -1805,7 +1823,7 @@ type MessageBatch struct {
 
 func (x *MessageBatch) Reset() {
 	*x = MessageBatch{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[15]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1817,7 +1835,7 @@ func (x *MessageBatch) String() string {
 func (*MessageBatch) ProtoMessage() {}
 
 func (x *MessageBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[15]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1830,7 +1848,7 @@ func (x *MessageBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageBatch.ProtoReflect.Descriptor instead.
 func (*MessageBatch) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{15}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *MessageBatch) GetMessages() []*Message {
@@ -1851,7 +1869,7 @@ type Heartbeat struct {
 
 func (x *Heartbeat) Reset() {
 	*x = Heartbeat{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[16]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1863,7 +1881,7 @@ func (x *Heartbeat) String() string {
 func (*Heartbeat) ProtoMessage() {}
 
 func (x *Heartbeat) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[16]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1876,7 +1894,7 @@ func (x *Heartbeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Heartbeat.ProtoReflect.Descriptor instead.
 func (*Heartbeat) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{16}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Heartbeat) GetTimestampMs() int64 {
@@ -1904,7 +1922,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[17]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1916,7 +1934,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[17]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1929,7 +1947,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{17}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Gap) GetReason() string {
@@ -1951,7 +1969,7 @@ type ReplayComplete struct {
 
 func (x *ReplayComplete) Reset() {
 	*x = ReplayComplete{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[18]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1963,7 +1981,7 @@ func (x *ReplayComplete) String() string {
 func (*ReplayComplete) ProtoMessage() {}
 
 func (x *ReplayComplete) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[18]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1976,7 +1994,7 @@ func (x *ReplayComplete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayComplete.ProtoReflect.Descriptor instead.
 func (*ReplayComplete) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{18}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ReplayComplete) GetTopic() string {
@@ -2018,7 +2036,7 @@ type BackpressureWarning struct {
 
 func (x *BackpressureWarning) Reset() {
 	*x = BackpressureWarning{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[19]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2030,7 +2048,7 @@ func (x *BackpressureWarning) String() string {
 func (*BackpressureWarning) ProtoMessage() {}
 
 func (x *BackpressureWarning) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[19]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2043,7 +2061,7 @@ func (x *BackpressureWarning) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackpressureWarning.ProtoReflect.Descriptor instead.
 func (*BackpressureWarning) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{19}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *BackpressureWarning) GetMessagesDropped() uint64 {
@@ -2092,14 +2110,16 @@ type UnsubscribeRequest struct {
 	state          protoimpl.MessageState `protogen:"open.v1"`
 	SubscriptionId string                 `protobuf:"bytes,1,opt,name=subscription_id,json=subscriptionId,proto3" json:"subscription_id,omitempty"`
 	// Keeps the subscription, so that it can be resumed.
-	Pause         bool `protobuf:"varint,2,opt,name=pause,proto3" json:"pause,omitempty"`
+	Pause bool `protobuf:"varint,2,opt,name=pause,proto3" json:"pause,omitempty"`
+	// Extension, without pause and without ACK_EXPLICIT: no new message is queued, and the stream ends when it has sent the queued ones.
+	Drain         bool `protobuf:"varint,3,opt,name=drain,proto3" json:"drain,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *UnsubscribeRequest) Reset() {
 	*x = UnsubscribeRequest{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[20]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2111,7 +2131,7 @@ func (x *UnsubscribeRequest) String() string {
 func (*UnsubscribeRequest) ProtoMessage() {}
 
 func (x *UnsubscribeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[20]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2124,7 +2144,7 @@ func (x *UnsubscribeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnsubscribeRequest.ProtoReflect.Descriptor instead.
 func (*UnsubscribeRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{20}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *UnsubscribeRequest) GetSubscriptionId() string {
@@ -2137,6 +2157,13 @@ func (x *UnsubscribeRequest) GetSubscriptionId() string {
 func (x *UnsubscribeRequest) GetPause() bool {
 	if x != nil {
 		return x.Pause
+	}
+	return false
+}
+
+func (x *UnsubscribeRequest) GetDrain() bool {
+	if x != nil {
+		return x.Drain
 	}
 	return false
 }
@@ -2154,7 +2181,7 @@ type UnsubscribeResponse struct {
 
 func (x *UnsubscribeResponse) Reset() {
 	*x = UnsubscribeResponse{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[21]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2166,7 +2193,7 @@ func (x *UnsubscribeResponse) String() string {
 func (*UnsubscribeResponse) ProtoMessage() {}
 
 func (x *UnsubscribeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[21]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2179,7 +2206,7 @@ func (x *UnsubscribeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnsubscribeResponse.ProtoReflect.Descriptor instead.
 func (*UnsubscribeResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{21}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *UnsubscribeResponse) GetSuccess() bool {
@@ -2213,7 +2240,7 @@ type GetTopicsRequest struct {
 
 func (x *GetTopicsRequest) Reset() {
 	*x = GetTopicsRequest{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[22]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2225,7 +2252,7 @@ func (x *GetTopicsRequest) String() string {
 func (*GetTopicsRequest) ProtoMessage() {}
 
 func (x *GetTopicsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[22]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2238,7 +2265,7 @@ func (x *GetTopicsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTopicsRequest.ProtoReflect.Descriptor instead.
 func (*GetTopicsRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{22}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *GetTopicsRequest) GetIncludeCounts() bool {
@@ -2260,7 +2287,7 @@ type GetTopicsResponse struct {
 
 func (x *GetTopicsResponse) Reset() {
 	*x = GetTopicsResponse{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[23]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2272,7 +2299,7 @@ func (x *GetTopicsResponse) String() string {
 func (*GetTopicsResponse) ProtoMessage() {}
 
 func (x *GetTopicsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[23]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2285,7 +2312,7 @@ func (x *GetTopicsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTopicsResponse.ProtoReflect.Descriptor instead.
 func (*GetTopicsResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{23}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *GetTopicsResponse) GetTopics() map[string]int32 {
@@ -2312,7 +2339,7 @@ type GetPeersRequest struct {
 
 func (x *GetPeersRequest) Reset() {
 	*x = GetPeersRequest{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[24]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2324,7 +2351,7 @@ func (x *GetPeersRequest) String() string {
 func (*GetPeersRequest) ProtoMessage() {}
 
 func (x *GetPeersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[24]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2337,7 +2364,7 @@ func (x *GetPeersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetPeersRequest.ProtoReflect.Descriptor instead.
 func (*GetPeersRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{24}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *GetPeersRequest) GetIncludeState() bool {
@@ -2358,7 +2385,7 @@ type GetPeersResponse struct {
 
 func (x *GetPeersResponse) Reset() {
 	*x = GetPeersResponse{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[25]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2370,7 +2397,7 @@ func (x *GetPeersResponse) String() string {
 func (*GetPeersResponse) ProtoMessage() {}
 
 func (x *GetPeersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[25]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2383,7 +2410,7 @@ func (x *GetPeersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetPeersResponse.ProtoReflect.Descriptor instead.
 func (*GetPeersResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{25}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *GetPeersResponse) GetPeers() []*PeerInfo {
@@ -2419,7 +2446,7 @@ type PeerInfo struct {
 
 func (x *PeerInfo) Reset() {
 	*x = PeerInfo{}
-	mi := &file_nexusd_sidecar_proto_msgTypes[26]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2431,7 +2458,7 @@ func (x *PeerInfo) String() string {
 func (*PeerInfo) ProtoMessage() {}
 
 func (x *PeerInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_sidecar_proto_msgTypes[26]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2444,7 +2471,7 @@ func (x *PeerInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PeerInfo.ProtoReflect.Descriptor instead.
 func (*PeerInfo) Descriptor() ([]byte, []int) {
-	return file_nexusd_sidecar_proto_rawDescGZIP(), []int{26}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *PeerInfo) GetInstanceUuid() string {
@@ -2496,30 +2523,30 @@ func (x *PeerInfo) GetStatus() string {
 	return ""
 }
 
-var File_nexusd_sidecar_proto protoreflect.FileDescriptor
+var File_nexusd_generated_sidecar_proto protoreflect.FileDescriptor
 
-const file_nexusd_sidecar_proto_rawDesc = "" +
+const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\n" +
-	"\x14nexusd/sidecar.proto\x12\x0enexusd.sidecar\"\x98\x03\n" +
+	"\x1enexusd/generated/sidecar.proto\x12\rnexusd.client\"\x96\x03\n" +
 	"\x0ePublishRequest\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x18\n" +
 	"\apayload\x18\x02 \x01(\fR\apayload\x12!\n" +
 	"\fcontent_type\x18\x03 \x01(\tR\vcontentType\x12\x16\n" +
 	"\x06retain\x18\x04 \x01(\bR\x06retain\x12%\n" +
 	"\x0ecorrelation_id\x18\x05 \x01(\tR\rcorrelationId\x12\x15\n" +
-	"\x06ttl_ms\x18\x06 \x01(\x03R\x05ttlMs\x12E\n" +
-	"\aheaders\x18\a \x03(\v2+.nexusd.sidecar.PublishRequest.HeadersEntryR\aheaders\x122\n" +
-	"\bwait_for\x18\b \x01(\x0e2\x17.nexusd.sidecar.WaitForR\awaitFor\x12&\n" +
+	"\x06ttl_ms\x18\x06 \x01(\x03R\x05ttlMs\x12D\n" +
+	"\aheaders\x18\a \x03(\v2*.nexusd.client.PublishRequest.HeadersEntryR\aheaders\x121\n" +
+	"\bwait_for\x18\b \x01(\x0e2\x16.nexusd.client.WaitForR\awaitFor\x12&\n" +
 	"\x0fwait_timeout_ms\x18\t \x01(\x05R\rwaitTimeoutMs\x1a:\n" +
 	"\fHeadersEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xb9\x01\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xb8\x01\n" +
 	"\vNodeReceipt\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x1b\n" +
-	"\tnode_name\x18\x02 \x01(\tR\bnodeName\x128\n" +
-	"\aoutcome\x18\x03 \x01(\x0e2\x1e.nexusd.sidecar.ReceiptOutcomeR\aoutcome\x12 \n" +
+	"\tnode_name\x18\x02 \x01(\tR\bnodeName\x127\n" +
+	"\aoutcome\x18\x03 \x01(\x0e2\x1d.nexusd.client.ReceiptOutcomeR\aoutcome\x12 \n" +
 	"\vsubscribers\x18\x04 \x01(\x05R\vsubscribers\x12\x18\n" +
-	"\adropped\x18\x05 \x01(\x05R\adropped\"\xe6\x02\n" +
+	"\adropped\x18\x05 \x01(\x05R\adropped\"\x84\x03\n" +
 	"\x0fPublishResponse\x12\x18\n" +
 	"\asuccess\x18\x01 \x01(\bR\asuccess\x12\x1d\n" +
 	"\n" +
@@ -2527,53 +2554,55 @@ const file_nexusd_sidecar_proto_rawDesc = "" +
 	"\x10subscriber_count\x18\x03 \x01(\x05R\x0fsubscriberCount\x12#\n" +
 	"\rerror_message\x18\x04 \x01(\tR\ferrorMessage\x12/\n" +
 	"\x13subscribers_dropped\x18\x05 \x01(\x05R\x12subscribersDropped\x12/\n" +
-	"\x13subscribers_blocked\x18\x06 \x01(\x05R\x12subscribersBlocked\x127\n" +
-	"\breceipts\x18\a \x03(\v2\x1b.nexusd.sidecar.NodeReceiptR\breceipts\x12/\n" +
-	"\x13subscribers_waiting\x18\b \x01(\x05R\x12subscribersWaiting\"\xfb\x04\n" +
+	"\x13subscribers_blocked\x18\x06 \x01(\x05R\x12subscribersBlocked\x126\n" +
+	"\breceipts\x18\a \x03(\v2\x1a.nexusd.client.NodeReceiptR\breceipts\x12/\n" +
+	"\x13subscribers_waiting\x18\b \x01(\x05R\x12subscribersWaiting\x12\x1d\n" +
+	"\n" +
+	"error_code\x18\t \x01(\x05R\terrorCode\"\xf9\x04\n" +
 	"\x10SubscribeRequest\x12\x16\n" +
 	"\x06topics\x18\x01 \x03(\tR\x06topics\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12)\n" +
 	"\x10receive_retained\x18\x03 \x01(\bR\x0freceiveRetained\x12&\n" +
 	"\x0fmax_buffer_size\x18\x04 \x01(\x05R\rmaxBufferSize\x12\x14\n" +
 	"\x05group\x18\x05 \x01(\tR\x05group\x12%\n" +
-	"\x0eaccept_batches\x18\x06 \x01(\bR\racceptBatches\x122\n" +
-	"\back_mode\x18\a \x01(\x0e2\x17.nexusd.sidecar.AckModeR\aackMode\x12\"\n" +
+	"\x0eaccept_batches\x18\x06 \x01(\bR\racceptBatches\x121\n" +
+	"\back_mode\x18\a \x01(\x0e2\x16.nexusd.client.AckModeR\aackMode\x12\"\n" +
 	"\rmax_in_flight\x18\b \x01(\x05R\vmaxInFlight\x12)\n" +
 	"\x0eack_timeout_ms\x18\t \x01(\x03H\x00R\fackTimeoutMs\x88\x01\x01\x12%\n" +
 	"\x0emax_deliveries\x18\n" +
 	" \x01(\x05R\rmaxDeliveries\x12*\n" +
 	"\x11dead_letter_topic\x18\v \x01(\tR\x0fdeadLetterTopic\x12*\n" +
-	"\x11await_interest_ms\x18\f \x01(\x05R\x0fawaitInterestMs\x12@\n" +
-	"\fbackpressure\x18\r \x01(\x0e2\x1c.nexusd.sidecar.BackpressureR\fbackpressure\x12)\n" +
+	"\x11await_interest_ms\x18\f \x01(\x05R\x0fawaitInterestMs\x12?\n" +
+	"\fbackpressure\x18\r \x01(\x0e2\x1b.nexusd.client.BackpressureR\fbackpressure\x12)\n" +
 	"\x10accept_positions\x18\x0e \x01(\bR\x0facceptPositions\x12 \n" +
 	"\vconcurrency\x18\x0f \x01(\x05R\vconcurrencyB\x11\n" +
-	"\x0f_ack_timeout_ms\"\xd9\x05\n" +
+	"\x0f_ack_timeout_ms\"\xd5\x05\n" +
 	"\x16ResumeSubscribeRequest\x12'\n" +
 	"\x0fsubscription_id\x18\x01 \x01(\tR\x0esubscriptionId\x12\x16\n" +
 	"\x06topics\x18\x02 \x03(\tR\x06topics\x12&\n" +
-	"\x0flast_message_id\x18\x03 \x01(\tR\rlastMessageId\x12w\n" +
-	"\x17last_sequence_per_topic\x18\x04 \x03(\v2@.nexusd.sidecar.ResumeSubscribeRequest.LastSequencePerTopicEntryR\x14lastSequencePerTopic\x12K\n" +
-	"\x11gap_recovery_mode\x18\x05 \x01(\x0e2\x1f.nexusd.sidecar.GapRecoveryModeR\x0fgapRecoveryMode\x12)\n" +
-	"\x10receive_retained\x18\x06 \x01(\bR\x0freceiveRetained\x12:\n" +
-	"\aoptions\x18\a \x01(\v2 .nexusd.sidecar.SubscribeRequestR\aoptions\x12\x1a\n" +
-	"\bposition\x18\b \x01(\tR\bposition\x12z\n" +
-	"\x18last_sequence_per_source\x18\t \x03(\v2A.nexusd.sidecar.ResumeSubscribeRequest.LastSequencePerSourceEntryR\x15lastSequencePerSource\x1aG\n" +
+	"\x0flast_message_id\x18\x03 \x01(\tR\rlastMessageId\x12v\n" +
+	"\x17last_sequence_per_topic\x18\x04 \x03(\v2?.nexusd.client.ResumeSubscribeRequest.LastSequencePerTopicEntryR\x14lastSequencePerTopic\x12J\n" +
+	"\x11gap_recovery_mode\x18\x05 \x01(\x0e2\x1e.nexusd.client.GapRecoveryModeR\x0fgapRecoveryMode\x12)\n" +
+	"\x10receive_retained\x18\x06 \x01(\bR\x0freceiveRetained\x129\n" +
+	"\aoptions\x18\a \x01(\v2\x1f.nexusd.client.SubscribeRequestR\aoptions\x12\x1a\n" +
+	"\bposition\x18\b \x01(\tR\bposition\x12y\n" +
+	"\x18last_sequence_per_source\x18\t \x03(\v2@.nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntryR\x15lastSequencePerSource\x1aG\n" +
 	"\x19LastSequencePerTopicEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\x1aH\n" +
 	"\x1aLastSequencePerSourceEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x06R\x05value:\x028\x01\"\xf3\x04\n" +
-	"\fMessageEvent\x12O\n" +
-	"\x11subscription_info\x18\x01 \x01(\v2 .nexusd.sidecar.SubscriptionInfoH\x00R\x10subscriptionInfo\x123\n" +
-	"\amessage\x18\x02 \x01(\v2\x17.nexusd.sidecar.MessageH\x00R\amessage\x12D\n" +
-	"\x10retained_message\x18\x03 \x01(\v2\x17.nexusd.sidecar.MessageH\x00R\x0fretainedMessage\x129\n" +
-	"\theartbeat\x18\x04 \x01(\v2\x19.nexusd.sidecar.HeartbeatH\x00R\theartbeat\x12@\n" +
-	"\x0ereplay_message\x18\x05 \x01(\v2\x17.nexusd.sidecar.MessageH\x00R\rreplayMessage\x12I\n" +
-	"\x0freplay_complete\x18\x06 \x01(\v2\x1e.nexusd.sidecar.ReplayCompleteH\x00R\x0ereplayComplete\x12X\n" +
-	"\x14backpressure_warning\x18\a \x01(\v2#.nexusd.sidecar.BackpressureWarningH\x00R\x13backpressureWarning\x12C\n" +
-	"\rmessage_batch\x18\b \x01(\v2\x1c.nexusd.sidecar.MessageBatchH\x00R\fmessageBatch\x12'\n" +
-	"\x03gap\x18\t \x01(\v2\x13.nexusd.sidecar.GapH\x00R\x03gapB\a\n" +
+	"\x05value\x18\x02 \x01(\x06R\x05value:\x028\x01\"\xea\x04\n" +
+	"\fMessageEvent\x12N\n" +
+	"\x11subscription_info\x18\x01 \x01(\v2\x1f.nexusd.client.SubscriptionInfoH\x00R\x10subscriptionInfo\x122\n" +
+	"\amessage\x18\x02 \x01(\v2\x16.nexusd.client.MessageH\x00R\amessage\x12C\n" +
+	"\x10retained_message\x18\x03 \x01(\v2\x16.nexusd.client.MessageH\x00R\x0fretainedMessage\x128\n" +
+	"\theartbeat\x18\x04 \x01(\v2\x18.nexusd.client.HeartbeatH\x00R\theartbeat\x12?\n" +
+	"\x0ereplay_message\x18\x05 \x01(\v2\x16.nexusd.client.MessageH\x00R\rreplayMessage\x12H\n" +
+	"\x0freplay_complete\x18\x06 \x01(\v2\x1d.nexusd.client.ReplayCompleteH\x00R\x0ereplayComplete\x12W\n" +
+	"\x14backpressure_warning\x18\a \x01(\v2\".nexusd.client.BackpressureWarningH\x00R\x13backpressureWarning\x12B\n" +
+	"\rmessage_batch\x18\b \x01(\v2\x1b.nexusd.client.MessageBatchH\x00R\fmessageBatch\x12&\n" +
+	"\x03gap\x18\t \x01(\v2\x12.nexusd.client.GapH\x00R\x03gapB\a\n" +
 	"\x05event\"\x8f\x03\n" +
 	"\x10SubscriptionInfo\x12'\n" +
 	"\x0fsubscription_id\x18\x01 \x01(\tR\x0esubscriptionId\x12\x16\n" +
@@ -2587,7 +2616,7 @@ const file_nexusd_sidecar_proto_rawDesc = "" +
 	"\bposition\x18\t \x01(\tR\bposition\x12\x17\n" +
 	"\anode_id\x18\n" +
 	" \x01(\tR\x06nodeId\x12\x16\n" +
-	"\x06leases\x18\v \x01(\bR\x06leases\"\xb4\x04\n" +
+	"\x06leases\x18\v \x01(\bR\x06leases\"\xb3\x04\n" +
 	"\aMessage\x12\x1d\n" +
 	"\n" +
 	"message_id\x18\x01 \x01(\tR\tmessageId\x12\x14\n" +
@@ -2597,8 +2626,8 @@ const file_nexusd_sidecar_proto_rawDesc = "" +
 	"\ftimestamp_ms\x18\x05 \x01(\x03R\vtimestampMs\x12$\n" +
 	"\x0esource_node_id\x18\x06 \x01(\tR\fsourceNodeId\x12%\n" +
 	"\x0ecorrelation_id\x18\a \x01(\tR\rcorrelationId\x12'\n" +
-	"\x0fsequence_number\x18\b \x01(\x03R\x0esequenceNumber\x12>\n" +
-	"\aheaders\x18\t \x03(\v2$.nexusd.sidecar.Message.HeadersEntryR\aheaders\x12\x1f\n" +
+	"\x0fsequence_number\x18\b \x01(\x03R\x0esequenceNumber\x12=\n" +
+	"\aheaders\x18\t \x03(\v2#.nexusd.client.Message.HeadersEntryR\aheaders\x12\x1f\n" +
 	"\vdelivery_id\x18\n" +
 	" \x01(\x03R\n" +
 	"deliveryId\x12%\n" +
@@ -2608,17 +2637,17 @@ const file_nexusd_sidecar_proto_rawDesc = "" +
 	"\x0fsource_sequence\x18\x0e \x01(\x06R\x0esourceSequence\x1a:\n" +
 	"\fHeadersEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"E\n" +
-	"\x0eRestoreRequest\x123\n" +
-	"\bmessages\x18\x01 \x03(\v2\x17.nexusd.sidecar.MessageR\bmessages\"N\n" +
-	"\x0fRestoreResponse\x12;\n" +
-	"\bversions\x18\x01 \x03(\v2\x1f.nexusd.sidecar.RetainedVersionR\bversions\"\x93\x01\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"D\n" +
+	"\x0eRestoreRequest\x122\n" +
+	"\bmessages\x18\x01 \x03(\v2\x16.nexusd.client.MessageR\bmessages\"M\n" +
+	"\x0fRestoreResponse\x12:\n" +
+	"\bversions\x18\x01 \x03(\v2\x1e.nexusd.client.RetainedVersionR\bversions\"\x93\x01\n" +
 	"\x0fRetainedVersion\x12!\n" +
 	"\ftimestamp_ms\x18\x01 \x01(\x03R\vtimestampMs\x12$\n" +
 	"\x0esource_node_id\x18\x02 \x01(\tR\fsourceNodeId\x12\x1d\n" +
 	"\n" +
 	"message_id\x18\x03 \x01(\tR\tmessageId\x12\x18\n" +
-	"\acleared\x18\x04 \x01(\bR\acleared\"\xf9\x02\n" +
+	"\acleared\x18\x04 \x01(\bR\acleared\"\x92\x03\n" +
 	"\n" +
 	"AckRequest\x12'\n" +
 	"\x0fsubscription_id\x18\x01 \x01(\tR\x0esubscriptionId\x12!\n" +
@@ -2631,18 +2660,19 @@ const file_nexusd_sidecar_proto_rawDesc = "" +
 	"\fextension_ms\x18\b \x01(\x03R\vextensionMs\x12%\n" +
 	"\vconcurrency\x18\t \x01(\x05H\x00R\vconcurrency\x88\x01\x01\x12\x1f\n" +
 	"\bprefetch\x18\n" +
-	" \x01(\x05H\x01R\bprefetch\x88\x01\x01B\x0e\n" +
+	" \x01(\x05H\x01R\bprefetch\x88\x01\x01\x12\x17\n" +
+	"\agive_up\x18\v \x01(\bR\x06giveUpB\x0e\n" +
 	"\f_concurrencyB\v\n" +
 	"\t_prefetch\"C\n" +
 	"\vAckResponse\x12\x1a\n" +
 	"\baccepted\x18\x01 \x01(\x05R\baccepted\x12\x18\n" +
-	"\aunknown\x18\x02 \x01(\x05R\aunknown\"J\n" +
-	"\fPublishBatch\x12:\n" +
-	"\brequests\x18\x01 \x03(\v2\x1e.nexusd.sidecar.PublishRequestR\brequests\"U\n" +
-	"\x14PublishBatchResponse\x12=\n" +
-	"\tresponses\x18\x01 \x03(\v2\x1f.nexusd.sidecar.PublishResponseR\tresponses\"C\n" +
-	"\fMessageBatch\x123\n" +
-	"\bmessages\x18\x01 \x03(\v2\x17.nexusd.sidecar.MessageR\bmessages\"J\n" +
+	"\aunknown\x18\x02 \x01(\x05R\aunknown\"I\n" +
+	"\fPublishBatch\x129\n" +
+	"\brequests\x18\x01 \x03(\v2\x1d.nexusd.client.PublishRequestR\brequests\"T\n" +
+	"\x14PublishBatchResponse\x12<\n" +
+	"\tresponses\x18\x01 \x03(\v2\x1e.nexusd.client.PublishResponseR\tresponses\"B\n" +
+	"\fMessageBatch\x122\n" +
+	"\bmessages\x18\x01 \x03(\v2\x16.nexusd.client.MessageR\bmessages\"J\n" +
 	"\tHeartbeat\x12!\n" +
 	"\ftimestamp_ms\x18\x01 \x01(\x03R\vtimestampMs\x12\x1a\n" +
 	"\bposition\x18\x02 \x01(\tR\bposition\"\x1d\n" +
@@ -2660,27 +2690,28 @@ const file_nexusd_sidecar_proto_rawDesc = "" +
 	"queueLimit\x12\x16\n" +
 	"\x06reason\x18\x04 \x01(\tR\x06reason\x12)\n" +
 	"\x10messages_expired\x18\x05 \x01(\x04R\x0fmessagesExpired\x121\n" +
-	"\x15oldest_message_age_ms\x18\x06 \x01(\x03R\x12oldestMessageAgeMs\"S\n" +
+	"\x15oldest_message_age_ms\x18\x06 \x01(\x03R\x12oldestMessageAgeMs\"i\n" +
 	"\x12UnsubscribeRequest\x12'\n" +
 	"\x0fsubscription_id\x18\x01 \x01(\tR\x0esubscriptionId\x12\x14\n" +
-	"\x05pause\x18\x02 \x01(\bR\x05pause\"v\n" +
+	"\x05pause\x18\x02 \x01(\bR\x05pause\x12\x14\n" +
+	"\x05drain\x18\x03 \x01(\bR\x05drain\"v\n" +
 	"\x13UnsubscribeResponse\x12\x18\n" +
 	"\asuccess\x18\x01 \x01(\bR\asuccess\x12#\n" +
 	"\rerror_message\x18\x02 \x01(\tR\ferrorMessage\x12 \n" +
 	"\fpause_ttl_ms\x18\x03 \x01(\x03R\n" +
 	"pauseTtlMs\"9\n" +
 	"\x10GetTopicsRequest\x12%\n" +
-	"\x0einclude_counts\x18\x01 \x01(\bR\rincludeCounts\"\xaf\x01\n" +
-	"\x11GetTopicsResponse\x12E\n" +
-	"\x06topics\x18\x01 \x03(\v2-.nexusd.sidecar.GetTopicsResponse.TopicsEntryR\x06topics\x12\x18\n" +
+	"\x0einclude_counts\x18\x01 \x01(\bR\rincludeCounts\"\xae\x01\n" +
+	"\x11GetTopicsResponse\x12D\n" +
+	"\x06topics\x18\x01 \x03(\v2,.nexusd.client.GetTopicsResponse.TopicsEntryR\x06topics\x12\x18\n" +
 	"\aomitted\x18\x0f \x01(\x03R\aomitted\x1a9\n" +
 	"\vTopicsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x05R\x05value:\x028\x01\"6\n" +
 	"\x0fGetPeersRequest\x12#\n" +
-	"\rinclude_state\x18\x01 \x01(\bR\fincludeState\"\\\n" +
-	"\x10GetPeersResponse\x12.\n" +
-	"\x05peers\x18\x01 \x03(\v2\x18.nexusd.sidecar.PeerInfoR\x05peers\x12\x18\n" +
+	"\rinclude_state\x18\x01 \x01(\bR\fincludeState\"[\n" +
+	"\x10GetPeersResponse\x12-\n" +
+	"\x05peers\x18\x01 \x03(\v2\x17.nexusd.client.PeerInfoR\x05peers\x12\x18\n" +
 	"\aomitted\x18\x0f \x01(\x03R\aomitted\"\xe6\x01\n" +
 	"\bPeerInfo\x12#\n" +
 	"\rinstance_uuid\x18\x01 \x01(\tR\finstanceUuid\x12\x1a\n" +
@@ -2711,124 +2742,124 @@ const file_nexusd_sidecar_proto_rawDesc = "" +
 	"\x0fGapRecoveryMode\x12\x15\n" +
 	"\x11GAP_RECOVERY_NONE\x10\x00\x12\x1e\n" +
 	"\x1aGAP_RECOVERY_RETAINED_ONLY\x10\x01\x12\x1e\n" +
-	"\x1aGAP_RECOVERY_REPLAY_BUFFER\x10\x022\xa1\a\n" +
-	"\x0eSidecarService\x12J\n" +
-	"\aPublish\x12\x1e.nexusd.sidecar.PublishRequest\x1a\x1f.nexusd.sidecar.PublishResponse\x12M\n" +
-	"\tSubscribe\x12 .nexusd.sidecar.SubscribeRequest\x1a\x1c.nexusd.sidecar.MessageEvent0\x01\x12Y\n" +
-	"\x0fResumeSubscribe\x12&.nexusd.sidecar.ResumeSubscribeRequest\x1a\x1c.nexusd.sidecar.MessageEvent0\x01\x12V\n" +
-	"\vUnsubscribe\x12\".nexusd.sidecar.UnsubscribeRequest\x1a#.nexusd.sidecar.UnsubscribeResponse\x12P\n" +
-	"\tGetTopics\x12 .nexusd.sidecar.GetTopicsRequest\x1a!.nexusd.sidecar.GetTopicsResponse\x12M\n" +
-	"\bGetPeers\x12\x1f.nexusd.sidecar.GetPeersRequest\x1a .nexusd.sidecar.GetPeersResponse\x12T\n" +
-	"\rPublishStream\x12\x1e.nexusd.sidecar.PublishRequest\x1a\x1f.nexusd.sidecar.PublishResponse(\x010\x01\x12\\\n" +
-	"\x12PublishBatchStream\x12\x1c.nexusd.sidecar.PublishBatch\x1a$.nexusd.sidecar.PublishBatchResponse(\x010\x01\x12F\n" +
-	"\vAcknowledge\x12\x1a.nexusd.sidecar.AckRequest\x1a\x1b.nexusd.sidecar.AckResponse\x12P\n" +
-	"\x11AcknowledgeStream\x12\x1a.nexusd.sidecar.AckRequest\x1a\x1b.nexusd.sidecar.AckResponse(\x010\x01\x12R\n" +
-	"\x0fRestoreRetained\x12\x1e.nexusd.sidecar.RestoreRequest\x1a\x1f.nexusd.sidecar.RestoreResponseB\x1b\n" +
+	"\x1aGAP_RECOVERY_REPLAY_BUFFER\x10\x022\x8b\a\n" +
+	"\x0eSidecarService\x12H\n" +
+	"\aPublish\x12\x1d.nexusd.client.PublishRequest\x1a\x1e.nexusd.client.PublishResponse\x12K\n" +
+	"\tSubscribe\x12\x1f.nexusd.client.SubscribeRequest\x1a\x1b.nexusd.client.MessageEvent0\x01\x12W\n" +
+	"\x0fResumeSubscribe\x12%.nexusd.client.ResumeSubscribeRequest\x1a\x1b.nexusd.client.MessageEvent0\x01\x12T\n" +
+	"\vUnsubscribe\x12!.nexusd.client.UnsubscribeRequest\x1a\".nexusd.client.UnsubscribeResponse\x12N\n" +
+	"\tGetTopics\x12\x1f.nexusd.client.GetTopicsRequest\x1a .nexusd.client.GetTopicsResponse\x12K\n" +
+	"\bGetPeers\x12\x1e.nexusd.client.GetPeersRequest\x1a\x1f.nexusd.client.GetPeersResponse\x12R\n" +
+	"\rPublishStream\x12\x1d.nexusd.client.PublishRequest\x1a\x1e.nexusd.client.PublishResponse(\x010\x01\x12Z\n" +
+	"\x12PublishBatchStream\x12\x1b.nexusd.client.PublishBatch\x1a#.nexusd.client.PublishBatchResponse(\x010\x01\x12D\n" +
+	"\vAcknowledge\x12\x19.nexusd.client.AckRequest\x1a\x1a.nexusd.client.AckResponse\x12N\n" +
+	"\x11AcknowledgeStream\x12\x19.nexusd.client.AckRequest\x1a\x1a.nexusd.client.AckResponse(\x010\x01\x12P\n" +
+	"\x0fRestoreRetained\x12\x1d.nexusd.client.RestoreRequest\x1a\x1e.nexusd.client.RestoreResponseB\x1b\n" +
 	"\x17io.nexusd.proto.sidecarP\x01b\x06proto3"
 
 var (
-	file_nexusd_sidecar_proto_rawDescOnce sync.Once
-	file_nexusd_sidecar_proto_rawDescData []byte
+	file_nexusd_generated_sidecar_proto_rawDescOnce sync.Once
+	file_nexusd_generated_sidecar_proto_rawDescData []byte
 )
 
-func file_nexusd_sidecar_proto_rawDescGZIP() []byte {
-	file_nexusd_sidecar_proto_rawDescOnce.Do(func() {
-		file_nexusd_sidecar_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_nexusd_sidecar_proto_rawDesc), len(file_nexusd_sidecar_proto_rawDesc)))
+func file_nexusd_generated_sidecar_proto_rawDescGZIP() []byte {
+	file_nexusd_generated_sidecar_proto_rawDescOnce.Do(func() {
+		file_nexusd_generated_sidecar_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_nexusd_generated_sidecar_proto_rawDesc), len(file_nexusd_generated_sidecar_proto_rawDesc)))
 	})
-	return file_nexusd_sidecar_proto_rawDescData
+	return file_nexusd_generated_sidecar_proto_rawDescData
 }
 
-var file_nexusd_sidecar_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
-var file_nexusd_sidecar_proto_msgTypes = make([]protoimpl.MessageInfo, 32)
-var file_nexusd_sidecar_proto_goTypes = []any{
-	(WaitFor)(0),                   // 0: nexusd.sidecar.WaitFor
-	(ReceiptOutcome)(0),            // 1: nexusd.sidecar.ReceiptOutcome
-	(AckMode)(0),                   // 2: nexusd.sidecar.AckMode
-	(Backpressure)(0),              // 3: nexusd.sidecar.Backpressure
-	(GapRecoveryMode)(0),           // 4: nexusd.sidecar.GapRecoveryMode
-	(*PublishRequest)(nil),         // 5: nexusd.sidecar.PublishRequest
-	(*NodeReceipt)(nil),            // 6: nexusd.sidecar.NodeReceipt
-	(*PublishResponse)(nil),        // 7: nexusd.sidecar.PublishResponse
-	(*SubscribeRequest)(nil),       // 8: nexusd.sidecar.SubscribeRequest
-	(*ResumeSubscribeRequest)(nil), // 9: nexusd.sidecar.ResumeSubscribeRequest
-	(*MessageEvent)(nil),           // 10: nexusd.sidecar.MessageEvent
-	(*SubscriptionInfo)(nil),       // 11: nexusd.sidecar.SubscriptionInfo
-	(*Message)(nil),                // 12: nexusd.sidecar.Message
-	(*RestoreRequest)(nil),         // 13: nexusd.sidecar.RestoreRequest
-	(*RestoreResponse)(nil),        // 14: nexusd.sidecar.RestoreResponse
-	(*RetainedVersion)(nil),        // 15: nexusd.sidecar.RetainedVersion
-	(*AckRequest)(nil),             // 16: nexusd.sidecar.AckRequest
-	(*AckResponse)(nil),            // 17: nexusd.sidecar.AckResponse
-	(*PublishBatch)(nil),           // 18: nexusd.sidecar.PublishBatch
-	(*PublishBatchResponse)(nil),   // 19: nexusd.sidecar.PublishBatchResponse
-	(*MessageBatch)(nil),           // 20: nexusd.sidecar.MessageBatch
-	(*Heartbeat)(nil),              // 21: nexusd.sidecar.Heartbeat
-	(*Gap)(nil),                    // 22: nexusd.sidecar.Gap
-	(*ReplayComplete)(nil),         // 23: nexusd.sidecar.ReplayComplete
-	(*BackpressureWarning)(nil),    // 24: nexusd.sidecar.BackpressureWarning
-	(*UnsubscribeRequest)(nil),     // 25: nexusd.sidecar.UnsubscribeRequest
-	(*UnsubscribeResponse)(nil),    // 26: nexusd.sidecar.UnsubscribeResponse
-	(*GetTopicsRequest)(nil),       // 27: nexusd.sidecar.GetTopicsRequest
-	(*GetTopicsResponse)(nil),      // 28: nexusd.sidecar.GetTopicsResponse
-	(*GetPeersRequest)(nil),        // 29: nexusd.sidecar.GetPeersRequest
-	(*GetPeersResponse)(nil),       // 30: nexusd.sidecar.GetPeersResponse
-	(*PeerInfo)(nil),               // 31: nexusd.sidecar.PeerInfo
-	nil,                            // 32: nexusd.sidecar.PublishRequest.HeadersEntry
-	nil,                            // 33: nexusd.sidecar.ResumeSubscribeRequest.LastSequencePerTopicEntry
-	nil,                            // 34: nexusd.sidecar.ResumeSubscribeRequest.LastSequencePerSourceEntry
-	nil,                            // 35: nexusd.sidecar.Message.HeadersEntry
-	nil,                            // 36: nexusd.sidecar.GetTopicsResponse.TopicsEntry
+var file_nexusd_generated_sidecar_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
+var file_nexusd_generated_sidecar_proto_msgTypes = make([]protoimpl.MessageInfo, 32)
+var file_nexusd_generated_sidecar_proto_goTypes = []any{
+	(WaitFor)(0),                   // 0: nexusd.client.WaitFor
+	(ReceiptOutcome)(0),            // 1: nexusd.client.ReceiptOutcome
+	(AckMode)(0),                   // 2: nexusd.client.AckMode
+	(Backpressure)(0),              // 3: nexusd.client.Backpressure
+	(GapRecoveryMode)(0),           // 4: nexusd.client.GapRecoveryMode
+	(*PublishRequest)(nil),         // 5: nexusd.client.PublishRequest
+	(*NodeReceipt)(nil),            // 6: nexusd.client.NodeReceipt
+	(*PublishResponse)(nil),        // 7: nexusd.client.PublishResponse
+	(*SubscribeRequest)(nil),       // 8: nexusd.client.SubscribeRequest
+	(*ResumeSubscribeRequest)(nil), // 9: nexusd.client.ResumeSubscribeRequest
+	(*MessageEvent)(nil),           // 10: nexusd.client.MessageEvent
+	(*SubscriptionInfo)(nil),       // 11: nexusd.client.SubscriptionInfo
+	(*Message)(nil),                // 12: nexusd.client.Message
+	(*RestoreRequest)(nil),         // 13: nexusd.client.RestoreRequest
+	(*RestoreResponse)(nil),        // 14: nexusd.client.RestoreResponse
+	(*RetainedVersion)(nil),        // 15: nexusd.client.RetainedVersion
+	(*AckRequest)(nil),             // 16: nexusd.client.AckRequest
+	(*AckResponse)(nil),            // 17: nexusd.client.AckResponse
+	(*PublishBatch)(nil),           // 18: nexusd.client.PublishBatch
+	(*PublishBatchResponse)(nil),   // 19: nexusd.client.PublishBatchResponse
+	(*MessageBatch)(nil),           // 20: nexusd.client.MessageBatch
+	(*Heartbeat)(nil),              // 21: nexusd.client.Heartbeat
+	(*Gap)(nil),                    // 22: nexusd.client.Gap
+	(*ReplayComplete)(nil),         // 23: nexusd.client.ReplayComplete
+	(*BackpressureWarning)(nil),    // 24: nexusd.client.BackpressureWarning
+	(*UnsubscribeRequest)(nil),     // 25: nexusd.client.UnsubscribeRequest
+	(*UnsubscribeResponse)(nil),    // 26: nexusd.client.UnsubscribeResponse
+	(*GetTopicsRequest)(nil),       // 27: nexusd.client.GetTopicsRequest
+	(*GetTopicsResponse)(nil),      // 28: nexusd.client.GetTopicsResponse
+	(*GetPeersRequest)(nil),        // 29: nexusd.client.GetPeersRequest
+	(*GetPeersResponse)(nil),       // 30: nexusd.client.GetPeersResponse
+	(*PeerInfo)(nil),               // 31: nexusd.client.PeerInfo
+	nil,                            // 32: nexusd.client.PublishRequest.HeadersEntry
+	nil,                            // 33: nexusd.client.ResumeSubscribeRequest.LastSequencePerTopicEntry
+	nil,                            // 34: nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
+	nil,                            // 35: nexusd.client.Message.HeadersEntry
+	nil,                            // 36: nexusd.client.GetTopicsResponse.TopicsEntry
 }
-var file_nexusd_sidecar_proto_depIdxs = []int32{
-	32, // 0: nexusd.sidecar.PublishRequest.headers:type_name -> nexusd.sidecar.PublishRequest.HeadersEntry
-	0,  // 1: nexusd.sidecar.PublishRequest.wait_for:type_name -> nexusd.sidecar.WaitFor
-	1,  // 2: nexusd.sidecar.NodeReceipt.outcome:type_name -> nexusd.sidecar.ReceiptOutcome
-	6,  // 3: nexusd.sidecar.PublishResponse.receipts:type_name -> nexusd.sidecar.NodeReceipt
-	2,  // 4: nexusd.sidecar.SubscribeRequest.ack_mode:type_name -> nexusd.sidecar.AckMode
-	3,  // 5: nexusd.sidecar.SubscribeRequest.backpressure:type_name -> nexusd.sidecar.Backpressure
-	33, // 6: nexusd.sidecar.ResumeSubscribeRequest.last_sequence_per_topic:type_name -> nexusd.sidecar.ResumeSubscribeRequest.LastSequencePerTopicEntry
-	4,  // 7: nexusd.sidecar.ResumeSubscribeRequest.gap_recovery_mode:type_name -> nexusd.sidecar.GapRecoveryMode
-	8,  // 8: nexusd.sidecar.ResumeSubscribeRequest.options:type_name -> nexusd.sidecar.SubscribeRequest
-	34, // 9: nexusd.sidecar.ResumeSubscribeRequest.last_sequence_per_source:type_name -> nexusd.sidecar.ResumeSubscribeRequest.LastSequencePerSourceEntry
-	11, // 10: nexusd.sidecar.MessageEvent.subscription_info:type_name -> nexusd.sidecar.SubscriptionInfo
-	12, // 11: nexusd.sidecar.MessageEvent.message:type_name -> nexusd.sidecar.Message
-	12, // 12: nexusd.sidecar.MessageEvent.retained_message:type_name -> nexusd.sidecar.Message
-	21, // 13: nexusd.sidecar.MessageEvent.heartbeat:type_name -> nexusd.sidecar.Heartbeat
-	12, // 14: nexusd.sidecar.MessageEvent.replay_message:type_name -> nexusd.sidecar.Message
-	23, // 15: nexusd.sidecar.MessageEvent.replay_complete:type_name -> nexusd.sidecar.ReplayComplete
-	24, // 16: nexusd.sidecar.MessageEvent.backpressure_warning:type_name -> nexusd.sidecar.BackpressureWarning
-	20, // 17: nexusd.sidecar.MessageEvent.message_batch:type_name -> nexusd.sidecar.MessageBatch
-	22, // 18: nexusd.sidecar.MessageEvent.gap:type_name -> nexusd.sidecar.Gap
-	35, // 19: nexusd.sidecar.Message.headers:type_name -> nexusd.sidecar.Message.HeadersEntry
-	12, // 20: nexusd.sidecar.RestoreRequest.messages:type_name -> nexusd.sidecar.Message
-	15, // 21: nexusd.sidecar.RestoreResponse.versions:type_name -> nexusd.sidecar.RetainedVersion
-	5,  // 22: nexusd.sidecar.PublishBatch.requests:type_name -> nexusd.sidecar.PublishRequest
-	7,  // 23: nexusd.sidecar.PublishBatchResponse.responses:type_name -> nexusd.sidecar.PublishResponse
-	12, // 24: nexusd.sidecar.MessageBatch.messages:type_name -> nexusd.sidecar.Message
-	36, // 25: nexusd.sidecar.GetTopicsResponse.topics:type_name -> nexusd.sidecar.GetTopicsResponse.TopicsEntry
-	31, // 26: nexusd.sidecar.GetPeersResponse.peers:type_name -> nexusd.sidecar.PeerInfo
-	5,  // 27: nexusd.sidecar.SidecarService.Publish:input_type -> nexusd.sidecar.PublishRequest
-	8,  // 28: nexusd.sidecar.SidecarService.Subscribe:input_type -> nexusd.sidecar.SubscribeRequest
-	9,  // 29: nexusd.sidecar.SidecarService.ResumeSubscribe:input_type -> nexusd.sidecar.ResumeSubscribeRequest
-	25, // 30: nexusd.sidecar.SidecarService.Unsubscribe:input_type -> nexusd.sidecar.UnsubscribeRequest
-	27, // 31: nexusd.sidecar.SidecarService.GetTopics:input_type -> nexusd.sidecar.GetTopicsRequest
-	29, // 32: nexusd.sidecar.SidecarService.GetPeers:input_type -> nexusd.sidecar.GetPeersRequest
-	5,  // 33: nexusd.sidecar.SidecarService.PublishStream:input_type -> nexusd.sidecar.PublishRequest
-	18, // 34: nexusd.sidecar.SidecarService.PublishBatchStream:input_type -> nexusd.sidecar.PublishBatch
-	16, // 35: nexusd.sidecar.SidecarService.Acknowledge:input_type -> nexusd.sidecar.AckRequest
-	16, // 36: nexusd.sidecar.SidecarService.AcknowledgeStream:input_type -> nexusd.sidecar.AckRequest
-	13, // 37: nexusd.sidecar.SidecarService.RestoreRetained:input_type -> nexusd.sidecar.RestoreRequest
-	7,  // 38: nexusd.sidecar.SidecarService.Publish:output_type -> nexusd.sidecar.PublishResponse
-	10, // 39: nexusd.sidecar.SidecarService.Subscribe:output_type -> nexusd.sidecar.MessageEvent
-	10, // 40: nexusd.sidecar.SidecarService.ResumeSubscribe:output_type -> nexusd.sidecar.MessageEvent
-	26, // 41: nexusd.sidecar.SidecarService.Unsubscribe:output_type -> nexusd.sidecar.UnsubscribeResponse
-	28, // 42: nexusd.sidecar.SidecarService.GetTopics:output_type -> nexusd.sidecar.GetTopicsResponse
-	30, // 43: nexusd.sidecar.SidecarService.GetPeers:output_type -> nexusd.sidecar.GetPeersResponse
-	7,  // 44: nexusd.sidecar.SidecarService.PublishStream:output_type -> nexusd.sidecar.PublishResponse
-	19, // 45: nexusd.sidecar.SidecarService.PublishBatchStream:output_type -> nexusd.sidecar.PublishBatchResponse
-	17, // 46: nexusd.sidecar.SidecarService.Acknowledge:output_type -> nexusd.sidecar.AckResponse
-	17, // 47: nexusd.sidecar.SidecarService.AcknowledgeStream:output_type -> nexusd.sidecar.AckResponse
-	14, // 48: nexusd.sidecar.SidecarService.RestoreRetained:output_type -> nexusd.sidecar.RestoreResponse
+var file_nexusd_generated_sidecar_proto_depIdxs = []int32{
+	32, // 0: nexusd.client.PublishRequest.headers:type_name -> nexusd.client.PublishRequest.HeadersEntry
+	0,  // 1: nexusd.client.PublishRequest.wait_for:type_name -> nexusd.client.WaitFor
+	1,  // 2: nexusd.client.NodeReceipt.outcome:type_name -> nexusd.client.ReceiptOutcome
+	6,  // 3: nexusd.client.PublishResponse.receipts:type_name -> nexusd.client.NodeReceipt
+	2,  // 4: nexusd.client.SubscribeRequest.ack_mode:type_name -> nexusd.client.AckMode
+	3,  // 5: nexusd.client.SubscribeRequest.backpressure:type_name -> nexusd.client.Backpressure
+	33, // 6: nexusd.client.ResumeSubscribeRequest.last_sequence_per_topic:type_name -> nexusd.client.ResumeSubscribeRequest.LastSequencePerTopicEntry
+	4,  // 7: nexusd.client.ResumeSubscribeRequest.gap_recovery_mode:type_name -> nexusd.client.GapRecoveryMode
+	8,  // 8: nexusd.client.ResumeSubscribeRequest.options:type_name -> nexusd.client.SubscribeRequest
+	34, // 9: nexusd.client.ResumeSubscribeRequest.last_sequence_per_source:type_name -> nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
+	11, // 10: nexusd.client.MessageEvent.subscription_info:type_name -> nexusd.client.SubscriptionInfo
+	12, // 11: nexusd.client.MessageEvent.message:type_name -> nexusd.client.Message
+	12, // 12: nexusd.client.MessageEvent.retained_message:type_name -> nexusd.client.Message
+	21, // 13: nexusd.client.MessageEvent.heartbeat:type_name -> nexusd.client.Heartbeat
+	12, // 14: nexusd.client.MessageEvent.replay_message:type_name -> nexusd.client.Message
+	23, // 15: nexusd.client.MessageEvent.replay_complete:type_name -> nexusd.client.ReplayComplete
+	24, // 16: nexusd.client.MessageEvent.backpressure_warning:type_name -> nexusd.client.BackpressureWarning
+	20, // 17: nexusd.client.MessageEvent.message_batch:type_name -> nexusd.client.MessageBatch
+	22, // 18: nexusd.client.MessageEvent.gap:type_name -> nexusd.client.Gap
+	35, // 19: nexusd.client.Message.headers:type_name -> nexusd.client.Message.HeadersEntry
+	12, // 20: nexusd.client.RestoreRequest.messages:type_name -> nexusd.client.Message
+	15, // 21: nexusd.client.RestoreResponse.versions:type_name -> nexusd.client.RetainedVersion
+	5,  // 22: nexusd.client.PublishBatch.requests:type_name -> nexusd.client.PublishRequest
+	7,  // 23: nexusd.client.PublishBatchResponse.responses:type_name -> nexusd.client.PublishResponse
+	12, // 24: nexusd.client.MessageBatch.messages:type_name -> nexusd.client.Message
+	36, // 25: nexusd.client.GetTopicsResponse.topics:type_name -> nexusd.client.GetTopicsResponse.TopicsEntry
+	31, // 26: nexusd.client.GetPeersResponse.peers:type_name -> nexusd.client.PeerInfo
+	5,  // 27: nexusd.client.SidecarService.Publish:input_type -> nexusd.client.PublishRequest
+	8,  // 28: nexusd.client.SidecarService.Subscribe:input_type -> nexusd.client.SubscribeRequest
+	9,  // 29: nexusd.client.SidecarService.ResumeSubscribe:input_type -> nexusd.client.ResumeSubscribeRequest
+	25, // 30: nexusd.client.SidecarService.Unsubscribe:input_type -> nexusd.client.UnsubscribeRequest
+	27, // 31: nexusd.client.SidecarService.GetTopics:input_type -> nexusd.client.GetTopicsRequest
+	29, // 32: nexusd.client.SidecarService.GetPeers:input_type -> nexusd.client.GetPeersRequest
+	5,  // 33: nexusd.client.SidecarService.PublishStream:input_type -> nexusd.client.PublishRequest
+	18, // 34: nexusd.client.SidecarService.PublishBatchStream:input_type -> nexusd.client.PublishBatch
+	16, // 35: nexusd.client.SidecarService.Acknowledge:input_type -> nexusd.client.AckRequest
+	16, // 36: nexusd.client.SidecarService.AcknowledgeStream:input_type -> nexusd.client.AckRequest
+	13, // 37: nexusd.client.SidecarService.RestoreRetained:input_type -> nexusd.client.RestoreRequest
+	7,  // 38: nexusd.client.SidecarService.Publish:output_type -> nexusd.client.PublishResponse
+	10, // 39: nexusd.client.SidecarService.Subscribe:output_type -> nexusd.client.MessageEvent
+	10, // 40: nexusd.client.SidecarService.ResumeSubscribe:output_type -> nexusd.client.MessageEvent
+	26, // 41: nexusd.client.SidecarService.Unsubscribe:output_type -> nexusd.client.UnsubscribeResponse
+	28, // 42: nexusd.client.SidecarService.GetTopics:output_type -> nexusd.client.GetTopicsResponse
+	30, // 43: nexusd.client.SidecarService.GetPeers:output_type -> nexusd.client.GetPeersResponse
+	7,  // 44: nexusd.client.SidecarService.PublishStream:output_type -> nexusd.client.PublishResponse
+	19, // 45: nexusd.client.SidecarService.PublishBatchStream:output_type -> nexusd.client.PublishBatchResponse
+	17, // 46: nexusd.client.SidecarService.Acknowledge:output_type -> nexusd.client.AckResponse
+	17, // 47: nexusd.client.SidecarService.AcknowledgeStream:output_type -> nexusd.client.AckResponse
+	14, // 48: nexusd.client.SidecarService.RestoreRetained:output_type -> nexusd.client.RestoreResponse
 	38, // [38:49] is the sub-list for method output_type
 	27, // [27:38] is the sub-list for method input_type
 	27, // [27:27] is the sub-list for extension type_name
@@ -2836,13 +2867,13 @@ var file_nexusd_sidecar_proto_depIdxs = []int32{
 	0,  // [0:27] is the sub-list for field type_name
 }
 
-func init() { file_nexusd_sidecar_proto_init() }
-func file_nexusd_sidecar_proto_init() {
-	if File_nexusd_sidecar_proto != nil {
+func init() { file_nexusd_generated_sidecar_proto_init() }
+func file_nexusd_generated_sidecar_proto_init() {
+	if File_nexusd_generated_sidecar_proto != nil {
 		return
 	}
-	file_nexusd_sidecar_proto_msgTypes[3].OneofWrappers = []any{}
-	file_nexusd_sidecar_proto_msgTypes[5].OneofWrappers = []any{
+	file_nexusd_generated_sidecar_proto_msgTypes[3].OneofWrappers = []any{}
+	file_nexusd_generated_sidecar_proto_msgTypes[5].OneofWrappers = []any{
 		(*MessageEvent_SubscriptionInfo)(nil),
 		(*MessageEvent_Message)(nil),
 		(*MessageEvent_RetainedMessage)(nil),
@@ -2853,23 +2884,23 @@ func file_nexusd_sidecar_proto_init() {
 		(*MessageEvent_MessageBatch)(nil),
 		(*MessageEvent_Gap)(nil),
 	}
-	file_nexusd_sidecar_proto_msgTypes[11].OneofWrappers = []any{}
+	file_nexusd_generated_sidecar_proto_msgTypes[11].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
-			RawDescriptor: unsafe.Slice(unsafe.StringData(file_nexusd_sidecar_proto_rawDesc), len(file_nexusd_sidecar_proto_rawDesc)),
+			RawDescriptor: unsafe.Slice(unsafe.StringData(file_nexusd_generated_sidecar_proto_rawDesc), len(file_nexusd_generated_sidecar_proto_rawDesc)),
 			NumEnums:      5,
 			NumMessages:   32,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
-		GoTypes:           file_nexusd_sidecar_proto_goTypes,
-		DependencyIndexes: file_nexusd_sidecar_proto_depIdxs,
-		EnumInfos:         file_nexusd_sidecar_proto_enumTypes,
-		MessageInfos:      file_nexusd_sidecar_proto_msgTypes,
+		GoTypes:           file_nexusd_generated_sidecar_proto_goTypes,
+		DependencyIndexes: file_nexusd_generated_sidecar_proto_depIdxs,
+		EnumInfos:         file_nexusd_generated_sidecar_proto_enumTypes,
+		MessageInfos:      file_nexusd_generated_sidecar_proto_msgTypes,
 	}.Build()
-	File_nexusd_sidecar_proto = out.File
-	file_nexusd_sidecar_proto_goTypes = nil
-	file_nexusd_sidecar_proto_depIdxs = nil
+	File_nexusd_generated_sidecar_proto = out.File
+	file_nexusd_generated_sidecar_proto_goTypes = nil
+	file_nexusd_generated_sidecar_proto_depIdxs = nil
 }

@@ -1,5 +1,6 @@
 """Client for NexusD, a publish/subscribe daemon without a broker: `Client` blocks, `AsyncClient` is for asyncio."""
 
+from . import _host  # noqa: F401
 from ._async_client import AsyncClient, AsyncPendingPublish, AsyncSubscription
 from ._client import Client, PendingPublish, Subscription
 from ._errors import (
@@ -15,8 +16,9 @@ from ._errors import (
     UnconfirmedError,
 )
 from ._events import Dropped, Ended, Event, Gap, Resumed
-from ._message import Message, Payload, Receipt
+from ._message import Message, NodeReceipt, Payload, Receipt
 from ._options import ClientOptions, PublishOptions, RequestOptions, SubscribeOptions, Tls
+from ._status import ConnectionState, Statistics
 
 __all__ = [
     "AsyncClient",
@@ -25,6 +27,7 @@ __all__ = [
     "Client",
     "ClientOptions",
     "ClosedError",
+    "ConnectionState",
     "DeniedError",
     "Dropped",
     "Ended",
@@ -34,6 +37,7 @@ __all__ = [
     "NexusdError",
     "NoReplyError",
     "NoRespondersError",
+    "NodeReceipt",
     "OutboxFullError",
     "Payload",
     "PendingPublish",
@@ -43,9 +47,22 @@ __all__ = [
     "RequestOptions",
     "ResponderFailedError",
     "Resumed",
+    "Statistics",
     "SubscribeOptions",
     "Subscription",
     "Tls",
     "UnavailableError",
     "UnconfirmedError",
 ]
+
+
+def __getattr__(name: str) -> str:
+    if name != "__version__":
+        raise AttributeError(f"module 'nexusd' has no attribute {name!r}")
+    # Not at the top: it takes longer to import than this package.
+    from importlib import metadata
+
+    try:
+        return metadata.version("nexusd")
+    except metadata.PackageNotFoundError:
+        return "unknown"

@@ -6,18 +6,22 @@ import asyncio
 import contextlib
 import inspect
 import math
+import sys
 from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Sequence
 from time import monotonic
 from typing import TYPE_CHECKING
 
 from . import _checks as checks
-from ._consumer import Consumer
+from . import _tracing
+from ._consumer import Consumer, enter_trace
 from ._core import Core
 from ._errors import ClosedError, NexusdError
+from ._inbox import Inbox
 from ._message import Message, Payload, Receipt, encode
 from ._options import ClientOptions, PublishOptions, RequestOptions, SubscribeOptions
 from ._outbox import Place
 from ._requests import REPLY_TO, send_reply
+from ._status import ConnectionState, Statistics
 from ._waiting import run_async
 
 if TYPE_CHECKING:
@@ -25,6 +29,7 @@ if TYPE_CHECKING:
 
 # The number of messages after which a task that never had to wait lets the others run.
 _TURN = 512
+_TURN_S = 0.01
 
 
 class AsyncClient:
@@ -35,13 +40,23 @@ class AsyncClient:
         self._outbox = self._core.outbox
         self._enqueued = 0
 
+    @property
+    def connection(self) -> ConnectionState:
+        """The state for a readiness probe. From the first look on, the client stays connected also while it is idle."""
+        return self._core.connection()
+
+    @property
+    def statistics(self) -> Statistics:
+        return self._core.statistics()
+
     async def publish(self, topic: str, payload: Payload, **options: Unpack[PublishOptions]) -> Receipt:
         """Publishes a message, and returns when the daemon has accepted it."""
-        return await run_async(self._outbox.publish(encode(topic, payload, options)))
+        return await run_async(self._core.publish(topic, payload, options))
 
     async def enqueue(self, topic: str, payload: Payload, **options: Unpack[PublishOptions]) -> AsyncPendingPublish:
         """As `publish`, but waits only for room in the outbox. This is the fast way."""
-        element = encode(topic, payload, options)
+        is_plain = not options and _tracing.MODULE not in sys.modules
+        element = (encode if is_plain else self._core.encode_enqueued)(topic, payload, options)
         self._enqueued += 1
         if self._enqueued % _TURN == 0:
             await asyncio.sleep(0)
@@ -62,7 +77,7 @@ class AsyncClient:
             checks.function("the handler", handler)
         consumer = await run_async(self._core.subscribe(filters, options, handler is not None))
         if handler is not None:
-            _serve(consumer, handler)
+            _serve(consumer, handler, self._core.traces)
         return AsyncSubscription(self._core, consumer)
 
     async def request(
@@ -92,12 +107,16 @@ class AsyncClient:
 
         consumer = await run_async(self._core.subscribe(filters, options, True))
         consumer.drains = True
-        _serve(consumer, answer)
+        _serve(consumer, answer, self._core.traces)
         return AsyncSubscription(self._core, consumer)
 
     async def close(self, timeout: float | None = None) -> None:
         """As `Client.close`. Handlers that exceed the time are cancelled."""
         await run_async(self._core.close(timeout, always_waits=False))
+
+    async def drain(self, timeout: float | None = None) -> None:
+        """As `close`, after the messages that were received or wait in the daemon have been handled or read."""
+        await run_async(self._core.close(timeout, always_waits=False, drains=True))
 
     async def __aenter__(self) -> Self:
         return self
@@ -134,17 +153,15 @@ class AsyncSubscription:
     def id(self) -> str:
         return self._consumer.feed.id
 
-    async def __aiter__(self) -> AsyncIterator[Message]:
+    def __aiter__(self) -> AsyncIterator[Message]:
         """Ends when the subscription is closed. The next step acknowledges a delivery; leaving the loop rejects it."""
-        consumer, inbox = self._consumer, self._consumer.inbox
-        consumer.check_readable()
-        with contextlib.suppress(ClosedError):
-            while message := inbox.poll() or await run_async(inbox.take()):
-                if consumer.is_acknowledged:
-                    with consumer.step(message):
-                        yield message
-                else:
-                    yield message
+        self._consumer.check_readable()
+        return self._deliveries() if self._consumer.is_acknowledged else _Messages(self._consumer.inbox)
+
+    async def _deliveries(self) -> AsyncIterator[Message]:
+        async for message in _Messages(self._consumer.inbox):
+            with self._consumer.step(message):
+                yield message
 
     async def receive(self, timeout: float | None = None) -> Message:
         """Returns the next message, or raises TimeoutError. A delivery needs `ack` or `reject`."""
@@ -163,6 +180,10 @@ class AsyncSubscription:
         """Ends the subscription as `AsyncClient.close` does."""
         await run_async(self._consumer.close(self._core.close_timeout_s(timeout), always_waits=False))
 
+    async def drain(self, timeout: float | None = None) -> None:
+        """Takes no new message, and ends after the backlog. The code that reads it does not wait here, and reads on."""
+        await run_async(self._consumer.close(self._core.close_timeout_s(timeout), always_waits=False, drains=True))
+
     async def __aenter__(self) -> Self:
         return self
 
@@ -170,10 +191,12 @@ class AsyncSubscription:
         await run_async(self._consumer.close(self._core.close_timeout_s(None), always_waits=True))
 
 
-def _serve(consumer: Consumer, handler: Callable[[Message], object]) -> None:
+def _serve(consumer: Consumer, handler: Callable[[Message], object], traces: bool) -> None:
     loop = asyncio.get_running_loop()
     consumer.expect_workers()
-    tasks = [loop.create_task(_work(consumer, handler), name="nexusd-handler") for _ in range(consumer.concurrency)]
+    tasks = [
+        loop.create_task(_work(consumer, handler, traces), name="nexusd-handler") for _ in range(consumer.concurrency)
+    ]
     for task in tasks:
         # Also for a task that is cancelled before its first step.
         task.add_done_callback(lambda _: consumer.leave_worker())
@@ -187,28 +210,69 @@ def _serve(consumer: Consumer, handler: Callable[[Message], object]) -> None:
     consumer.on_overdue = cancel
 
 
-async def _work(consumer: Consumer, handler: Callable[[Message], object]) -> None:
+async def _work(consumer: Consumer, handler: Callable[[Message], object], traces: bool) -> None:
     consumer.enter_worker()
     inbox = consumer.inbox
     # A failure of the subscription was reported as the event Ended.
     with contextlib.suppress(NexusdError):
+        turn = _Turn()
         while message := inbox.poll() or await run_async(inbox.take()):
-            is_done = False
             consumer.hold(message)
+            leave_trace = enter_trace(message) if traces and _tracing.MODULE in sys.modules else None
             try:
                 result = handler(message)
                 if inspect.iscoroutine(result) or (result is not None and inspect.isawaitable(result)):
                     await result
-                is_done = True
-            except Exception:
-                consumer.log_failure(message)
-            except asyncio.CancelledError:
-                if _is_cancelled():
+            except Exception as error:
+                consumer.fail(message, error)
+            except BaseException as error:
+                if not isinstance(error, asyncio.CancelledError) or _is_cancelled():
+                    consumer.finish(message, "rejected")
                     raise
                 # The handler has awaited something else that was cancelled.
-                consumer.log_failure(message)
+                consumer.fail(message, error)
+            else:
+                consumer.finish(message, "acknowledged")
             finally:
-                consumer.finish(message, is_done)
+                if leave_trace is not None:
+                    leave_trace()
+            if monotonic() > turn.end:
+                await turn.give_way()
+
+
+class _Turn:
+    """The time for which a reader that always finds a message keeps the event loop."""
+
+    def __init__(self) -> None:
+        self.end = monotonic() + _TURN_S
+
+    async def give_way(self) -> None:
+        await asyncio.sleep(0)
+        self.end = monotonic() + _TURN_S
+
+
+class _Messages:
+    """The loop over a subscription without acknowledgements. Unlike a generator, it survives a cancelled step."""
+
+    def __init__(self, inbox: Inbox) -> None:
+        self._inbox = inbox
+        self._turn = _Turn()
+
+    def __aiter__(self) -> _Messages:
+        return self
+
+    async def __anext__(self) -> Message:
+        if monotonic() > self._turn.end:
+            await self._turn.give_way()
+        try:
+            if message := self._inbox.poll() or await run_async(self._inbox.take()):
+                return message
+        except ClosedError:
+            pass
+        raise StopAsyncIteration
+
+    async def aclose(self) -> None:
+        """There is nothing to release."""
 
 
 def _is_cancelled() -> bool:

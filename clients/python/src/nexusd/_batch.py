@@ -4,8 +4,8 @@ import bisect
 import threading
 from collections.abc import Sequence
 
-from ._errors import NexusdError, RefusedError, fresh
-from ._message import Receipt
+from ._errors import DeniedError, NexusdError, RefusedError, fresh
+from ._message import Receipt, receipt_of
 from ._waiting import Signal, Steps, Wait
 from .generated import sidecar_pb2 as pb
 
@@ -18,17 +18,21 @@ MAX_BYTES = 1024 * 1024
 # With a much shorter time, batches would stay too small to keep up with a daemon that answers slowly.
 _OPEN_SHARE = 0.1
 
+_PERMISSION_DENIED = 7
+
 
 class Batch:
     """Guarded by the lock of its outbox."""
 
     def __init__(self, lock: "threading.RLock", now: float, timeout_s: float) -> None:
         self.elements: list[bytes] = []
+        self.count = 0
         self.size = 0
         self.open_until = now + timeout_s * _OPEN_SHARE
         self.deadline = now + timeout_s
         self.is_sent = False
         self.is_done = False
+        self.confirmed = 0
         self.awaited: set[int] = set()
         self._lock = lock
         self._done = Signal(lock)
@@ -47,14 +51,15 @@ class Batch:
 
     def settle(self, outcome: Sequence[pb.PublishResponse] | NexusdError) -> list[NexusdError]:
         """Sets the outcome, and returns the failures for which no caller waits."""
-        count = len(self.elements)
         self.elements = []
         self._outcome = outcome
         self.is_done = True
         self._done.wake_all()
-        if not isinstance(outcome, NexusdError) and all([response.success for response in outcome]):
-            return []
-        answers = (self._answer(index) for index in range(count) if index not in self.awaited)
+        if not isinstance(outcome, NexusdError):
+            self.confirmed = sum([response.success for response in outcome])
+            if self.confirmed == len(outcome):
+                return []
+        answers = (self._answer(index) for index in range(self.count) if index not in self.awaited)
         return [answer for answer in answers if isinstance(answer, NexusdError)]
 
     def wait(self, deadline: float) -> Steps[bool]:
@@ -65,12 +70,12 @@ class Batch:
         answer = self._answer(index)
         if isinstance(answer, NexusdError):
             raise fresh(answer)
-        return Receipt(
-            answer.message_id, answer.subscriber_count, answer.subscribers_waiting, answer.subscribers_dropped
-        )
+        return receipt_of(answer)
 
     def _answer(self, index: int) -> pb.PublishResponse | NexusdError:
         if isinstance(self._outcome, NexusdError):
             return self._outcome
         response = self._outcome[index - bisect.bisect_left(self._withdrawn, index)]
-        return response if response.success else RefusedError(response.error_message)
+        if response.success:
+            return response
+        return (DeniedError if response.error_code == _PERMISSION_DENIED else RefusedError)(response.error_message)

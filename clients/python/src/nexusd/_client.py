@@ -3,18 +3,21 @@
 from __future__ import annotations
 
 import math
+import sys
 from collections.abc import Callable, Iterator, Sequence
 from time import monotonic
 from typing import TYPE_CHECKING
 
 from . import _checks as checks
-from ._consumer import Consumer
+from . import _tracing
+from ._consumer import Consumer, enter_trace
 from ._core import Core
 from ._errors import ClosedError, NexusdError
 from ._message import Message, Payload, Receipt, encode
 from ._options import ClientOptions, PublishOptions, RequestOptions, SubscribeOptions
 from ._outbox import Place
 from ._requests import REPLY_TO, send_reply
+from ._status import ConnectionState, Statistics
 from ._waiting import run, start_thread
 
 if TYPE_CHECKING:
@@ -32,13 +35,23 @@ class Client:
         self._core = Core(addresses, options)
         self._outbox = self._core.outbox
 
+    @property
+    def connection(self) -> ConnectionState:
+        """The state for a readiness probe. From the first look on, the client stays connected also while it is idle."""
+        return self._core.connection()
+
+    @property
+    def statistics(self) -> Statistics:
+        return self._core.statistics()
+
     def publish(self, topic: str, payload: Payload, **options: Unpack[PublishOptions]) -> Receipt:
         """Publishes a message, and returns when the daemon has accepted it."""
-        return run(self._outbox.publish(encode(topic, payload, options)))
+        return run(self._core.publish(topic, payload, options))
 
     def enqueue(self, topic: str, payload: Payload, **options: Unpack[PublishOptions]) -> PendingPublish:
         """As `publish`, but waits only for room in the outbox. This is the fast way."""
-        element = encode(topic, payload, options)
+        is_plain = not options and _tracing.MODULE not in sys.modules
+        element = (encode if is_plain else self._core.encode_enqueued)(topic, payload, options)
         return PendingPublish(self._outbox.offer(element) or run(self._outbox.add(element)))
 
     def flush(self) -> None:
@@ -56,7 +69,7 @@ class Client:
             checks.plain_function("the handler", handler)
         consumer = run(self._core.subscribe(filters, options, handler is not None))
         if handler is not None:
-            _serve(consumer, handler)
+            _serve(consumer, handler, self._core.traces)
         return Subscription(self._core, consumer)
 
     def request(
@@ -85,7 +98,7 @@ class Client:
 
         consumer = run(self._core.subscribe(filters, options, True))
         consumer.drains = True
-        _serve(consumer, answer)
+        _serve(consumer, answer, self._core.traces)
         return Subscription(self._core, consumer)
 
     def close(self, timeout: float | None = None) -> None:
@@ -94,6 +107,10 @@ class Client:
         Called by a handler, or by a loop that has a delivery, it returns at once and completes after that work.
         """
         run(self._core.close(timeout, always_waits=False))
+
+    def drain(self, timeout: float | None = None) -> None:
+        """As `close`, after the messages that were received or wait in the daemon have been handled or read."""
+        run(self._core.close(timeout, always_waits=False, drains=True))
 
     def __enter__(self) -> Self:
         return self
@@ -159,6 +176,10 @@ class Subscription:
         """Ends the subscription as `Client.close` does."""
         run(self._consumer.close(self._core.close_timeout_s(timeout), always_waits=False))
 
+    def drain(self, timeout: float | None = None) -> None:
+        """Takes no new message, and ends after the backlog. The code that reads it does not wait here, and reads on."""
+        run(self._consumer.close(self._core.close_timeout_s(timeout), always_waits=False, drains=True))
+
     def __enter__(self) -> Self:
         return self
 
@@ -175,26 +196,27 @@ def _messages(consumer: Consumer) -> Iterator[Message]:
         return
 
 
-def _serve(consumer: Consumer, handler: Callable[[Message], object]) -> None:
+def _serve(consumer: Consumer, handler: Callable[[Message], object], traces: bool) -> None:
     consumer.expect_workers()
     for _ in range(consumer.concurrency):
-        start_thread("handler", lambda: _work(consumer, handler))
+        start_thread("handler", lambda: _work(consumer, handler, traces))
 
 
-def _work(consumer: Consumer, handler: Callable[[Message], object]) -> None:
+def _work(consumer: Consumer, handler: Callable[[Message], object], traces: bool) -> None:
     consumer.enter_worker()
     try:
         for message in _messages(consumer):
-            is_done = False
             consumer.hold(message)
+            leave_trace = enter_trace(message) if traces and _tracing.MODULE in sys.modules else None
             try:
                 handler(message)
-                is_done = True
-            except BaseException:
+            except BaseException as error:
                 # Also SystemExit, which would end only this thread.
-                consumer.log_failure(message)
-            finally:
-                consumer.finish(message, is_done)
+                consumer.fail(message, error)
+            else:
+                consumer.finish(message, "acknowledged")
+            if leave_trace is not None:
+                leave_trace()
     except NexusdError:
         # It was reported as the event Ended.
         pass

@@ -1,26 +1,28 @@
 """The choice of a daemon."""
 
+import contextlib
 import logging
 import os
 import random
 import re
-import threading
+import socket
 from collections.abc import Callable
 from time import monotonic
 
 from grpc import StatusCode
 
 from . import _checks as checks
+from . import _log
 from ._credentials import Credentials
 from ._link import CALL_ERRORS, Link, Status
-from ._waiting import Latch, Signal, start_thread
-
-log = logging.getLogger("nexusd")
+from ._status import ConnectionState, Statistics
+from ._waiting import Latch, Signal, new_lock, start_thread
 
 _FIRST_BACKOFF_S = 0.1
 _MAX_BACKOFF_S = 5.0
 _OUTAGE_PER_WAIT = 8
 _CHECK_NEED_S = 0.1
+_WATCH_AGAIN_S = 1.0
 
 # A shorter outage is the ordinary effect of a rollout, and causes no warning.
 _QUIET_OUTAGE_S = 2.0
@@ -44,9 +46,13 @@ class Connector:
     def __init__(self, addresses: list[str], credentials: Credentials, timeout_s: float) -> None:
         self.credentials = credentials
         self.is_used = False
+        self.statistics = Statistics()
+        self._is_watching = False
+        # The addresses at which a daemon has accepted a connection and stayed silent, and how often.
+        self._stalls: dict[str, int] = {}
         self._addresses = addresses
         self._timeout_s = timeout_s
-        self._lock = threading.RLock()
+        self._lock = new_lock()
         self._changed = Signal(self._lock)
         self._closed = Latch()
         self._current: Link | None = None
@@ -63,6 +69,32 @@ class Connector:
     def is_connected(self) -> bool:
         return self._current is not None
 
+    def state(self) -> ConnectionState:
+        """From the first call on, there is a connection also while no call needs one."""
+        with self._lock:
+            was_watching, self._is_watching = self._is_watching, True
+            if self._closed.is_set:
+                return ConnectionState(False, self._addresses[self._next], "the client is closed")
+            link = self._current
+            reason = "" if link else self._last_failure or "not connected yet"
+            state = ConnectionState(link is not None, link.address if link else self._addresses[self._next], reason)
+        if not was_watching:
+            self.is_used = True
+            start_thread("watch", self._watch)
+        return state
+
+    def _watch(self) -> None:
+        while link := self.acquire(lambda: True):
+            try:
+                for _ in link.watch():
+                    pass
+            except CALL_ERRORS as error:
+                if Status.of(error).is_passing:
+                    self.retire(link, Status.of(error))
+            finally:
+                link.release()
+            self._closed.sleep(_WATCH_AGAIN_S)
+
     def explain(self) -> str:
         """Returns why calls make no progress."""
         with self._lock:
@@ -77,9 +109,9 @@ class Connector:
             with self._lock:
                 if self._current is not None:
                     return self._current.acquire()
-                if not self._is_dialing:
-                    self._is_dialing = True
-                    start_thread("dial", self._dial)
+                was_dialing, self._is_dialing = self._is_dialing, True
+            if not was_dialing:
+                start_thread("dial", self._dial)
             self._changed.block(lambda: not self._is_dialing, monotonic() + _CHECK_NEED_S)
         return None
 
@@ -91,7 +123,7 @@ class Connector:
                 self._was_served = True
                 if self._has_warned:
                     self._has_warned = False
-                    log.info("connected to the daemon at %s", link.address)
+                    _log.log(logging.INFO, "connected to the daemon at %s", link.address)
 
     def retire(self, link: Link, reason: Status) -> None:
         """Replaces a connection for new calls. Open ones are not disturbed."""
@@ -116,7 +148,7 @@ class Connector:
         try:
             if self._closed.sleep(self._backoff_s()):
                 return
-            link = Link(address, self.credentials)
+            link = Link(address, self.credentials, self._other_host(address))
             with self._lock:
                 if self._closed.is_set:
                     return
@@ -125,8 +157,11 @@ class Connector:
             with self._lock:
                 if not self._closed.is_set:
                     self._current, link = link, None
+                    self.statistics.connections += 1
         except CALL_ERRORS as error:
             with self._lock:
+                if Status.of(error).code is StatusCode.DEADLINE_EXCEEDED or address in self._stalls:
+                    self._stalls[address] = self._stalls.get(address, 0) + 1
                 self._note_failure(address, Status.of(error))
         finally:
             if link is not None:
@@ -134,6 +169,17 @@ class Connector:
             with self._lock:
                 self._is_dialing = False
                 self._changed.wake_all()
+
+    def _other_host(self, address: str) -> str | None:
+        """Takes the hosts of a name in turn once one was silent. Old versions of gRPC would wait for it again."""
+        if address in self._stalls and not address.startswith("unix:"):
+            host, _, port = address.rpartition(":")
+            with contextlib.suppress(OSError, UnicodeError):
+                hosts = sorted({str(info[4][0]) for info in socket.getaddrinfo(host, None, type=socket.SOCK_STREAM)})
+                if len(hosts) > 1:
+                    chosen = hosts[self._stalls[address] % len(hosts)]
+                    return f"[{chosen}]:{port}" if ":" in chosen else f"{chosen}:{port}"
+        return None
 
     def _backoff_s(self) -> float:
         """Waits only between rounds, and briefly in a short outage: a balancer may have led to a stopping daemon."""
@@ -153,4 +199,4 @@ class Connector:
         is_notable = not self._was_served or monotonic() - self._outage_start >= _QUIET_OUTAGE_S
         if is_notable and not self._has_warned and not self._closed.is_set:
             self._has_warned = True
-            log.warning("%s; trying again", self._last_failure)
+            _log.warn("%s; trying again", self._last_failure)

@@ -1,19 +1,22 @@
 """The life of a subscription in the application: its start, its handlers and its end."""
 
+import asyncio
 import logging
+import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from time import monotonic
 
+from . import _log, _tracing
 from ._connector import Connector
 from ._deliveries import Deliveries
 from ._errors import ClosedError, UnavailableError, fresh
 from ._feed import Feed
 from ._inbox import Inbox
-from ._message import Message
+from ._message import Message, Outcome, is_unreadable
 from ._options import SubscribeOptions
-from ._waiting import Latch, Signal, Steps, run, start_thread
+from ._waiting import Latch, Signal, Steps, run, start_closing
 from .generated import sidecar_pb2 as pb
 
 log = logging.getLogger("nexusd")
@@ -44,12 +47,18 @@ class Consumer:
         self.filters = tuple(request.topics)
         self.concurrency = options.get("concurrency") or 1
         name, on_event = ", ".join(self.filters), options.get("on_event")
-        self._deliveries = Deliveries(name, on_event, request) if options.get("acknowledge") else None
+        self._deliveries = (
+            Deliveries(name, on_event, request, options.get("auto_extend") or 0) if options.get("acknowledge") else None
+        )
         self.is_acknowledged = self._deliveries is not None
         self.inbox = self._deliveries or Inbox(name, on_event)
         # Whether messages that were received are still handled when it closes. Nobody else would answer requests.
         self.drains = False
         self.has_handler = False
+        self.reports_discards = True
+        # The thread or task that reads a subscription without a handler.
+        self._reader: object = None
+        self._is_draining = False
         self.on_overdue: Callable[[], object] = lambda: None
         self.closed = Latch()
         self._connector = connector
@@ -78,6 +87,7 @@ class Consumer:
     def check_readable(self) -> None:
         if self.has_handler:
             raise RuntimeError("the handler gets the messages of this subscription; subscribe without one to read them")
+        self._reader = _caller()
 
     def expect_workers(self) -> None:
         self.has_handler = True
@@ -99,34 +109,43 @@ class Consumer:
             self._deliveries.hold(message)
             _stepping.set(message)
 
-    def finish(self, message: Message, is_done: bool) -> None:
+    def finish(self, message: Message, outcome: Outcome) -> None:
         if self._deliveries is not None:
-            self._deliveries.finish(message, is_done)
+            self._deliveries.finish(message, outcome)
 
     @contextmanager
     def step(self, message: Message) -> Iterator[None]:
         """One step of a loop over deliveries. Its normal end acknowledges the message, and any other end rejects it."""
-        is_done = False
+        outcome: Outcome = "rejected"
         self.hold(message)
         try:
             yield
-            is_done = True
+            outcome = "acknowledged"
         finally:
-            self.finish(message, is_done)
+            self.finish(message, outcome)
 
-    def log_failure(self, message: Message) -> None:
-        log.exception("the handler of %r has failed for message %s", message.topic, message.id)
+    def fail(self, message: Message, error: BaseException) -> None:
+        """Ends the work of a handler that has raised an error. The report comes first, since a logger may block."""
+        self.finish(message, "given_up" if is_unreadable(message, error) else "rejected")
+        log.error("the handler of %r has failed for message %s", message.topic, message.id, exc_info=error)
+
+    def is_read_by_caller(self) -> bool:
+        """Whether a drain needs the calling code to read on."""
+        is_read = self._is_draining and not self.has_handler and not self.closed.is_set
+        return is_read and self._reader in (None, _caller())
 
     def waits_for_caller(self) -> bool:
         """Whether closing waits for the calling code, which therefore cannot wait for it."""
         if _handling.get() is self:
             return self._workers > 0
+        if self.is_read_by_caller():
+            return True
         step = _stepping.get()
         return step is not None and self._deliveries is not None and self._deliveries.is_held(step)
 
-    def close(self, timeout_s: float, always_waits: bool) -> Steps[None]:
+    def close(self, timeout_s: float, always_waits: bool, drains: bool = False) -> Steps[None]:
         deadline = monotonic() + timeout_s
-        self.begin_closing(deadline)
+        self.begin_closing(deadline, drains)
         if always_waits or not self.waits_for_caller():
             yield from self.closed.wait(deadline + 2 * LAST_CALL_S)
 
@@ -137,20 +156,27 @@ class Consumer:
         if self.feed.failure is not None:
             raise fresh(self.feed.failure)
 
-    def begin_closing(self, deadline: float) -> None:
+    def begin_closing(self, deadline: float, drains: bool = False) -> None:
         if self._closing.set():
-            if self.is_acknowledged or not self.drains:
+            self._is_draining = drains and not self.is_acknowledged
+            if self.is_acknowledged or not (self.drains or drains):
                 self.inbox.stop(self.feed.failure or ClosedError("the subscription is closed"))
-            start_thread("close", lambda: self._close(deadline))
+            start_closing(lambda: self._close(deadline))
 
     def _close(self, deadline: float) -> None:
         deliveries = self._deliveries
         if deliveries is None:
+            if self._is_draining:
+                self.feed.drain(deadline)
+                if not self.feed.ended.is_set and monotonic() >= deadline:
+                    self.inbox.stop(ClosedError("the subscription is closed"))
             self.feed.close(self._call_deadline(deadline))
             self.inbox.end(ClosedError("the subscription is closed"))
+            if self._is_draining and not self.has_handler:
+                self.inbox.await_empty(deadline)
         is_idle = self._idle.block(lambda: self._workers == 0, max(deadline, monotonic() + _IDLE_END_S))
         if not is_idle or not (deliveries is None or deliveries.await_held(deadline)):
-            log.warning("a handler for %s was still running at the time limit of close", self.inbox.name)
+            _log.warn("a handler for %s was still running at the time limit of close", self.inbox.name)
             self.on_overdue()
         self.inbox.stop(ClosedError("the subscription is closed"))
         if deliveries is not None:
@@ -158,6 +184,11 @@ class Consumer:
             last_deadline = self._call_deadline(deadline)
             deliveries.close_reports(last_deadline)
             self.feed.close(last_deadline)
+        elif self.reports_discards and (discarded := self.inbox.discarded):
+            self._connector.statistics.dropped += discarded
+            remedy = "give drain more time" if self._is_draining else "call drain to handle them first"
+            _log.warn("closing has discarded %d received messages for %s; %s", discarded, self.inbox.name, remedy)
+        _log.flush()
         self._on_closed(self)
         self.closed.set()
 
@@ -168,3 +199,15 @@ class Consumer:
     def _call_deadline(deadline: float) -> float:
         now = monotonic()
         return min(now + _UNSUBSCRIBE_S, max(deadline, now + LAST_CALL_S))
+
+
+def _caller() -> object:
+    loop = asyncio._get_running_loop()
+    return threading.get_ident() if loop is None else asyncio.current_task(loop)
+
+
+def enter_trace(message: Message) -> Callable[[], None] | None:
+    """Continues the trace of a message. Returns the function that ends this."""
+    if message._raw.headers:
+        return _tracing.enter(message.headers)
+    return None

@@ -1,22 +1,37 @@
 """The parts of a client, which are the same for threads and for asyncio."""
 
 import atexit
+import dataclasses
 import os
+import sys
 import threading
 from time import monotonic
 
 from . import _checks as checks
+from . import _host, _log, _tracing, _waiting
 from ._connector import Connector, parse_addresses
 from ._consumer import LAST_CALL_S, Consumer
 from ._credentials import Credentials
 from ._errors import ClosedError, fresh
-from ._message import Message, Payload
-from ._options import CLIENT_RULES, ClientOptions, RequestOptions, SubscribeOptions, subscribe_request
+from ._message import Message, Payload, Receipt, encode
+from ._options import (
+    CLIENT_RULES,
+    PUBLISH_RULES,
+    REQUEST_RULES,
+    ClientOptions,
+    PublishOptions,
+    RequestOptions,
+    SubscribeOptions,
+    subscribe_request,
+)
 from ._publisher import Publisher
+from ._receipts import AwaitedPublish
 from ._requests import Requests
-from ._waiting import Latch, Steps, run, start_thread
+from ._status import ConnectionState, Statistics
+from ._waiting import Latch, Steps, new_lock, run, start_closing
 
 _FLUSH_S = 5.0
+_LONGEST_CALL_S = 86_400.0
 
 # The longest wait of the first request until all nodes know where its reply goes.
 _REPLY_INTEREST_S = 2.0
@@ -30,6 +45,7 @@ class Core:
         self._timeout_s = options.get("timeout") or 30.0
         close_timeout_s = options.get("close_timeout")
         self._close_timeout_s = 20.0 if close_timeout_s is None else close_timeout_s
+        self.traces = options.get("tracing") is not False
         self._client_id = options.get("client_id") or ""
         self._connector = Connector(
             parse_addresses(addresses), Credentials(options), options.get("connect_timeout") or 5
@@ -38,11 +54,42 @@ class Core:
         self.outbox = self._publisher.outbox
         reply_topic = options.get("reply_topic") or "replies"
         self._requests = Requests(self._connector, self.outbox, reply_topic, self._subscribe_to_replies)
-        self._lock = threading.RLock()
+        self._lock = new_lock()
         self._consumers: set[Consumer] = set()
         self._closing = Latch()
         self._closed = Latch()
         _open.add(self)
+
+    def encode(self, topic: str, payload: Payload, options: PublishOptions) -> bytes:
+        """For a message without options and without a trace, `encode` alone is faster."""
+        if self.traces and _tracing.MODULE in sys.modules:
+            checks.options(options, PUBLISH_RULES)
+            if headers := _tracing.with_context(options.get("headers")):
+                options = {**options, "headers": headers}
+        return encode(topic, payload, options)
+
+    def encode_enqueued(self, topic: str, payload: Payload, options: PublishOptions) -> bytes:
+        if options.get("await_delivery") is not None:
+            raise ValueError("await_delivery has no effect on enqueue; call publish")
+        return self.encode(topic, payload, options)
+
+    def publish(self, topic: str, payload: Payload, options: PublishOptions) -> Steps[Receipt]:
+        element = self.encode(topic, payload, options)
+        if options.get("await_delivery") is None:
+            return self.outbox.publish(element)
+        self._check_open()
+        return AwaitedPublish(self._connector, element, min(self._timeout_s, _LONGEST_CALL_S)).publish()
+
+    def connection(self) -> ConnectionState:
+        try:
+            self._check_open()
+        except ClosedError as error:
+            return ConnectionState(False, "", str(error))
+        return self._connector.state()
+
+    def statistics(self) -> Statistics:
+        with self.outbox.lock:
+            return dataclasses.replace(self._connector.statistics, pending=self.outbox.pending)
 
     def subscribe(self, filters: object, options: SubscribeOptions, has_handler: bool) -> Steps[Consumer]:
         request = subscribe_request(filters, options, self._client_id)
@@ -59,21 +106,28 @@ class Core:
 
     def request(self, topic: str, payload: Payload, timeout_s: float | None, options: RequestOptions) -> Steps[Message]:
         self._check_open()
+        if self.traces and _tracing.MODULE in sys.modules:
+            checks.options(options, REQUEST_RULES)
+            options = {**options, "headers": _tracing.with_context(options.get("headers"))}
         return self._requests.send(topic, payload, self._timeout_s if timeout_s is None else timeout_s, options)
 
     def close_timeout_s(self, given: float | None) -> float:
         checks.options({"timeout": given}, {"timeout": checks.limit})
         return self._close_timeout_s if given is None else given
 
-    def close(self, timeout_s: float | None, always_waits: bool) -> Steps[None]:
+    def close(self, timeout_s: float | None, always_waits: bool, drains: bool = False) -> Steps[None]:
         deadline = monotonic() + self.close_timeout_s(timeout_s)
         with self._lock:
             consumers = list(self._consumers)
             is_first = self._closing.set()
         if is_first:
             for consumer in consumers:
-                consumer.begin_closing(deadline)
-            start_thread("close", lambda: self._close(consumers, deadline))
+                consumer.begin_closing(deadline, drains)
+            start_closing(lambda: self._close(consumers, deadline))
+        if not always_waits and any(consumer.is_read_by_caller() for consumer in consumers):
+            for consumer in consumers:
+                if not consumer.waits_for_caller() and _is_no_handler(consumers):
+                    yield from consumer.closed.wait(deadline + 2 * LAST_CALL_S)
         waits = always_waits or not any(consumer.waits_for_caller() for consumer in consumers)
         # The limit of a later call may be shorter than that of the first.
         if waits and not (yield from self._closed.wait(deadline + 4 * LAST_CALL_S)):
@@ -96,11 +150,14 @@ class Core:
     def _check_open(self) -> None:
         if self.outbox.refusal is not None:
             raise fresh(self.outbox.refusal)
+        _host.prepare()
 
     def _subscribe_to_replies(self, topic: str) -> Consumer:
         # Not among the others, since handlers still make requests while those are closing.
         options: SubscribeOptions = {"await_interest": _REPLY_INTEREST_S, "on_event": lambda _: None}
-        return Consumer(self._connector, subscribe_request(topic, options, self._client_id), options, self._forget)
+        replies = Consumer(self._connector, subscribe_request(topic, options, self._client_id), options, self._forget)
+        replies.reports_discards = False
+        return replies
 
     def _forget(self, consumer: Consumer) -> None:
         with self._lock:
@@ -118,8 +175,13 @@ class Core:
     def _disconnect(self) -> None:
         self._publisher.close()
         self._connector.close()
+        _log.flush()
         _open.discard(self)
         self._closed.set()
+
+
+def _is_no_handler(consumers: list[Consumer]) -> bool:
+    return not any(consumer.has_handler and consumer.waits_for_caller() for consumer in consumers)
 
 
 @atexit.register
@@ -129,6 +191,9 @@ def _at_exit() -> None:
 
 
 def _after_fork() -> None:
+    _host.after_fork()
+    _log.after_fork()
+    _waiting.after_fork()
     for core in list(_open):
         core.after_fork()
 

@@ -1,19 +1,20 @@
 """The inbox of an acknowledged subscription."""
 
 import random
+import time
 from collections import OrderedDict
 from collections.abc import Callable, Sequence
-from time import monotonic, sleep
+from time import monotonic
 from typing import cast
 
 from . import _checks as checks
 from ._errors import NexusdError
 from ._events import Event
 from ._inbox import Inbox
-from ._message import Message
+from ._message import Message, Outcome, Received
 from ._prefetch import Prefetch
 from ._reports import Reports
-from ._waiting import Signal, start_thread
+from ._waiting import Latch, Signal, start_thread
 from .generated import sidecar_pb2 as pb
 
 # The wait after which another member of the group would probably start a delivery earlier.
@@ -24,6 +25,12 @@ _MAX_UNWRITTEN_S = 0.0005
 
 _REMEMBERED_IDS = 16_384
 
+# The longest wait until a report of the application is written.
+_WRITE_S = 1.0
+
+_DEFAULT_ACK_TIMEOUT_S = 30.0
+_EXTENSIONS_PER_TIMEOUT = 3
+
 
 def retry_delay_s(deliveries: int) -> float:
     """The four waits between five deliveries take at least 1.5 s."""
@@ -33,7 +40,7 @@ def retry_delay_s(deliveries: int) -> float:
 class Delivery:
     """The lease of one message. Its reports go to the stream that has delivered it."""
 
-    __slots__ = ("_owner", "is_held", "is_reported", "raw", "reports", "since")
+    __slots__ = ("_owner", "is_held", "is_reported", "outcome", "raw", "reports", "since")
 
     def __init__(self, owner: "Deliveries", raw: pb.Message, reports: Reports, now: float) -> None:
         self._owner = owner
@@ -42,20 +49,21 @@ class Delivery:
         # Its arrival, and later its start.
         self.since = now
         self.is_reported = False
+        self.outcome: Outcome | None = None
         # Whether a handler or the step of a loop has it. Otherwise its work ends with its report.
         self.is_held = False
 
-    def acknowledge(self) -> None:
-        self._owner.report(self, None)
-
-    def reject(self, delay_s: float | None) -> None:
-        self._owner.report(self, retry_delay_s(self.raw.delivery_count) if delay_s is None else delay_s)
+    def settle(self, outcome: Outcome, delay_s: float | None) -> None:
+        self._owner.report(self, outcome, delay_s)
+        if self.is_held or not self._owner.is_streaming():
+            self._owner.await_written(self)
 
     def extend(self, limit_s: float | None) -> None:
         with self._owner.lock:
             if not self.is_reported:
                 limit_ms = checks.milliseconds(limit_s)
                 self.reports.send(pb.AckRequest(extended=[self.raw.delivery_id], extension_ms=limit_ms))
+        self._owner.await_written(self)
 
 
 def _delivery(message: Message) -> Delivery:
@@ -65,7 +73,9 @@ def _delivery(message: Message) -> Delivery:
 class Deliveries(Inbox):
     """Decides which deliveries start, which go back to the daemon, and how many it may send."""
 
-    def __init__(self, name: str, on_event: Callable[[Event], object] | None, request: pb.SubscribeRequest) -> None:
+    def __init__(
+        self, name: str, on_event: Callable[[Event], object] | None, request: pb.SubscribeRequest, auto_extend_s: float
+    ) -> None:
         super().__init__(name, on_event)
         self._concurrency = request.concurrency
         self._is_in_group = bool(request.group)
@@ -81,7 +91,11 @@ class Deliveries(Inbox):
         self._is_stopped = False
         self._arrived = Signal(self.lock)
         self._finished = Signal(self.lock)
+        self._over = Latch()
         start_thread("leases", self._watch)
+        limit_s = request.ack_timeout_ms / 1000 if request.HasField("ack_timeout_ms") else _DEFAULT_ACK_TIMEOUT_S
+        if auto_extend_s and limit_s:
+            start_thread("extend", lambda: self._keep_extending(limit_s / _EXTENSIONS_PER_TIMEOUT, auto_extend_s))
 
     def attach(self, info: pb.SubscriptionInfo) -> Reports:
         """A stream has begun."""
@@ -113,17 +127,17 @@ class Deliveries(Inbox):
             if self._is_stopped:
                 self._state(0, [raw.delivery_id for raw in messages])
             else:
-                self._items.extend([Message(raw, Delivery(self, raw, reports, now)) for raw in messages])
+                self._items.extend([Received(raw, Delivery(self, raw, reports, now)) for raw in messages])
                 self._available.wake_one()
                 self._arrived.wake_all()
 
     def poll(self) -> Message | None:
         while True:
             with self.lock:
+                if self._items and self._awaits_write():
+                    return None
                 if not self._items:
                     self._on_empty()
-                    return None
-                if self._awaits_write():
                     return None
                 item = self._items.popleft()
                 if isinstance(item, Message):
@@ -139,32 +153,44 @@ class Deliveries(Inbox):
     def is_held(self, message: Message) -> bool:
         return message._lease in self._running and _delivery(message).is_held
 
-    def finish(self, message: Message, is_done: bool) -> None:
+    def finish(self, message: Message, outcome: Outcome) -> None:
         """Reports the outcome, unless the application has done so."""
         delivery = _delivery(message)
         with self.lock:
             delivery.is_held = False
             if delivery.is_reported:
                 self._on_finished(delivery)
-            elif is_done:
-                delivery.acknowledge()
             else:
-                delivery.reject(None)
+                self.report(delivery, outcome, None)
 
-    def report(self, delivery: Delivery, retry_after_s: float | None) -> None:
+    def await_written(self, delivery: Delivery) -> None:
+        """The application may keep the interpreter's lock, or end the process, once its call has returned."""
+        delivery.reports.await_written(monotonic() + _WRITE_S)
+
+    def is_streaming(self) -> bool:
+        """Whether jobs are so short that a wait for each would cost more than the job."""
+        return self._prefetch.messages > 0
+
+    def report(self, delivery: Delivery, outcome: Outcome, retry_after_s: float | None) -> None:
         with self.lock:
             if delivery.is_reported:
                 return
             delivery.is_reported = True
+            delivery.outcome = outcome
             raw = delivery.raw
-            if retry_after_s is None:
+            if outcome == "acknowledged":
                 delivery.reports.acknowledge(raw.delivery_id)
                 self._acknowledged[raw.message_id] = None
                 if len(self._acknowledged) > _REMEMBERED_IDS:
                     self._acknowledged.popitem(last=False)
             else:
-                delay_ms = checks.milliseconds(retry_after_s)
-                delivery.reports.send(pb.AckRequest(rejected=[raw.delivery_id], redelivery_delay_ms=delay_ms))
+                delay_s = retry_delay_s(raw.delivery_count) if retry_after_s is None else retry_after_s
+                request = pb.AckRequest(
+                    rejected=[raw.delivery_id],
+                    redelivery_delay_ms=checks.milliseconds(delay_s),
+                    give_up=outcome == "given_up",
+                )
+                delivery.reports.send(request)
             if not delivery.is_held:
                 self._on_finished(delivery)
 
@@ -186,6 +212,7 @@ class Deliveries(Inbox):
         return self._finished.block(lambda: not any(delivery.is_held for delivery in self._running), deadline)
 
     def close_reports(self, deadline: float) -> None:
+        self._over.set()
         for reports in self._open_reports:
             reports.await_answers(deadline)
             with self.lock:
@@ -226,9 +253,17 @@ class Deliveries(Inbox):
 
     def _watch(self) -> None:
         while self._arrived.block(lambda: self._items or self._is_stopped) and not self._is_stopped:
-            sleep(_STALE_S / 4)
+            time.sleep(_STALE_S / 4)
             with self.lock:
                 self._release_stale()
+
+    def _keep_extending(self, interval_s: float, total_s: float) -> None:
+        while not self._over.sleep(interval_s):
+            with self.lock:
+                oldest = monotonic() - total_s
+                for delivery in self._running:
+                    if not delivery.is_reported and delivery.since > oldest:
+                        delivery.reports.send(pb.AckRequest(extended=[delivery.raw.delivery_id]))
 
     def _release_stale(self) -> None:
         if not self._has_leases or not self._items:

@@ -6,6 +6,7 @@ from time import monotonic
 
 from grpc import StatusCode
 
+from . import _log
 from ._connector import Connector
 from ._deliveries import Deliveries
 from ._errors import ClosedError, NexusdError, RefusedError
@@ -19,6 +20,7 @@ from .generated import sidecar_pb2 as pb
 log = logging.getLogger("nexusd")
 
 _RETRY_S = 0.5
+_LONGEST_CALL_S = 60.0
 
 # The time in which the stream of a subscription that was removed or revoked ends with its own status.
 _OWN_END_S = 0.25
@@ -39,6 +41,8 @@ class Feed:
         self._deliveries = inbox if isinstance(inbox, Deliveries) else None
         self._position = Position()
         self._closing = Latch()
+        self._is_draining = False
+        self._statistics = connector.statistics
         self._current: tuple[Link, Stream] | None = None
         self._cancelled: Stream | None = None
         start_thread("subscription", self._run)
@@ -55,6 +59,18 @@ class Feed:
                 link.call("Unsubscribe", request, max(0.001, deadline - monotonic()))
                 self.ended.sleep(deadline - monotonic())
         stream.cancel()
+
+    def drain(self, deadline: float) -> None:
+        """Has the daemon queue nothing more, and reads what it has queued."""
+        self._is_draining = True
+        request = pb.UnsubscribeRequest(subscription_id=self.id, drain=True).SerializeToString()
+        while self.id and (current := self._current) and (left_s := deadline - monotonic()) > 0:
+            try:
+                current[0].call("Unsubscribe", request, min(left_s, _LONGEST_CALL_S))
+                self.ended.sleep(deadline - monotonic())
+                return
+            except CALL_ERRORS:
+                self.ended.sleep(min(_RETRY_S, deadline - monotonic()))
 
     def _run(self) -> None:
         try:
@@ -78,7 +94,7 @@ class Feed:
             finally:
                 self._current = None
                 link.release()
-            if self._closing.is_set:
+            if self._closing.is_set or self._is_draining:
                 return
             if status.is_passing:
                 self._connector.retire(link, status)
@@ -148,12 +164,15 @@ class Feed:
                 self._inbox.add_event(Gap(None, event.gap.reason))
             case "backpressure_warning":
                 warning = event.backpressure_warning
+                self._statistics.dropped += warning.messages_dropped + warning.messages_expired
                 self._inbox.add_event(Dropped(warning.messages_dropped, warning.messages_expired, warning.reason))
 
     def _on_live(self, messages: list[pb.Message], size: int) -> None:
         # With acknowledgements, the positions of the daemon cover what is done.
         if self._deliveries is None:
             self._position.pass_live(messages)
+        count = len(messages)
+        self._statistics.received += count
         self._inbox.add(messages, size)
 
     def _on_earlier(self, message: pb.Message, size: int, is_retained: bool) -> None:
@@ -164,6 +183,7 @@ class Feed:
                 self._position.pass_retained(message)
             else:
                 self._position.pass_replayed([message])
+        self._statistics.received += 1
         self._inbox.add([message], size)
 
     def _on_info(self, link: Link, stream: Stream, info: pb.SubscriptionInfo) -> None:
@@ -175,6 +195,8 @@ class Feed:
         if not self.begun.set():
             self._inbox.add_event(Resumed(link.address))
         if info.gap_detected:
+            missed = max(0, info.missed_message_count)
+            self._statistics.missed += missed
             self._inbox.add_event(Gap(None if info.missed_message_count < 0 else info.missed_message_count))
 
     def _on_reports_broken(self, link: Link, stream: Stream, status: Status) -> None:
@@ -183,6 +205,6 @@ class Feed:
             self._connector.retire(link, status)
         if not self._closing.sleep(_OWN_END_S) and self._current == (link, stream):
             level = logging.DEBUG if status.is_passing else logging.WARNING
-            log.log(level, "acknowledgements for %s have failed, resuming: %s", self._inbox.name, status)
+            _log.log(level, "acknowledgements for %s have failed, resuming: %s", self._inbox.name, status)
             self._cancelled = stream
             stream.cancel()

@@ -1,15 +1,16 @@
 """What a subscription has received and the application has not taken yet."""
 
+import contextlib
 import logging
 import math
-import threading
 from collections import deque
 from collections.abc import Callable, Sequence
 
+from . import _log
 from ._errors import NexusdError, fresh
 from ._events import Event, Resumed
-from ._message import Message
-from ._waiting import Signal, Steps, Wait
+from ._message import Message, Received
+from ._waiting import Signal, Steps, Wait, new_lock
 from .generated import sidecar_pb2 as pb
 
 log = logging.getLogger("nexusd")
@@ -24,23 +25,25 @@ class Inbox:
 
     def __init__(self, name: str, on_event: Callable[[Event], object] | None) -> None:
         self.name = name
-        self.lock = threading.RLock()
+        self.lock = new_lock()
         self._on_event = on_event
         self._items: deque[Message | Event] = deque()
         self._available = Signal(self.lock)
         self._room = Signal(self.lock)
         self._added_bytes = 0
+        self.discarded = 0
+        """The messages that the application did not get because the inbox was stopped."""
         self._end: NexusdError | None = None
 
     def add(self, messages: Sequence[pb.Message], size: int) -> None:
         """Adds messages, and blocks while the inbox is full."""
-        self._append([Message(raw) for raw in messages], size)
+        self._append([Received(raw) for raw in messages], size)
 
     def add_event(self, event: Event) -> None:
         if self._on_event is not None:
             self._append([event], 0)
         elif not isinstance(event, Resumed):
-            log.warning("the subscription to %s reports %s", self.name, event)
+            _log.warn("the subscription to %s reports %s", self.name, event)
 
     def poll(self) -> Message | None:
         """Returns the next message if there is one, after passing on the events before it."""
@@ -76,8 +79,15 @@ class Inbox:
     def stop(self, reason: NexusdError) -> None:
         """As `end`, and gives up what is there."""
         with self.lock:
-            self._items.clear()
             self.end(reason)
+            # Readers take items without the lock.
+            with contextlib.suppress(IndexError):
+                while True:
+                    self.discarded += isinstance(self._items.popleft(), Message)
+
+    def await_empty(self, deadline: float) -> None:
+        """Waits until the readers of an ended inbox have asked for more than it had."""
+        self._room.block(lambda: not self._items and not self._added_bytes, deadline)
 
     def _is_ready(self) -> bool:
         return bool(self._items) or self._end is not None
@@ -85,6 +95,7 @@ class Inbox:
     def _append(self, items: Sequence[Message | Event], size: int) -> None:
         with self.lock:
             if self._end is not None or not items:
+                self.discarded += sum(isinstance(item, Message) for item in items)
                 return
             self._items.extend(items)
             self._added_bytes += size + _ITEM_BYTES * len(items)

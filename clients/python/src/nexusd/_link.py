@@ -7,6 +7,7 @@ from typing import NamedTuple, Protocol, cast
 import grpc
 from grpc import StatusCode
 
+from . import _host
 from ._credentials import Credentials, Metadata
 from ._errors import DeniedError, NexusdError, RefusedError, UnavailableError
 
@@ -24,6 +25,12 @@ _CHANNEL_OPTIONS: list[tuple[str, int | str]] = [
     # The daemon limits the size of messages.
     ("grpc.max_receive_message_length", -1),
 ]
+
+# A fixed window bounds what an unread stream holds. The pings that would measure the link also wait behind its data,
+# and end a slow one by their timeout; those above are sent only when nothing arrives. Earlier versions of gRPC keep the
+# window of the connection at 64 KiB without these pings, and an unread stream then stops all others.
+if _host.grpc_version() >= (1, 76):
+    _CHANNEL_OPTIONS += [("grpc.http2.bdp_probe", 0), ("grpc.http2.lookahead_bytes", 4 * 1024 * 1024)]
 
 _PASSING = (
     StatusCode.UNAVAILABLE,
@@ -81,7 +88,8 @@ class Stream(Protocol):
 class Link:
     """A connection, which is closed when its last user has released it: a draining daemon still serves open calls."""
 
-    def __init__(self, address: str, credentials: Credentials) -> None:
+    def __init__(self, address: str, credentials: Credentials, resolved: str | None = None) -> None:
+        """`resolved` is the one to use among the IP addresses of a name, with its port."""
         self.address = address
         self.is_closed = False
         self._credentials = credentials
@@ -92,10 +100,15 @@ class Link:
             options.append(("grpc.ssl_target_name_override", credentials.server_name))
         if address.startswith("unix:"):
             options.append(("grpc.default_authority", credentials.server_name or "localhost"))
+        elif resolved and not credentials.server_name:
+            options.append(("grpc.default_authority", address))
+            options.append(("grpc.ssl_target_name_override", address.rpartition(":")[0]))
         tls = credentials.of_channel()
+        target = resolved or address
         self._channel = (
-            grpc.insecure_channel(address, options) if tls is None else grpc.secure_channel(address, tls, options)
+            grpc.insecure_channel(target, options) if tls is None else grpc.secure_channel(target, tls, options)
         )
+        _host.add_link(self)
 
     def connect(self, timeout_s: float) -> None:
         """Raises the reason unless the daemon answers. Only a call learns why a channel cannot connect."""
@@ -105,8 +118,13 @@ class Link:
             if Status.of(error).is_passing:
                 raise
 
-    def call(self, method: str, request: bytes, timeout_s: float) -> None:
-        self._call(_SERVICE + method, request, timeout_s)
+    def call(self, method: str, request: bytes, timeout_s: float) -> bytes:
+        return self._call(_SERVICE + method, request, timeout_s)
+
+    def watch(self) -> Stream:
+        """Begins a call that lasts as long as the daemon serves this connection."""
+        begin: grpc.UnaryStreamMultiCallable[bytes, bytes] = self._channel.unary_stream("/grpc.health.v1.Health/Watch")
+        return cast(Stream, begin(b"", metadata=self._credentials.of_call()))
 
     def read(self, method: str, request: bytes) -> Stream:
         begin: grpc.UnaryStreamMultiCallable[bytes, bytes] = self._channel.unary_stream(_SERVICE + method)
@@ -133,7 +151,8 @@ class Link:
         """Ends all calls."""
         self.is_closed = True
         self._channel.close()
+        _host.links.discard(self)
 
-    def _call(self, path: str, request: bytes, timeout_s: float) -> None:
+    def _call(self, path: str, request: bytes, timeout_s: float) -> bytes:
         call: grpc.UnaryUnaryMultiCallable[bytes, bytes] = self._channel.unary_unary(path)
-        call(request, timeout=timeout_s, metadata=self._credentials.of_call())
+        return call(request, timeout=timeout_s, metadata=self._credentials.of_call())

@@ -1,16 +1,33 @@
 """Messages as they are published and received."""
 
 import json
+import time as clock
+import uuid
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime, timezone
-from typing import Any, Protocol
+from typing import Any, Literal, Protocol
 
 from . import _checks as checks
 from ._options import PUBLISH_RULES, PublishOptions
 from .generated import sidecar_pb2 as pb
 
 Payload = bytes | bytearray | memoryview | str
+
+
+Outcome = Literal["acknowledged", "rejected", "given_up"]
+
+
+@dataclass(frozen=True, slots=True)
+class NodeReceipt:
+    """What became of a message on one node."""
+
+    node_id: str
+    node_name: str
+    outcome: str
+    """`delivered`, `dropped` (a subscriber will not get it), `unreachable` or `timed-out`."""
+    subscribers: int
+    dropped: int
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,26 +41,81 @@ class Receipt:
     """The subscribers on this node that get the message when they resume."""
     dropped: int
     """The receivers whose full queue lost a message."""
+    nodes: tuple[NodeReceipt, ...] = ()
+    """The outcome on each node with receivers; only with `await_delivery`."""
+
+
+_NODE_OUTCOMES = {
+    pb.RECEIPT_DELIVERED: "delivered",
+    pb.RECEIPT_DROPPED: "dropped",
+    pb.RECEIPT_UNREACHABLE: "unreachable",
+}
+
+
+def receipt_of(answer: pb.PublishResponse) -> Receipt:
+    nodes = [
+        NodeReceipt(
+            node.node_id, node.node_name, _NODE_OUTCOMES.get(node.outcome, "timed-out"), node.subscribers, node.dropped
+        )
+        for node in answer.receipts
+    ]
+    return Receipt(
+        answer.message_id, answer.subscriber_count, answer.subscribers_waiting, answer.subscribers_dropped, tuple(nodes)
+    )
 
 
 class Lease(Protocol):
     """The outstanding delivery of a message that has to be acknowledged."""
 
-    def acknowledge(self) -> None: ...
+    outcome: Outcome | None
 
-    def reject(self, delay_s: float | None) -> None: ...
+    def settle(self, outcome: Outcome, delay_s: float | None) -> None: ...
 
     def extend(self, limit_s: float | None) -> None: ...
 
 
+class _RecordingLease:
+    outcome: Outcome | None = None
+
+    def settle(self, outcome: Outcome, delay_s: float | None) -> None:
+        self.outcome = self.outcome or outcome
+
+    def extend(self, limit_s: float | None) -> None:
+        """There is no time limit."""
+
+
 class Message:
-    """A message that was received."""
+    """A message that was received. The test of a handler creates one, and finds in `outcome` what that has reported."""
 
     __slots__ = ("_lease", "_raw")
 
-    def __init__(self, raw: pb.Message, lease: Lease | None = None) -> None:
-        self._raw = raw
-        self._lease = lease
+    def __init__(
+        self,
+        topic: str | pb.Message,
+        payload: Payload = b"",
+        *,
+        headers: Mapping[str, str] | None = None,
+        content_type: str = "",
+        correlation_id: str = "",
+        retained: bool = False,
+        delivery_count: int = 1,
+    ) -> None:
+        self._lease: Lease | None = _RecordingLease()
+        self._raw = (
+            topic
+            if isinstance(topic, pb.Message)
+            else pb.Message(
+                message_id=str(uuid.uuid4()),
+                timestamp_ms=clock.time_ns() // 1_000_000,
+                topic=topic,
+                payload=_to_bytes(payload),
+                headers=dict(headers or {}),
+                content_type=content_type,
+                correlation_id=correlation_id,
+                retained=retained,
+                delivery_count=delivery_count,
+            )
+        )
 
     @property
     def id(self) -> str:
@@ -89,18 +161,33 @@ class Message:
         return self._raw.payload.decode()
 
     def json(self) -> Any:  # noqa: ANN401
-        return json.loads(self._raw.payload)
+        """If the error for a payload that is not JSON ends a handler, the message is given up."""
+        try:
+            return json.loads(self._raw.payload)
+        except ValueError as error:
+            error._nexusd_unreadable = self.id  # type: ignore[attr-defined]
+            raise
+
+    @property
+    def outcome(self) -> Outcome | None:
+        """What was reported about a delivery, or about a message that a test has created."""
+        return None if self._lease is None else self._lease.outcome
 
     def ack(self) -> None:
         """Acknowledges the message. Only the first outcome counts, and only in an acknowledged subscription."""
         if self._lease is not None:
-            self._lease.acknowledge()
+            self._lease.settle("acknowledged", None)
 
     def reject(self, delay: float | None = None) -> None:
         """Has the message delivered again after `delay` seconds; by default, a time that grows with each delivery."""
         checks.options({"delay": delay}, {"delay": checks.duration})
         if self._lease is not None:
-            self._lease.reject(delay)
+            self._lease.settle("rejected", delay)
+
+    def give_up(self) -> None:
+        """Makes the message a dead letter at once, because no further delivery could succeed."""
+        if self._lease is not None:
+            self._lease.settle("given_up", None)
 
     def extend(self, limit: float | None = None) -> None:
         """Restarts the time for the acknowledgement: `limit` seconds from now, by default the `ack_timeout`."""
@@ -110,6 +197,29 @@ class Message:
 
     def __repr__(self) -> str:
         return f"<Message {self.id} on {self.topic!r}, {len(self.payload)} bytes>"
+
+    def __reduce__(self) -> tuple[object, ...]:
+        """A copy for another process has no lease; the original is still to be acknowledged."""
+        return _unpickle, (self._raw.SerializeToString(),)
+
+
+class Received(Message):
+    """A message from a daemon, with a constructor that is fast."""
+
+    __slots__ = ()
+
+    def __init__(self, raw: pb.Message, lease: Lease | None = None) -> None:
+        self._raw = raw
+        self._lease = lease
+
+
+def _unpickle(encoded: bytes) -> Message:
+    return Received(pb.Message.FromString(encoded))
+
+
+def is_unreadable(message: Message, error: BaseException) -> bool:
+    """Whether the error is that of `json` for this message."""
+    return getattr(error, "_nexusd_unreadable", None) == message.id
 
 
 def encode(topic: str, payload: Payload, options: PublishOptions) -> bytes:
@@ -133,6 +243,8 @@ def encode(topic: str, payload: Payload, options: PublishOptions) -> bytes:
         headers=dict(options.get("headers") or {}),
         retain=bool(options.get("retain")),
         ttl_ms=checks.milliseconds(options.get("ttl")),
+        wait_for=pb.WAIT_DELIVERED if options.get("await_delivery") else None,
+        wait_timeout_ms=checks.milliseconds(options.get("await_delivery")),
     ).SerializeToString()
     return _head(1, len(body)) + body
 

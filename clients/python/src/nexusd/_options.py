@@ -50,6 +50,8 @@ class ClientOptions(TypedDict, total=False):
     """Sends messages again whose connection broke before the answer. Subscribers may get them twice."""
     reply_topic: str | None
     """The topic below which replies come; `replies`."""
+    tracing: bool | None
+    """Whether headers carry the context of OpenTelemetry, if the application has imported it; True."""
 
 
 class RequestOptions(TypedDict, total=False):
@@ -63,6 +65,8 @@ class PublishOptions(RequestOptions, total=False):
     correlation_id: str | None
     retain: bool | None
     """Keeps the message for later subscriptions. An empty payload removes the kept one."""
+    await_delivery: float | None
+    """For `publish`: the longest wait until each receiver has the message. `nodes` of the receipt has the outcome."""
 
 
 class SubscribeOptions(TypedDict, total=False):
@@ -83,10 +87,12 @@ class SubscribeOptions(TypedDict, total=False):
     """Messages are delivered until they are acknowledged. The following options need it."""
     ack_timeout: float | None
     """The time from the start of a handler after which its message is delivered again; 30. 0 for never."""
+    auto_extend: float | None
+    """The time from the start of a handler for which the client keeps extending its `ack_timeout`."""
     max_in_flight: int | None
     max_deliveries: int | None
     dead_letter_topic: str | None
-    """Gets the messages whose last delivery has failed."""
+    """Gets the messages whose last delivery has failed, or that were given up."""
 
 
 def _tls(name: str, value: object) -> None:
@@ -112,6 +118,7 @@ CLIENT_RULES: dict[str, checks.Rule] = {
     "when_outbox_full": checks.one_of("wait", "fail"),
     "resend_unconfirmed": checks.flag,
     "reply_topic": checks.text,
+    "tracing": checks.flag,
 }
 
 REQUEST_RULES: dict[str, checks.Rule] = {
@@ -120,7 +127,12 @@ REQUEST_RULES: dict[str, checks.Rule] = {
     "ttl": checks.duration,
 }
 
-PUBLISH_RULES: dict[str, checks.Rule] = {**REQUEST_RULES, "correlation_id": checks.text, "retain": checks.flag}
+PUBLISH_RULES: dict[str, checks.Rule] = {
+    **REQUEST_RULES,
+    "correlation_id": checks.text,
+    "retain": checks.flag,
+    "await_delivery": checks.seconds(0.001, 600),
+}
 
 _POLICIES = {
     "drop-oldest": pb.BACKPRESSURE_DROP_OLDEST,
@@ -130,6 +142,7 @@ _POLICIES = {
 
 _ACKNOWLEDGE_RULES: dict[str, checks.Rule] = {
     "ack_timeout": checks.duration,
+    "auto_extend": checks.limit,
     "max_in_flight": checks.integer(1, 10_000),
     "max_deliveries": checks.integer(0),
     "dead_letter_topic": checks.text,

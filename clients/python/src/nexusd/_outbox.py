@@ -1,23 +1,23 @@
 """The messages of a client from their publishing to their outcome."""
 
-import logging
 import math
-import threading
 from collections import deque
 from collections.abc import Callable, Sequence
 from time import monotonic
 
+from . import _host, _log
 from ._batch import MAX_BYTES, MAX_MESSAGES, Batch
 from ._errors import ClosedError, NexusdError, OutboxFullError, UnconfirmedError, fresh
 from ._message import Receipt
 from ._options import ClientOptions
-from ._waiting import Signal, Steps, Wait
+from ._status import Statistics
+from ._waiting import Signal, Steps, Wait, new_lock
 from .generated import sidecar_pb2 as pb
-
-log = logging.getLogger("nexusd")
 
 # The number of unanswered batches at which messages wait, and so form larger batches.
 _WINDOW = 4
+
+_FIRST_ANSWER_S = 2.0
 
 Place = tuple[Batch, int]
 
@@ -25,8 +25,11 @@ Place = tuple[Batch, int]
 class Outbox:
     """Keeps the order and the limits. Each message gets exactly one outcome."""
 
-    def __init__(self, options: ClientOptions, timeout_s: float, on_first_use: Callable[[], None]) -> None:
-        self.lock = threading.RLock()
+    def __init__(
+        self, options: ClientOptions, timeout_s: float, statistics: Statistics, on_first_use: Callable[[], None]
+    ) -> None:
+        self.lock = new_lock()
+        self._statistics = statistics
         self.sendable = Signal(self.lock)
         self.refusal: NexusdError | None = None
         self.timeout_s = timeout_s
@@ -45,35 +48,43 @@ class Outbox:
     def has_waiting(self) -> bool:
         return bool(self._waiting)
 
+    @property
+    def pending(self) -> int:
+        return self._messages
+
     def offer(self, element: bytes, is_awaited: bool = False) -> Place | None:
-        """Adds an encoded message if there is room."""
+        """Adds an encoded message if there is room, and `add` was called before."""
         size = len(element)
-        now = monotonic()
         with self.lock:
-            if self.refusal is not None:
-                raise fresh(self.refusal)
-            if self._is_full_for(size):
-                return None
-            batch = self._waiting[-1] if self._waiting else None
-            if (
-                batch is None
-                or now > batch.open_until
-                or len(batch.elements) == MAX_MESSAGES
-                or batch.size + size > MAX_BYTES
-            ):
-                batch = self._begin_batch(now)
-            index = len(batch.elements)
-            batch.elements.append(element)
-            batch.size += size
-            if is_awaited:
-                batch.awaited.add(index)
-            self._messages += 1
-            self._bytes += size
-            return batch, index
+            while True:
+                now = monotonic()
+                # There is no call from here to the return, so no signal handler runs in between.
+                if self.refusal is not None:
+                    raise fresh(self.refusal)
+                if self._messages >= self._max_messages or (self._bytes + size > self._max_bytes and self._messages):
+                    return None
+                if self._waiting:
+                    batch = self._waiting[-1]
+                    index = batch.count
+                    if not index or (
+                        now <= batch.open_until and index < MAX_MESSAGES and batch.size + size <= MAX_BYTES
+                    ):
+                        batch.elements += (element,)
+                        batch.count = index + 1
+                        batch.size += size
+                        if is_awaited:
+                            batch.awaited |= {index}
+                        self._messages += 1
+                        self._bytes += size
+                        return batch, index
+                elif self._on_first_use is not None:
+                    return None
+                self._begin_batch(now)
 
     def add(self, element: bytes, is_awaited: bool = False, deadline: float = math.inf) -> Steps[Place]:
         """Adds an encoded message as soon as there is room."""
         deadline = min(deadline, monotonic() + self.timeout_s)
+        is_first = self.refusal is None and self._start()
         room = Wait(self._room, lambda: self.refusal or not self._is_full_for(len(element)), deadline)
         while (place := self.offer(element, is_awaited)) is None:
             if not self._waits or not (yield room):
@@ -81,6 +92,9 @@ class Outbox:
                     f"{self._messages} messages with {self._bytes} bytes wait for an answer; publish more slowly, or"
                     f" raise max_outbox_messages ({self._max_messages}) or max_outbox_bytes ({self._max_bytes})"
                 )
+        if is_first and _host.THREADS_END_EARLY:
+            # The threads of the stream must exist before the program ends.
+            yield from place[0].wait(min(deadline, monotonic() + _FIRST_ANSWER_S))
         return place
 
     def publish(self, element: bytes) -> Steps[Receipt]:
@@ -168,28 +182,38 @@ class Outbox:
             self._room.wake_all()
             self.sendable.wake_all()
 
+    def _start(self) -> bool:
+        """Returns whether this is the first use."""
+        if self._on_first_use is not None:
+            _host.prepare()
+        with self.lock:
+            start, self._on_first_use = self._on_first_use, None
+        if start is not None:
+            start()
+        return start is not None
+
     def _is_full_for(self, size: int) -> bool:
         # A message that is larger than the limit is accepted alone.
         return self._messages >= self._max_messages or (self._bytes + size > self._max_bytes and self._messages > 0)
 
-    def _begin_batch(self, now: float) -> Batch:
-        if self._on_first_use is not None:
-            self._on_first_use()
-            self._on_first_use = None
+    def _begin_batch(self, now: float) -> None:
         batch = Batch(self.lock, now, self.timeout_s)
-        self._waiting.append(batch)
-        self.sendable.wake_all()
-        return batch
+        if self.refusal is None:
+            self._waiting.append(batch)
+            self.sendable.wake_all()
 
     def _settle(self, batch: Batch, outcome: Sequence[pb.PublishResponse] | NexusdError) -> None:
         if batch.is_done:
             return
-        self._messages -= len(batch.elements)
+        self._messages -= batch.count
         self._bytes -= batch.size
         self._room.wake_all()
-        if failures := batch.settle(outcome):
+        failures = batch.settle(outcome)
+        self._statistics.confirmed += batch.confirmed
+        self._statistics.failed += batch.count - batch.confirmed
+        if failures:
             self._unreported = self._unreported or failures[0]
-            log.warning("%d enqueued messages have failed: %s", len(failures), failures[0])
+            _log.warn("%d enqueued messages have failed: %s", len(failures), failures[0])
 
 
 _MAYBE = "the message may have been published"

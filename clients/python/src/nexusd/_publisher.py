@@ -31,7 +31,7 @@ class Publisher:
     """Sends batches over one stream after the other. Its threads begin with the first message."""
 
     def __init__(self, connector: Connector, options: ClientOptions, timeout_s: float) -> None:
-        self.outbox = Outbox(options, timeout_s, self._start)
+        self.outbox = Outbox(options, timeout_s, connector.statistics, self._start)
         self._connector = connector
         self._resends = bool(options.get("resend_unconfirmed"))
         self._closed = Latch()
@@ -43,6 +43,7 @@ class Publisher:
         self.outbox.close()
 
     def _start(self) -> None:
+        self._connector.is_used = True
         start_thread("publish", self._run)
         start_thread("expiry", self._expire)
 

@@ -9,7 +9,7 @@ from .generated import sidecar_pb2 as pb
 
 
 class Reports:
-    """The reports about the deliveries of one stream. Callers hold the lock, except for `await_answers`."""
+    """The reports about the deliveries of one stream. Callers hold the lock, except for those that wait."""
 
     def __init__(self, lock: "threading.RLock", subscription_id: str, on_written: Callable[[], None]) -> None:
         self.is_closed = False
@@ -19,6 +19,8 @@ class Reports:
         self._on_written = on_written
         self._changed = Signal(lock)
         self._answered = Signal(lock)
+        self._written = Signal(lock)
+        self._writes = 0
         self._acknowledged: list[int] = []
         self._requests: list[pb.AckRequest] = []
         self._is_writing = False
@@ -47,7 +49,14 @@ class Reports:
         """Ends the call after the reports so far."""
         self.is_closed = True
         self._changed.wake_all()
+        self._written.wake_all()
         self._on_written()
+
+    def await_written(self, deadline: float) -> None:
+        """Waits until the reports so far are on their way."""
+        with self._lock:
+            needed = self._writes + self._is_writing + bool(self._acknowledged or self._requests)
+        self._written.block(lambda: self._writes >= needed or self.is_closed, deadline)
 
     def await_answers(self, deadline: float) -> None:
         def is_answered() -> bool:
@@ -91,4 +100,6 @@ class Reports:
                 yield request.SerializeToString()
             with self._lock:
                 self._is_writing = False
+                self._writes += 1
+                self._written.wake_all()
                 self._on_written()

@@ -1,7 +1,6 @@
 """Requests and their replies."""
 
 import logging
-import threading
 import uuid
 from collections.abc import Callable
 from time import monotonic
@@ -23,7 +22,7 @@ from ._errors import (
 from ._message import Message, Payload, encode
 from ._options import REQUEST_RULES, PublishOptions, RequestOptions
 from ._outbox import Outbox
-from ._waiting import Latch, Steps, run, start_thread
+from ._waiting import Latch, Steps, new_lock, run, start_thread
 
 log = logging.getLogger("nexusd")
 
@@ -54,7 +53,7 @@ class Requests:
         self._outbox = outbox
         self._reply_topic = reply_topic
         self._subscribe = subscribe
-        self._lock = threading.RLock()
+        self._lock = new_lock()
         self._calls: dict[str, _Call] = {}
         self._topic = ""
         self._replies: Consumer | None = None

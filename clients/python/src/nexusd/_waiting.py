@@ -2,21 +2,62 @@
 
 An operation that waits is written once, as a generator that yields each `Wait` and is sent whether the condition holds.
 `run` executes it for the blocking client, and `run_async` for asyncio.
+
+A signal handler can interrupt the main thread while that holds a lock of the client, and call the client. Its wait then
+releases the lock. CPython runs such handlers only at calls and at the ends of loops, so what the application's thread
+changes under a lock must be consistent at these points.
 """
 
 import asyncio
 import contextlib
 import math
 import threading
+import weakref
 from _thread import LockType
 from collections.abc import Callable, Generator, Iterable
 from time import monotonic
-from typing import NamedTuple, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
 T = TypeVar("T")
 
 # Timeouts of the platform have a limit, so a longer wait is repeated.
 _LONGEST_WAIT_S = 3600.0
+
+# The wait after which the main thread checks whether it is a signal handler that holds up the client.
+_FIRST_WAIT_S = 0.05
+
+_locks: "weakref.WeakSet[Any]" = weakref.WeakSet()
+_sleepers: "set[LockType]" = set()
+
+
+def new_lock() -> "threading.RLock":
+    """Returns a lock that the application's thread may take."""
+    lock = threading.RLock()
+    _locks.add(lock)
+    return lock
+
+
+def after_fork() -> None:
+    _sleepers.clear()
+
+
+def _sleep_without_locks(waiter: LockType, limit_s: float) -> None:
+    held = [(lock, lock._release_save()) for lock in _all_locks() if lock._is_owned()]
+    try:
+        if held:
+            # The interrupted code may have been about to wake one of them.
+            _wake(_sleepers - {waiter})
+        waiter.acquire(timeout=limit_s)
+    finally:
+        for lock, state in held:
+            lock._acquire_restore(state)
+
+
+def _all_locks() -> list[Any]:
+    while True:
+        # Another thread may add one meanwhile.
+        with contextlib.suppress(RuntimeError):
+            return list(_locks)
 
 
 class Signal:
@@ -39,6 +80,8 @@ class Signal:
 
     def block(self, condition: Callable[[], object], deadline: float = math.inf) -> bool:
         """Returns whether the condition holds by the deadline, which is a time of `monotonic`."""
+        is_main = threading.get_ident() == threading.main_thread().ident
+        is_first = True
         while True:
             with self._lock:
                 if condition():
@@ -48,11 +91,22 @@ class Signal:
                 waiter = threading.Lock()
                 waiter.acquire()
                 self._waiters[waiter] = None
+                _sleepers.add(waiter)
+                if not is_first and condition():
+                    # A signal handler has released the lock since the check above.
+                    _wake([waiter])
             is_interrupted = True
             try:
-                waiter.acquire(timeout=min(left_s, _LONGEST_WAIT_S))
+                if not is_main:
+                    waiter.acquire(timeout=min(left_s, _LONGEST_WAIT_S))
+                elif is_first:
+                    is_first = waiter.acquire(timeout=min(left_s, _FIRST_WAIT_S))
+                else:
+                    _sleep_without_locks(waiter, min(left_s, _LONGEST_WAIT_S))
+                    is_first = True
                 is_interrupted = False
             finally:
+                _sleepers.discard(waiter)
                 self._leave(waiter, is_interrupted)
 
     async def suspend(self, condition: Callable[[], object], deadline: float) -> bool:
@@ -78,9 +132,7 @@ class Signal:
 
     def _leave(self, waiter: "LockType | asyncio.Future[None]", is_interrupted: bool) -> None:
         with self._lock:
-            if waiter in self._waiters:
-                del self._waiters[waiter]
-            elif is_interrupted:
+            if self._waiters.pop(waiter, True) and is_interrupted:
                 # It was woken for something that it will not take.
                 self.wake_one()
 
@@ -88,10 +140,14 @@ class Signal:
 def _wake(waiters: "Iterable[LockType | asyncio.Future[None]]") -> None:
     by_loop: dict[asyncio.AbstractEventLoop, list[asyncio.Future[None]]] = {}
     for waiter in waiters:
-        if isinstance(waiter, LockType):
-            waiter.release()
-        else:
+        if isinstance(waiter, asyncio.Future):
             by_loop.setdefault(waiter.get_loop(), []).append(waiter)
+            continue
+        try:
+            waiter.release()
+        except RuntimeError:
+            # A signal handler has woken it already.
+            continue
     for loop, futures in by_loop.items():
         # The loop may be closed.
         with contextlib.suppress(RuntimeError):
@@ -141,7 +197,7 @@ class Latch:
     """Something that happens once."""
 
     def __init__(self) -> None:
-        self._lock = threading.RLock()
+        self._lock = new_lock()
         self._signal = Signal(self._lock)
         self.is_set = False
 
@@ -162,3 +218,11 @@ class Latch:
 
 def start_thread(name: str, work: Callable[[], object]) -> None:
     threading.Thread(target=work, name=f"nexusd-{name}", daemon=True).start()
+
+
+def start_closing(work: Callable[[], object]) -> None:
+    """Closes on another thread, or on this one if the interpreter is ending and starts none."""
+    try:
+        start_thread("close", work)
+    except RuntimeError:
+        work()

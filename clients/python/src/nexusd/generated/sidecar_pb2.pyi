@@ -22,11 +22,12 @@ WAIT_ACCEPTED: WaitFor
 WAIT_DELIVERED: WaitFor
 
 class AckRequest(_message.Message):
-    __slots__ = ["concurrency", "delivery_ids", "extended", "extension_ms", "prefetch", "redelivery_delay_ms", "rejected", "released", "subscription_id", "up_to"]
+    __slots__ = ["concurrency", "delivery_ids", "extended", "extension_ms", "give_up", "prefetch", "redelivery_delay_ms", "rejected", "released", "subscription_id", "up_to"]
     CONCURRENCY_FIELD_NUMBER: _ClassVar[int]
     DELIVERY_IDS_FIELD_NUMBER: _ClassVar[int]
     EXTENDED_FIELD_NUMBER: _ClassVar[int]
     EXTENSION_MS_FIELD_NUMBER: _ClassVar[int]
+    GIVE_UP_FIELD_NUMBER: _ClassVar[int]
     PREFETCH_FIELD_NUMBER: _ClassVar[int]
     REDELIVERY_DELAY_MS_FIELD_NUMBER: _ClassVar[int]
     REJECTED_FIELD_NUMBER: _ClassVar[int]
@@ -37,13 +38,14 @@ class AckRequest(_message.Message):
     delivery_ids: _containers.RepeatedScalarFieldContainer[int]
     extended: _containers.RepeatedScalarFieldContainer[int]
     extension_ms: int
+    give_up: bool
     prefetch: int
     redelivery_delay_ms: int
     rejected: _containers.RepeatedScalarFieldContainer[int]
     released: _containers.RepeatedScalarFieldContainer[int]
     subscription_id: str
     up_to: int
-    def __init__(self, subscription_id: _Optional[str] = ..., delivery_ids: _Optional[_Iterable[int]] = ..., up_to: _Optional[int] = ..., rejected: _Optional[_Iterable[int]] = ..., redelivery_delay_ms: _Optional[int] = ..., released: _Optional[_Iterable[int]] = ..., extended: _Optional[_Iterable[int]] = ..., extension_ms: _Optional[int] = ..., concurrency: _Optional[int] = ..., prefetch: _Optional[int] = ...) -> None: ...
+    def __init__(self, subscription_id: _Optional[str] = ..., delivery_ids: _Optional[_Iterable[int]] = ..., up_to: _Optional[int] = ..., rejected: _Optional[_Iterable[int]] = ..., redelivery_delay_ms: _Optional[int] = ..., released: _Optional[_Iterable[int]] = ..., extended: _Optional[_Iterable[int]] = ..., extension_ms: _Optional[int] = ..., concurrency: _Optional[int] = ..., prefetch: _Optional[int] = ..., give_up: bool = ...) -> None: ...
 
 class AckResponse(_message.Message):
     __slots__ = ["accepted", "unknown"]
@@ -259,7 +261,8 @@ class PublishRequest(_message.Message):
     def __init__(self, topic: _Optional[str] = ..., payload: _Optional[bytes] = ..., content_type: _Optional[str] = ..., retain: bool = ..., correlation_id: _Optional[str] = ..., ttl_ms: _Optional[int] = ..., headers: _Optional[_Mapping[str, str]] = ..., wait_for: _Optional[_Union[WaitFor, str]] = ..., wait_timeout_ms: _Optional[int] = ...) -> None: ...
 
 class PublishResponse(_message.Message):
-    __slots__ = ["error_message", "message_id", "receipts", "subscriber_count", "subscribers_blocked", "subscribers_dropped", "subscribers_waiting", "success"]
+    __slots__ = ["error_code", "error_message", "message_id", "receipts", "subscriber_count", "subscribers_blocked", "subscribers_dropped", "subscribers_waiting", "success"]
+    ERROR_CODE_FIELD_NUMBER: _ClassVar[int]
     ERROR_MESSAGE_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
     RECEIPTS_FIELD_NUMBER: _ClassVar[int]
@@ -268,6 +271,7 @@ class PublishResponse(_message.Message):
     SUBSCRIBERS_WAITING_FIELD_NUMBER: _ClassVar[int]
     SUBSCRIBER_COUNT_FIELD_NUMBER: _ClassVar[int]
     SUCCESS_FIELD_NUMBER: _ClassVar[int]
+    error_code: int
     error_message: str
     message_id: str
     receipts: _containers.RepeatedCompositeFieldContainer[NodeReceipt]
@@ -276,7 +280,7 @@ class PublishResponse(_message.Message):
     subscribers_dropped: int
     subscribers_waiting: int
     success: bool
-    def __init__(self, success: bool = ..., message_id: _Optional[str] = ..., subscriber_count: _Optional[int] = ..., error_message: _Optional[str] = ..., subscribers_dropped: _Optional[int] = ..., subscribers_blocked: _Optional[int] = ..., receipts: _Optional[_Iterable[_Union[NodeReceipt, _Mapping]]] = ..., subscribers_waiting: _Optional[int] = ...) -> None: ...
+    def __init__(self, success: bool = ..., message_id: _Optional[str] = ..., subscriber_count: _Optional[int] = ..., error_message: _Optional[str] = ..., subscribers_dropped: _Optional[int] = ..., subscribers_blocked: _Optional[int] = ..., receipts: _Optional[_Iterable[_Union[NodeReceipt, _Mapping]]] = ..., subscribers_waiting: _Optional[int] = ..., error_code: _Optional[int] = ...) -> None: ...
 
 class ReplayComplete(_message.Message):
     __slots__ = ["latest_sequence", "replayed_count", "topic"]
@@ -409,12 +413,14 @@ class SubscriptionInfo(_message.Message):
     def __init__(self, subscription_id: _Optional[str] = ..., topics: _Optional[_Iterable[str]] = ..., timestamp_ms: _Optional[int] = ..., gap_detected: bool = ..., missed_message_count: _Optional[int] = ..., replay_started: bool = ..., members_total: _Optional[int] = ..., members_informed: _Optional[int] = ..., position: _Optional[str] = ..., node_id: _Optional[str] = ..., leases: bool = ...) -> None: ...
 
 class UnsubscribeRequest(_message.Message):
-    __slots__ = ["pause", "subscription_id"]
+    __slots__ = ["drain", "pause", "subscription_id"]
+    DRAIN_FIELD_NUMBER: _ClassVar[int]
     PAUSE_FIELD_NUMBER: _ClassVar[int]
     SUBSCRIPTION_ID_FIELD_NUMBER: _ClassVar[int]
+    drain: bool
     pause: bool
     subscription_id: str
-    def __init__(self, subscription_id: _Optional[str] = ..., pause: bool = ...) -> None: ...
+    def __init__(self, subscription_id: _Optional[str] = ..., pause: bool = ..., drain: bool = ...) -> None: ...
 
 class UnsubscribeResponse(_message.Message):
     __slots__ = ["error_message", "pause_ttl_ms", "success"]

@@ -67,7 +67,7 @@ final class ClientBuilds {
                     "python",
                     Files.createDirectories(wheels).toString());
             run(python, "-m", "pip", "uninstall", "--yes", "nexusd");
-            run(python, "-m", "pip", "install", wheelIn(directory).toString());
+            run(python, "-m", "pip", "install", wheelIn(directory).toString(), "gevent", "pytest", "opentelemetry-api");
         });
     }
 

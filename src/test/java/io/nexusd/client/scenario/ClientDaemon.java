@@ -46,8 +46,11 @@ final class ClientDaemon implements AutoCloseable {
 
     /** Returns the output of a command that must succeed. It may begin with further variables. */
     String run(String... command) {
-        Stream<String> environment =
-                Stream.of("env", "NEXUSD_ADDRESS=127.0.0.1:" + daemon.appPort(), "NEXUSD_TEST_FILES=" + directory);
+        Stream<String> environment = Stream.of(
+                "env",
+                "NEXUSD_ADDRESS=127.0.0.1:" + daemon.appPort(),
+                "NEXUSD_TEST_FILES=" + directory,
+                "NEXUSD_JAR=" + TestDaemon.jar());
         try (Program program =
                 new Program(Stream.concat(environment, Stream.of(command)).toList())) {
             return program.awaitSuccess();

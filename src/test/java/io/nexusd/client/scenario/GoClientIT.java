@@ -9,6 +9,7 @@ import io.nexusd.testkit.ShowLogs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,8 +25,12 @@ class GoClientIT {
         Files.writeString(
                 module.resolve("main.go"), ClientDaemon.blocks(GO, "go").get(0));
         run("go", "-C", home, "mod", "init", "example");
-        run("go", "-C", home, "mod", "edit", "-replace", "nexusd.io/nexusd=" + GO);
-        run("go", "-C", home, "mod", "tidy");
+        List<String> examples = ClientDaemon.blocks(GO, "go");
+        Files.writeString(module.resolve("main_test.go"), examples.get(examples.size() - 1));
+        // With -x, Go prints each address that it asks.
+        String steps = ClientDaemon.blocks(GO, "sh").get(0).replace("PATH/clients/go", GO.toString());
+        assertThat(run("env", "-C", home, "GOFLAGS=-x", "sh", "-ec", steps))
+                .doesNotContainPattern("# get .*nexusd\\.io");
         // With the race detector, its libraries are compiled already.
         run("go", "-C", home, "build", "-race");
 
@@ -33,6 +38,8 @@ class GoClientIT {
             assertThat(daemon.run(module.resolve("example").toString()))
                     .isEqualTo(ClientDaemon.blocks(GO, "").get(0));
             assertThat(daemon.run(tests.toString(), "-test.v")).contains("PASS").doesNotContain("SKIP");
+            assertThat(daemon.run("go", "-C", home, "test", "-race", "-vet=off"))
+                    .contains("PASS");
         }
     }
 }

@@ -46,7 +46,7 @@ class PythonClientIT {
         Path wheel = ClientBuilds.wheelIn(build);
         String version = wheel.getFileName().toString().split("-", -1)[1];
         assertThat(Path.of("pom.xml")).content().contains("\n  <version>" + version + "</version>");
-        assertWorks(wheel.toString(), python);
+        assertThat(assertWorks(wheel.toString(), python)).doesNotContain("skipped");
     }
 
     @Test
@@ -77,7 +77,7 @@ class PythonClientIT {
                 System.getProperty("nexusd.python", "/usr/bin/python3"));
     }
 
-    private void assertWorks(String source, String interpreter) throws IOException {
+    private String assertWorks(String source, String interpreter) throws IOException {
         Path installed = outside.resolve("installed");
         run(python, "-m", "pip", "install", "--no-deps", "--target", installed.toString(), source);
         assertThat(installed.resolve("nexusd/py.typed")).exists();
@@ -88,8 +88,8 @@ class PythonClientIT {
                     .isEqualTo(ClientDaemon.blocks(PYTHON, "").get(0));
         }
         String tests = PYTHON.resolve("tests").toString();
-        assertThat(daemon.run(path, interpreter, "-B", "-m", "unittest", "discover", "-v", "-s", tests))
-                .containsPattern("Ran [1-9]\\d+ tests")
-                .doesNotContain("Exception in thread");
+        String output = daemon.run(path, interpreter, "-B", "-m", "unittest", "discover", "-v", "-s", tests);
+        assertThat(output).containsPattern("Ran [1-9]\\d+ tests").doesNotContain("Exception in thread");
+        return output;
     }
 }

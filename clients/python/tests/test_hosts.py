@@ -1,0 +1,216 @@
+"""The client where it meets its host: signals, forks, loggers, the interpreter's lock and test runners."""
+
+import asyncio
+import contextlib
+import importlib.util
+import logging
+import pickle
+import subprocess
+import sys
+import tempfile
+import textwrap
+import threading
+import time
+import unittest
+from pathlib import Path
+
+from google.protobuf import descriptor_pool
+from support import LIMIT_S, Relay, new_topic, until
+
+import nexusd
+
+_FORKING = """
+    import multiprocessing, nexusd
+    def child():
+        try:
+            with nexusd.Client() as client:
+                client.publish("python/child", "")
+            print("published", flush=True)
+        except nexusd.ClosedError as error:
+            print(error, flush=True)
+    with nexusd.Client() as parent:
+        messages = parent.subscribe("python/parent")
+        process = multiprocessing.get_context("fork").Process(target=child)
+        process.start()
+        process.join()
+        parent.publish("python/parent", "goes on")
+        print(messages.receive().text())
+"""
+
+
+def needs(module: str) -> bool:
+    """PythonClientIT installs the optional libraries in one of its two runs."""
+    return importlib.util.find_spec(module) is not None
+
+
+class HostTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.topic = new_topic()
+        self.client = nexusd.Client()
+        self.addCleanup(self.client.close)
+
+    def run_program(self, program: str) -> str:
+        command = [sys.executable, "-B", "-c", textwrap.dedent(program), self.topic]
+        ended = subprocess.run(command, capture_output=True, text=True, timeout=2 * LIMIT_S)
+        self.assertEqual(ended.returncode, 0, ended.stderr)
+        return ended.stdout
+
+    def test_publishes_in_the_child_of_a_connected_parent(self) -> None:
+        self.assertEqual(self.run_program(_FORKING), "published\ngoes on\n")
+
+    def test_names_the_fork_if_grpc_does_not_support_it(self) -> None:
+        output = self.run_program(f"\n    import os; os.environ['GRPC_ENABLE_FORK_SUPPORT'] = '0'{_FORKING}")
+        self.assertRegex(output, "after this fork.*\ngoes on")
+
+    @unittest.skipUnless(needs("gevent"), "it needs gevent")
+    def test_serves_many_clients_under_gevent(self) -> None:
+        output = self.run_program("""
+            from gevent import monkey; monkey.patch_all()
+            import sys, gevent, nexusd
+            def ask(number):
+                with nexusd.Client() as client:
+                    return client.request(sys.argv[1], str(number)).text()
+            with nexusd.Client() as server:
+                server.respond(sys.argv[1], lambda request: request.payload, acknowledge=True)
+                print(*(each.get() for each in [gevent.spawn(ask, number) for number in range(12)]))
+        """)
+        self.assertEqual(output.split(), [str(number) for number in range(12)])
+
+    def test_lets_a_signal_handler_publish_and_close_while_a_lock_is_held(self) -> None:
+        messages = self.client.subscribe(self.topic)
+        self.run_program("""
+            import os, signal, sys, nexusd
+            client = nexusd.Client()
+            def stop(*_):
+                client.publish(sys.argv[1], "from the handler")
+                client.enqueue(sys.argv[1], "last")
+                client.close()
+                os._exit(0)
+            signal.signal(signal.SIGTERM, stop)
+            client.enqueue(sys.argv[1], "first")
+            with client._outbox.lock:
+                signal.raise_signal(signal.SIGTERM)
+        """)
+        self.assertEqual([messages.receive(LIMIT_S).text() for _ in range(3)], ["first", "from the handler", "last"])
+
+    def test_has_written_a_report_when_its_call_returns(self) -> None:
+        dead = self.client.subscribe(f"dead/{self.topic}")
+        self.run_program("""
+            import ctypes, os, sys, nexusd
+            def work(job):
+                job.give_up()
+                # Keeps the interpreter's lock to the end of the process.
+                libc = ctypes.PyDLL(None)
+                libc._exit(0)
+            client = nexusd.Client()
+            jobs = client.subscribe(sys.argv[1], work, acknowledge=True, dead_letter_topic="dead/" + sys.argv[1])
+            client.enqueue(sys.argv[1], "job")
+            jobs.wait()
+        """)
+        self.assertEqual(dead.receive(LIMIT_S).text(), "job")
+
+    def test_lets_a_logger_call_the_client(self) -> None:
+        client, topic = self.client, self.topic
+
+        class Publishing(logging.Handler):
+            def emit(self, record: logging.LogRecord) -> None:
+                client.publish(topic, record.getMessage())
+
+        records = client.subscribe(topic)
+        handler = Publishing()
+        logging.getLogger("nexusd").addHandler(handler)
+        self.addCleanup(logging.getLogger("nexusd").removeHandler, handler)
+        client.enqueue("wild/#", b"")
+        until(lambda: "wildcard" in records.receive(LIMIT_S).text())
+
+    def test_lets_a_loop_drain_its_own_subscription(self) -> None:
+        numbers = self.client.subscribe(self.topic)
+        for number in range(100):
+            self.client.enqueue(self.topic, str(number))
+        self.client.flush()
+        seen = []
+        for message in numbers:
+            numbers.drain(LIMIT_S)
+            seen.append(int(message.payload))
+        self.assertEqual(seen, list(range(100)))
+
+    def test_follows_the_connection_of_an_idle_client(self) -> None:
+        relay = Relay()
+        with nexusd.Client(relay.address) as client:
+            until(lambda: client.connection.is_connected)
+            relay.close()
+            until(lambda: not client.connection.is_connected)
+            self.assertIn(relay.address, client.connection.reason)
+
+    def test_counts_messages_and_returns_receipts(self) -> None:
+        self.client.subscribe(self.topic, lambda _: None, acknowledge=True)
+        (node,) = self.client.publish(self.topic, b"", await_delivery=LIMIT_S).nodes
+        self.assertEqual((node.outcome, node.subscribers), ("delivered", 1))
+        self.client.publish(new_topic(), b"")
+        self.assertRaises(nexusd.RefusedError, self.client.publish, "wild/#", b"")
+        self.assertEqual(self.client.statistics, nexusd.Statistics(confirmed=2, failed=1, received=1, connections=1))
+
+    @unittest.skipUnless(needs("opentelemetry"), "it needs OpenTelemetry")
+    def test_continues_a_trace_in_the_handler(self) -> None:
+        output = self.run_program("""
+            import sys, nexusd
+            from opentelemetry import trace
+            span = trace.NonRecordingSpan(trace.SpanContext(0xABC, 1, is_remote=False))
+            with nexusd.Client() as client:
+                client.respond(sys.argv[1], lambda _: hex(trace.get_current_span().get_span_context().trace_id))
+                with trace.use_span(span):
+                    print(client.request(sys.argv[1], b"").text())
+                print(client.request(sys.argv[1], b"").text())
+        """)
+        self.assertEqual(output.split(), ["0xabc", "0x0"])
+
+    def test_leaves_the_names_of_the_protocol_to_the_stubs_of_the_application(self) -> None:
+        self.assertRaises(KeyError, descriptor_pool.Default().FindMessageTypeByName, "nexusd.sidecar.Message")
+
+    def test_creates_and_pickles_a_message(self) -> None:
+        message = nexusd.Message(topic="orders/1", payload='{"a": 1}', headers={"h": "v"})
+        self.assertIsNone(message.outcome)
+        message.reject()
+        message.ack()
+        self.assertEqual(message.outcome, "rejected")
+        copy = pickle.loads(pickle.dumps(message))
+        self.assertEqual((copy.id, copy.json(), copy.headers), (message.id, {"a": 1}, {"h": "v"}))
+
+    @unittest.skipUnless(needs("pytest"), "it needs pytest")
+    def test_runs_the_test_of_the_readme(self) -> None:
+        readme = (Path(__file__).parents[1] / "README.md").read_text()
+        with tempfile.TemporaryDirectory() as project:
+            Path(project, "test_orders.py").write_text(
+                readme.split("## Tests")[1].split("```")[1].removeprefix("python")
+            )
+            ended = subprocess.run([sys.executable, "-m", "pytest", "-q"], cwd=project, capture_output=True, text=True)
+        self.assertIn("2 passed", ended.stdout)
+
+
+class EventLoopTest(unittest.IsolatedAsyncioTestCase):
+    async def asyncSetUp(self) -> None:
+        self.topic = new_topic()
+        self.client = nexusd.AsyncClient()
+        self.addAsyncCleanup(self.client.close)
+
+    async def test_lets_other_tasks_run_between_messages(self) -> None:
+        messages = await self.client.subscribe(self.topic)
+        for _ in range(50):
+            await self.client.enqueue(self.topic, b"")
+        until(lambda: self.client.statistics.received == 50)
+        has_run = threading.Event()
+        asyncio.get_running_loop().call_soon(has_run.set)
+        count = 0
+        async for _ in messages:
+            time.sleep(0.005)
+            count += 1
+            if has_run.is_set() or count == 50:
+                break
+        self.assertLess(count, 50)
+
+    async def test_continues_a_loop_after_a_timeout(self) -> None:
+        messages = aiter(await self.client.subscribe(self.topic))
+        with contextlib.suppress(asyncio.TimeoutError):
+            await asyncio.wait_for(anext(messages), 0.01)
+        await self.client.publish(self.topic, "later")
+        self.assertEqual((await anext(messages)).text(), "later")
