@@ -1,6 +1,7 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type Int64, fromNumber } from './int64.js';
 import type { Link } from './link.js';
-import type { Acknowledger, Message } from './message.js';
+import type { Acknowledger, Message, Outcome } from './message.js';
 import { type Exchange, type sidecar, acknowledge } from './rpc.js';
 
 type AcknowledgeStream = Exchange<sidecar.IAckRequest, sidecar.AckResponse>;
@@ -25,6 +26,7 @@ export class Acknowledgements implements Acknowledger {
   #timed: object[] = [];
   #hasUnsent = false;
   #isClosed = false;
+  #isServed = false;
   #unanswered = 0;
   #onAnswered: (() => void)[] = [];
 
@@ -49,12 +51,12 @@ export class Acknowledgements implements Acknowledger {
     return this.#isClosed;
   }
 
-  settle(message: Message, isProcessed: boolean, delayMs: number): void {
-    if (isProcessed) {
+  settle(message: Message, outcome: Outcome, delayMs: number): void {
+    if (outcome === 'acknowledged') {
       this.#processed.push(message.deliveryId);
       this.listener.onProcessed(message);
     } else {
-      this.#timed.push({ rejected: [message.deliveryId], redeliveryDelayMs: fromNumber(delayMs) });
+      this.#timed.push({ rejected: [message.deliveryId], redeliveryDelayMs: fromNumber(delayMs), giveUp: outcome === 'given-up' });
     }
     this.#schedule();
   }
@@ -71,6 +73,16 @@ export class Acknowledgements implements Acknowledger {
     this.#limits = { concurrency, prefetch };
     released.forEach((message) => this.#released.push(message.deliveryId));
     this.#schedule();
+  }
+
+  async written(): Promise<void> {
+    if (!this.#isServed) {
+      // The call may still be opening.
+      await this.answered();
+    }
+    // A write reaches the socket in the turn after its own.
+    await nextTurn();
+    await nextTurn();
   }
 
   /** Returns when the daemon has answered everything, or cannot be reached any more. */
@@ -128,6 +140,7 @@ export class Acknowledgements implements Acknowledger {
 
   #onAnswer(response: sidecar.AckResponse): void {
     this.#unanswered--;
+    this.#isServed = true;
     if (response.unknown > 0) {
       this.listener.onTooLate(response.unknown);
     }

@@ -1,4 +1,5 @@
 import { EventEmitter } from 'node:events';
+import { awaiters } from './awaiters.js';
 import * as checks from './checks.js';
 import { Connector } from './connector.js';
 import { Credentials, type TlsOptions } from './credentials.js';
@@ -9,12 +10,16 @@ import type { Payload, PublishOptions, PublishReceipt, PublishStatistics } from 
 import { Publisher } from './publisher.js';
 import { type JsonResponder, type RequestOptions, Requests, type Responder, replying } from './requests.js';
 import type { SubscribeOptions } from './subscribe.js';
-import { type CloseOptions, type Handler, LAST_CALL_MS, Subscription, deadlineOf } from './subscription.js';
-import { after, endsBy } from './timers.js';
-import { emitOrWarn } from './warnings.js';
+import { type CloseOptions, type Handler, Subscription, type SubscriptionLifecycle, deadlineOf } from './subscription.js';
+import { LAST_CALL_MS, after, endsBy } from './timers.js';
+import { isTracing, traceHeaders } from './tracing.js';
+import { emit, emitOrWarn } from './warnings.js';
 
 export interface ClientOptions {
-  /** Daemons as `host:port` or `unix:/path`. The client uses one of them at a time, the first one first. */
+  /**
+   * Daemons as `host:port` or `unix:/path`, also with commas between several. The client uses one of them at a time, the first one first. By
+   * default the variable `NEXUSD_ADDRESS`, or else `localhost:5672`.
+   */
   readonly addresses: readonly string[];
   /** Encrypts connections. */
   readonly tls?: TlsOptions;
@@ -37,6 +42,17 @@ export interface ClientOptions {
   readonly timeoutMs?: number;
   /** The topic below which replies to requests come; by default `replies`. */
   readonly replyTopic?: string;
+  /** Whether headers carry the context of OpenTelemetry, if the application has set that up; by default true. */
+  readonly tracing?: boolean;
+}
+
+/** The state of the connection, for a readiness probe. */
+export interface ConnectionState {
+  readonly isConnected: boolean;
+  /** The daemon that is connected, or is tried next. */
+  readonly address: string;
+  /** Why there is no connection; empty if there is one. */
+  readonly reason: string;
 }
 
 const file = checks.rule('the path of a file', (value) => typeof value === 'string' || value instanceof URL);
@@ -54,6 +70,7 @@ const checkOptions = checks.options<ClientOptions>({
   connectTimeoutMs: checks.number(1, Infinity),
   timeoutMs: checks.number(1, Infinity),
   replyTopic: checks.text,
+  tracing: checks.flag,
 });
 
 /** The longest wait of the first request until all nodes know where its reply goes. */
@@ -86,29 +103,36 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
   readonly #subscriptions = new Set<Subscription>();
   readonly #requests: Requests;
   readonly #timeoutMs: number;
+  readonly #traces: boolean;
   /** While it is closing, running handlers may still publish. */
   #closed: Promise<void> | undefined;
   #isClosed = false;
 
   /** Creates a client of one daemon, or of several in a list. */
-  constructor(target: string | ClientOptions) {
+  constructor(target: string | Partial<ClientOptions> = {}) {
     super();
-    const options = typeof target === 'string' ? { addresses: [target] } : target;
+    const options: Partial<ClientOptions> = typeof target === 'string' ? { addresses: [target] } : target;
     checkOptions('the options of the client', options);
-    checks.textList('addresses', options.addresses);
-    if (options.addresses.length === 0) {
+    const listed = options.addresses ?? [process.env.NEXUSD_ADDRESS?.trim() || 'localhost:5672'];
+    // The commas of a target such as ipv4:a,b belong to gRPC.
+    const addresses = listed.flatMap((text) => (/^ipv[46]:/.test(text) ? text : text.split(','))).map((text) => text.trim());
+    if (addresses.includes('')) {
+      throw new NexusdError('INVALID_ARGUMENT', 'an address is empty; write host:port or unix:/path, with commas between several');
+    }
+    this.#traces = options.tracing ?? true;
+    if (addresses.length === 0) {
       throw new RangeError('addresses is empty; name at least one daemon as host:port');
     }
     this.#credentials = new Credentials(options.tls, options.token, options.tokenFile);
     this.#connector = new Connector(
       {
-        addresses: options.addresses,
+        addresses,
         backoff: { initialMs: options.initialBackoffMs ?? 100, maxMs: options.maxBackoffMs ?? 10_000 },
         connectTimeoutMs: options.connectTimeoutMs ?? 5000,
       },
       this.#credentials,
       {
-        onConnected: (address) => this.emit('connect', address),
+        onConnected: (address) => emit(this, 'connect', address),
         onDisconnected: (address, reason, isNotable) => this.#onDisconnected(address, reason, isNotable),
       },
     );
@@ -126,6 +150,11 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
       options.replyTopic ?? 'replies',
       this.#timeoutMs,
     );
+  }
+
+  /** The state at this moment. Without a connection, reading it makes the client connect, so that a probe does not wait for a first use. */
+  get connection(): ConnectionState {
+    return this.#connector.state();
   }
 
   /** The number of published messages by what became of them. */
@@ -149,13 +178,13 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
   /** Publishes a request, and returns the first reply. */
   async request(topic: string, payload: Payload, options: RequestOptions = {}): Promise<Message> {
     this.#checkOpen();
-    return this.#requests.send(topic, payload, options);
+    return this.#requests.send(topic, payload, options, this.#traceHeaders());
   }
 
   /** Publishes a value as a request in JSON, and returns the value of the first reply. */
   async requestJson<Reply = unknown>(topic: string, value: unknown, options: RequestOptions = {}): Promise<Reply> {
     this.#checkOpen();
-    return (await this.#requests.send(topic, toJson(value), options, JSON_TYPE)).json() as Reply;
+    return (await this.#requests.send(topic, toJson(value), options, this.#traceHeaders(), JSON_TYPE)).json() as Reply;
   }
 
   /** Answers requests. With `group`, each request is answered by one member. An error of the responder fails the request. */
@@ -204,21 +233,32 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
   }
 
   /**
-   * Ends all subscriptions, lets running jobs and responders finish, waits for the answers to published messages, and closes the
+   * Ends all subscriptions, lets handlers finish, waits for the answers to published messages, and closes the
    * connection. Messages that are not answered in time fail. Called by a handler, or during a step of a loop, it does not wait for that
    * subscription, and the connection is closed after its work.
    */
   async close(options: CloseOptions = {}): Promise<void> {
-    const deadlineMs = deadlineOf(options);
-    const others = [...this.#subscriptions].filter((subscription) => !subscription.mayWaitForCaller);
-    const mayWaitForCaller = others.length < this.#subscriptions.size;
+    await this.#end(options, false);
+  }
+
+  /** As {@link close}, after subscriptions without acknowledgements have had the messages that wait in the daemon. */
+  async drain(options: CloseOptions = {}): Promise<void> {
+    await this.#end(options, true);
+  }
+
+  async #end(options: CloseOptions, drains: boolean): Promise<void> {
+    const deadlineMs = deadlineOf(options, drains);
+    const subscriptions = [...this.#subscriptions];
     if (this.#closed === undefined) {
-      this.#closed = this.#close(deadlineMs);
+      this.#closed = this.#close(deadlineMs, drains);
     } else if (options.timeoutMs !== undefined) {
       // A later call may shorten the wait.
       this.#closed = endsBy(deadlineMs, this.#closed).then(() => this.#disconnect());
     }
-    if (mayWaitForCaller) {
+    const unrelated = subscriptions.filter((subscription) => !subscription.mayWaitForCaller);
+    const trace = subscriptions.some((subscription) => subscription.hasWorkers) ? await awaiters() : '';
+    const others = unrelated.filter((subscription) => !subscription.yieldsTo(trace));
+    if (others.length < subscriptions.length) {
       const ended = others.map((subscription) => subscription.closeBy(deadlineMs));
       await endsBy(deadlineMs, Promise.all([...ended, this.#publisher.answered()]));
     } else {
@@ -226,13 +266,15 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
     }
   }
 
-  async #close(deadlineMs: number): Promise<void> {
+  async #close(deadlineMs: number, drains: boolean): Promise<void> {
     const subscriptions = [...this.#subscriptions];
-    this.#isClosed = !subscriptions.some((subscription) => subscription.hasWorkers);
-    const ended = subscriptions.map((subscription) => subscription.closeBy(deadlineMs));
-    await endsBy(deadlineMs + LAST_CALL_MS, Promise.all(ended));
+    this.#isClosed = !drains && !subscriptions.some((subscription) => subscription.hasWorkers);
+    const ended = subscriptions.map((subscription) => subscription.closeBy(deadlineMs, drains));
+    const hasWaited = subscriptions.some((subscription) => subscription.hasWorkers);
+    await endsBy(deadlineMs + 2 * LAST_CALL_MS, Promise.all(ended));
     this.#isClosed = true;
-    await endsBy(deadlineMs, Promise.all([this.#requests.close(deadlineMs), this.#publisher.answered()]));
+    const lastMs = hasWaited ? Math.max(deadlineMs, performance.now() + LAST_CALL_MS) : deadlineMs;
+    await endsBy(lastMs, Promise.all([this.#requests.close(deadlineMs), this.#publisher.answered()]));
     this.#disconnect();
   }
 
@@ -240,6 +282,10 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
     this.#isClosed = true;
     this.#publisher.close(closed());
     this.#connector.close();
+  }
+
+  #traceHeaders(): PublishOptions['headers'] {
+    return this.#traces && isTracing() ? traceHeaders() : undefined;
   }
 
   #checkOpen(): void {
@@ -251,10 +297,14 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
   #publish(topic: string, payload: Payload, options: PublishOptions, defaultType?: string): Promise<PublishReceipt> {
     try {
       this.#checkOpen();
-      if (options === NO_OPTIONS) {
+      const trace = this.#traceHeaders();
+      if (options === NO_OPTIONS && trace === undefined) {
         return this.#publisher.publishPlain(topic, payload, this.#timeoutMs);
       }
       const request = toRequest(topic, payload, options);
+      if (trace !== undefined) {
+        request.headers = { ...trace, ...request.headers };
+      }
       if (defaultType !== undefined) {
         request.contentType ??= defaultType;
       }
@@ -273,7 +323,7 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
   /** Begins a subscription, which is in the set until it has ended and its handlers have finished. */
   #open(filters: readonly string[], options: SubscribeOptions, open: Set<Subscription>): Promise<Subscription> {
     return new Promise((resolve, reject) => {
-      const subscription = new Subscription(this.#connector, this.#credentials.canChange, filters, options, {
+      const lifecycle: SubscriptionLifecycle = {
         onOpened: () => {
           clearTimeout(timer);
           resolve(subscription);
@@ -283,7 +333,8 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
           reject(error ?? closed());
           void subscription.closeBy(deadlineOf({})).then(() => open.delete(subscription));
         },
-      });
+      };
+      const subscription = new Subscription(this.#connector, this.#credentials.canChange, filters, options, lifecycle, this.#traces);
       const limitMs = this.#timeoutMs + (options.awaitInterestMs ?? 0);
       const timer = after(limitMs, () => {
         reject(this.#connector.unavailable(`the subscription did not begin within ${limitMs} ms`));
@@ -298,7 +349,7 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
       const text = `no connection to the daemon at ${address}, trying again: ${reason.message}`;
       emitOrWarn(this, 'disconnect', { address, reason }, text);
     } else {
-      this.emit('disconnect', { address, reason });
+      emit(this, 'disconnect', { address, reason });
     }
   }
 }

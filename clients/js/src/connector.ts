@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Backoff, limitsAfter, redialDelayMs } from './backoff.js';
 import type { Credentials } from './credentials.js';
 import { NexusdError } from './errors.js';
+import type { ConnectionState } from './client.js';
 import { Link } from './link.js';
 
 /** Is notified of connections. */
@@ -33,6 +34,7 @@ export class Connector {
   #firstFailureMs = 0;
   #wasServed = false;
   #isNoted = false;
+  #isWatched = false;
 
   constructor(
     private readonly options: ConnectorOptions,
@@ -42,6 +44,24 @@ export class Connector {
 
   get isConnected(): boolean {
     return this.#established !== undefined;
+  }
+
+  /** Without a connection, it also begins an attempt. */
+  state(): ConnectionState {
+    const { addresses } = this.options;
+    const address = addresses[this.#next % addresses.length] as string;
+    if (this.#aborted.signal.aborted) {
+      return { isConnected: false, address, reason: 'the client is closed' };
+    }
+    this.#isWatched = true;
+    if (this.#established !== undefined) {
+      return { isConnected: true, address: this.#established.address, reason: '' };
+    }
+    if (this.#link === undefined) {
+      const lastFailures = this.#failures + addresses.length;
+      this.link(() => this.#failures < lastFailures).catch(() => {});
+    }
+    return { isConnected: false, address, reason: this.#lastFailure || 'not connected yet' };
   }
 
   /** Returns the error for something that did not happen in time, with the state of the connection. */
@@ -118,7 +138,10 @@ export class Connector {
   #establish(link: Link): Link {
     this.#established = link;
     this.#needs = [];
-    link.onLost(() => this.retire(link, new NexusdError('UNAVAILABLE', 'the connection was closed')));
+    link.onLost(
+      () => this.#isWatched,
+      (reason) => this.retire(link, new NexusdError('UNAVAILABLE', reason)),
+    );
     this.listener.onConnected(link.address);
     return link;
   }

@@ -2,10 +2,14 @@ import type { Acknowledgements } from './acknowledgements.js';
 import type { Inbox } from './inbox.js';
 import type { Message } from './message.js';
 import { Prefetch } from './prefetch.js';
-import { MAX_CONCURRENCY } from './subscribe.js';
+import { type AcknowledgeOptions, MAX_CONCURRENCY } from './subscribe.js';
+import { after } from './timers.js';
 
 /** The wait after which another member of the group would probably start a delivery earlier. */
 const STALE_MS = 100;
+
+const DEFAULT_TIMEOUT_MS = 30_000;
+const EXTENSIONS_PER_TIMEOUT = 3;
 
 /** The deliveries of a subscription from their arrival to the end of their handlers. Decides how many the daemon may send, and which go back. */
 export class Deliveries {
@@ -17,12 +21,14 @@ export class Deliveries {
   #readers = 0;
   #stated = 0;
   #timer: NodeJS.Timeout | undefined;
+  #extension: NodeJS.Timeout | undefined;
   #isStopped = false;
 
   constructor(
     private readonly inbox: Inbox,
     private readonly isInGroup: boolean,
     private readonly expectedReaders: number,
+    private readonly rules: AcknowledgeOptions,
   ) {}
 
   /** The number of loops and handlers, or the expected one before they have begun. */
@@ -72,6 +78,19 @@ export class Deliveries {
 
   started(message: Message): void {
     this.#running.set(message, performance.now());
+    this.#keepExtending();
+  }
+
+  #keepExtending(): void {
+    const { autoExtendMs } = this.rules;
+    const timeoutMs = this.rules.timeoutMs ?? DEFAULT_TIMEOUT_MS;
+    if (autoExtendMs && timeoutMs > 0 && this.#extension === undefined && this.#running.size > 0) {
+      this.#extension = after(timeoutMs / EXTENSIONS_PER_TIMEOUT, () => {
+        this.#extension = undefined;
+        this.#running.forEach((startMs, message) => performance.now() - startMs < autoExtendMs && message.extend());
+        this.#keepExtending();
+      })?.unref();
+    }
   }
 
   /** Returns the duration of the handler in milliseconds. */

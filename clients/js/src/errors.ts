@@ -23,13 +23,20 @@ export type ErrorCode =
 /** A failed operation of the client. */
 export class NexusdError extends Error {
   override readonly name = 'NexusdError';
+  readonly #isForbidden: boolean;
 
   constructor(
     readonly code: ErrorCode,
     message: string,
-    options?: { cause?: unknown },
+    options?: { cause?: unknown; isDenied?: boolean },
   ) {
     super(message, options);
+    this.#isForbidden = options?.isDenied ?? false;
+  }
+
+  /** Whether the cause is the credentials or the access rules, so that trying again does not help. The code may be `REFUSED`. */
+  get isDenied(): boolean {
+    return this.#isForbidden || this.code === 'PERMISSION_DENIED' || this.code === 'UNAUTHENTICATED';
   }
 
   /** @internal */

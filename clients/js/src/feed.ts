@@ -11,7 +11,7 @@ import { Message, type MessageKind } from './message.js';
 import { Position, RECENT_MESSAGES } from './position.js';
 import { RecentIds } from './recent-ids.js';
 import { type StreamEvent, resume, sidecar, subscribe, unsubscribe } from './rpc.js';
-import { endsBy } from './timers.js';
+import { LAST_CALL_MS, endsBy } from './timers.js';
 
 /** Receives the events of a subscription. */
 export interface FeedListener {
@@ -19,6 +19,8 @@ export interface FeedListener {
   onOpened(info: sidecar.ISubscriptionInfo, address: string): void;
   /** A message that needs no acknowledgement. */
   onMessage(message: Message): void;
+  /** The size of the last messages that need no acknowledgement. */
+  onBytes(bytes: number): void;
   /** A message that the subscription has had before, and does not get again. */
   onDuplicate(): void;
   /** An unknown number of messages is missing. */
@@ -63,6 +65,9 @@ export class Feed implements SettlementListener {
   #reports: Acknowledgements[] = [];
   #isPaused = false;
   #isClosed = false;
+  /** Whether the rest of the stream is read although the application is behind. */
+  #isFinishing = false;
+  #streamEnded: Promise<unknown> = Promise.resolve();
 
   constructor(
     private readonly connector: Connector,
@@ -107,17 +112,21 @@ export class Feed implements SettlementListener {
   /** Stops and continues reading. The daemon queues messages meanwhile; other streams of the connection are not affected. */
   pause(isPaused: boolean): void {
     this.#isPaused = isPaused;
-    if (isPaused) {
+    if (isPaused && !this.#isFinishing) {
       this.#stream?.pause();
     } else {
       this.#stream?.resume();
     }
   }
 
-  /** Ends the subscription in the daemon, after everything that was acknowledged. */
-  async close(deadlineMs: number): Promise<void> {
+  /** Ends the subscription in the daemon, after everything that was acknowledged. A drain also reads what waits in the daemon. */
+  async close(deadlineMs: number, drains = false): Promise<void> {
     if (!this.#isClosed) {
       this.#isClosed = true;
+      if (drains && !(await endsBy(deadlineMs, this.#drain(deadlineMs)))) {
+        // Other members of a group get the rest.
+        deadlineMs += LAST_CALL_MS;
+      }
       await endsBy(deadlineMs, this.#unsubscribe());
       this.#stream?.cancel();
       this.#reports.forEach((reports) => reports.close());
@@ -128,8 +137,27 @@ export class Feed implements SettlementListener {
   async #unsubscribe(): Promise<void> {
     await Promise.all(this.#reports.map((reports) => reports.answered()));
     if (this.#link !== undefined && this.#stream !== undefined && this.#id !== '') {
-      await this.#link.ask(unsubscribe({ subscriptionId: this.#id }, UNSUBSCRIBE_TIMEOUT_MS)).catch(() => {});
+      if ((await this.#askToEnd(this.#link, false)) && !this.isAcknowledged) {
+        // What is on its way is handled, or counted.
+        this.#isFinishing = true;
+        this.pause(false);
+        await endsBy(performance.now() + UNSUBSCRIBE_TIMEOUT_MS, this.#streamEnded);
+      }
     }
+  }
+
+  async #drain(deadlineMs: number): Promise<void> {
+    while (this.#link !== undefined && this.#stream !== undefined && this.#id !== '' && performance.now() < deadlineMs) {
+      const isDraining = await this.#askToEnd(this.#link, true);
+      await endsBy(isDraining ? deadlineMs : performance.now() + OWN_END_MS, this.#streamEnded);
+    }
+  }
+
+  #askToEnd(link: Link, drain: boolean): Promise<boolean> {
+    return link.ask(unsubscribe({ subscriptionId: this.#id, drain }, UNSUBSCRIBE_TIMEOUT_MS)).then(
+      () => true,
+      () => false,
+    );
   }
 
   onProcessed(message: Message): void {
@@ -162,7 +190,7 @@ export class Feed implements SettlementListener {
     if (this.#isClosed) {
       stream.cancel();
     }
-    return new Promise((resolve) => {
+    const result = new Promise<StatusObject>((resolve) => {
       stream.on('data', (event: StreamEvent) => (Array.isArray(event) ? this.#onBatch(event) : this.#onEvent(link, event)));
       stream.on('status', (ended: StatusObject) => {
         // Reading emits what has arrived, also while the stream is paused.
@@ -183,6 +211,8 @@ export class Feed implements SettlementListener {
         stream.pause();
       }
     });
+    this.#streamEnded = result;
+    return result;
   }
 
   #resumeRequest(link: Link): sidecar.IResumeSubscribeRequest {
@@ -220,6 +250,7 @@ export class Feed implements SettlementListener {
       this.#recent.add(raw);
       this.listener.onMessage(new Message(raw, 'live', undefined));
     }
+    this.listener.onBytes(batch[0]?.bytes.length ?? 0);
   }
 
   #onEvent(link: Link, event: sidecar.IMessageEvent): void {
@@ -274,6 +305,7 @@ export class Feed implements SettlementListener {
       this.listener.onDuplicate();
     } else {
       this.listener.onMessage(message);
+      this.listener.onBytes(message.payload.length);
     }
   }
 }

@@ -7,6 +7,9 @@ const FULL_AT = 256;
 /** The number of messages at which it is read again. */
 const READ_AGAIN_AT = 64;
 
+/** The size of large messages at which the stream is not read any further. */
+const FULL_AT_BYTES = 4 * 1024 * 1024;
+
 interface Reader {
   resolve(message: Message | undefined): void;
   reject(error: Error): void;
@@ -19,6 +22,7 @@ interface Reader {
 export class Inbox {
   readonly #messages = new Fifo<Message>();
   #readers: Reader[] = [];
+  #addedBytes = 0;
   #isEnded = false;
   #error: Error | undefined;
 
@@ -45,10 +49,19 @@ export class Inbox {
     }
   }
 
+  /** Notes the size of the messages that were added last. */
+  weigh(bytes: number): void {
+    this.#addedBytes = this.#messages.size === 0 ? 0 : this.#addedBytes + bytes;
+    if (this.#addedBytes >= FULL_AT_BYTES) {
+      this.onFull(true);
+    }
+  }
+
   /** Returns the next message if it is there. */
   poll(): Message | undefined {
     const message = this.#messages.shift();
     if (message !== undefined && (this.#messages.size === READ_AGAIN_AT || this.#messages.size === 0)) {
+      this.#addedBytes = 0;
       this.onFull(false);
     }
     return message;

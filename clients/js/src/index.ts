@@ -1,7 +1,7 @@
-export { type ClientEvents, type ClientOptions, type Disconnection, NexusdClient } from './client.js';
+export { type ClientEvents, type ClientOptions, type ConnectionState, type Disconnection, NexusdClient } from './client.js';
 export type { TlsOptions } from './credentials.js';
 export { type ErrorCode, NexusdError } from './errors.js';
-export type { Message, MessageKind } from './message.js';
+export type { Message, MessageKind, Outcome } from './message.js';
 export type { NodeReceipt, Payload, PublishOptions, PublishReceipt, PublishStatistics } from './publish.js';
 export type { JsonResponder, RequestOptions, Responder } from './requests.js';
 export type { AcknowledgeOptions, HandlerOptions, SubscribeOptions, WhenQueueFull } from './subscribe.js';
@@ -16,3 +16,4 @@ export type {
   SubscriptionEvents,
   SubscriptionStatistics,
 } from './subscription.js';
+export { type TestDaemon, type TestDaemonOptions, type TestMessageOptions, createTestMessage, startTestDaemon } from './testing.js';

@@ -1,7 +1,8 @@
 import { Client, connectivityState, type Metadata, type StatusObject } from '@grpc/grpc-js';
 import type { Credentials } from './credentials.js';
 import { NexusdError } from './errors.js';
-import type { Question } from './rpc.js';
+import { Liveness } from './liveness.js';
+import { type Question, checkHealth } from './rpc.js';
 
 /** The part of a call that a link needs to know when it ends. */
 interface Call {
@@ -13,9 +14,6 @@ interface Call {
 /** The longest time that a timer of Node.js can measure. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
-const KEEPALIVE_INTERVAL_MS = 10_000;
-const KEEPALIVE_TIMEOUT_MS = 10_000;
-
 /** The bytes that a daemon sends on a stream before the application has read them. The default of 64 KiB is too little on a busy host. */
 const WINDOW_BYTES = 512 * 1024;
 
@@ -25,6 +23,7 @@ const WINDOW_BYTES = 512 * 1024;
  */
 export class Link {
   readonly #calls = new Set<Call>();
+  readonly #liveness = new Liveness();
   #isRetired = false;
 
   private constructor(
@@ -44,8 +43,6 @@ export class Link {
       'grpc.use_local_subchannel_pool': 1,
       'grpc.enable_http_proxy': 0,
       'grpc.client_idle_timeout_ms': MAX_TIMER_MS,
-      'grpc.keepalive_time_ms': KEEPALIVE_INTERVAL_MS,
-      'grpc.keepalive_timeout_ms': KEEPALIVE_TIMEOUT_MS,
       'grpc-node.flow_control_window': WINDOW_BYTES,
       // The daemon limits the size of messages.
       'grpc.max_receive_message_length': -1,
@@ -56,7 +53,7 @@ export class Link {
     const link = new Link(address, client, credentials, closing);
     try {
       closing.throwIfAborted();
-      await connected(client, Date.now() + timeoutMs);
+      await link.#liveness.observe(() => connected(client, Date.now() + timeoutMs));
       return link;
     } catch (error) {
       link.retire();
@@ -86,13 +83,22 @@ export class Link {
     });
   }
 
-  /** Calls the listener once when the connection is lost. */
-  onLost(listener: () => void): void {
-    this.client.getChannel().watchConnectivityState(connectivityState.READY, Infinity, () => {
-      if (!this.#isRetired) {
-        listener();
-      }
-    });
+  /**
+   * Calls the listener once when the connection is lost.
+   *
+   * @param isWatched whether a silent daemon matters also while no call is open
+   */
+  onLost(isWatched: () => boolean, listener: (reason: string) => void): void {
+    const report = (reason: string): unknown => this.#isRetired || listener(reason);
+    this.client.getChannel().watchConnectivityState(connectivityState.READY, Infinity, () => report('the connection was closed'));
+    this.#liveness.start(
+      () => this.#calls.size > 0 || isWatched(),
+      () => this.ask(checkHealth),
+      () => {
+        report('the daemon does not answer');
+        this.#cancel();
+      },
+    );
   }
 
   retire(): void {
@@ -119,6 +125,7 @@ export class Link {
   #closeIfUnused(): void {
     if (this.#isRetired && this.#calls.size === 0) {
       this.closing.removeEventListener('abort', this.#cancel);
+      this.#liveness.stop();
       this.client.close();
     }
   }

@@ -1,3 +1,4 @@
+import { retryDelayMs } from './backoff.js';
 import * as checks from './checks.js';
 import { type Int64, toBigInt, toNumber } from './int64.js';
 import type { sidecar } from './rpc.js';
@@ -5,20 +6,27 @@ import type { sidecar } from './rpc.js';
 /** How a message came: when it was published, as the kept message of its topic, or later after an interruption. */
 export type MessageKind = 'live' | 'retained' | 'replayed';
 
+/** What the application has reported about a message. */
+export type Outcome = 'acknowledged' | 'rejected' | 'given-up';
+
 /** Notified whether messages were processed. @internal */
 export interface Acknowledger {
-  settle(message: Message, isProcessed: boolean, delayMs: number): void;
+  settle(message: Message, outcome: Outcome, delayMs: number): void;
   extend(message: Message, limitMs: number): void;
+  written(): Promise<void>;
 }
 
 const checkRejection = checks.options({ delayMs: checks.duration });
 const checkExtension = checks.number(1, Number.MAX_SAFE_INTEGER);
 
+/** The errors of `json()`, with their messages. */
+const unreadable = new WeakMap<object, Message>();
+
 /** A message that was received. */
 export class Message {
   readonly #raw: sidecar.IMessage;
   readonly #acknowledger: Acknowledger | undefined;
-  #isSettled = false;
+  #outcome: Outcome | undefined;
   /** When a delivery came, by `performance.now()`. @internal */
   arrivedMs = 0;
 
@@ -91,9 +99,24 @@ export class Message {
     return this.payload.toString('utf8');
   }
 
-  /** The payload as JSON. */
+  /** The payload as JSON. If the error for another payload ends a handler, the message is given up. */
   json(): unknown {
-    return JSON.parse(this.text());
+    try {
+      return JSON.parse(this.text());
+    } catch (error) {
+      unreadable.set(error as object, this);
+      throw error;
+    }
+  }
+
+  /** Whether the error is that of `json()` for this message. @internal */
+  isUnreadable(error: unknown): boolean {
+    return unreadable.get(error as object) === this;
+  }
+
+  /** The first report about the message; undefined before. */
+  get outcome(): Outcome | undefined {
+    return this.#outcome;
   }
 
   /**
@@ -101,13 +124,24 @@ export class Message {
    * the first call, it has no effect.
    */
   ack(): void {
-    this.#settle(true, 0);
+    this.#settle('acknowledged', 0);
   }
 
   /** Has the message delivered again, to another member if the subscription is one of a group. */
   reject(options: { readonly delayMs?: number } = {}): void {
     checkRejection('the options of reject', options);
-    this.#settle(false, options.delayMs ?? 0);
+    this.#settle('rejected', options.delayMs ?? 0);
+  }
+
+  /** Makes the message a dead letter at once, because no further delivery could succeed. */
+  giveUp(): void {
+    // A daemon before version 0.3 delivers it again.
+    this.#settle('given-up', retryDelayMs(this.deliveryCount));
+  }
+
+  /** Returns when the reports so far have left the process. They need the event loop, so await this before work that blocks it. */
+  async flush(): Promise<void> {
+    await this.#acknowledger?.written();
   }
 
   /**
@@ -119,25 +153,25 @@ export class Message {
     if (limitMs !== undefined) {
       checkExtension('limitMs', limitMs);
     }
-    if (!this.#isSettled) {
+    if (!this.isSettled) {
       this.#acknowledger?.extend(this, limitMs ?? 0);
     }
   }
 
   /** Whether it was acknowledged or rejected. @internal */
   get isSettled(): boolean {
-    return this.#isSettled;
+    return this.#outcome !== undefined;
   }
 
   /** Whether a stream waits for its outcome. @internal */
   isOpenAt(stream: Acknowledger | undefined): boolean {
-    return !this.#isSettled && stream === this.#acknowledger;
+    return !this.isSettled && stream === this.#acknowledger;
   }
 
-  #settle(isProcessed: boolean, delayMs: number): void {
-    if (!this.#isSettled) {
-      this.#isSettled = true;
-      this.#acknowledger?.settle(this, isProcessed, delayMs);
+  #settle(outcome: Outcome, delayMs: number): void {
+    if (this.#outcome === undefined) {
+      this.#outcome = outcome;
+      this.#acknowledger?.settle(this, outcome, delayMs);
     }
   }
 }

@@ -1,3 +1,4 @@
+import { status } from '@grpc/grpc-js';
 import { NexusdError } from './errors.js';
 import { Fields } from './fields.js';
 import type { NodeReceipt, PublishReceipt } from './publish.js';
@@ -37,5 +38,6 @@ export function receiptsOf(bytes: Buffer): (PublishReceipt | NexusdError)[] {
 }
 
 function refusalOf(response: Buffer): NexusdError {
-  return new NexusdError('REFUSED', sidecar.PublishResponse.decode(response).errorMessage);
+  const { errorMessage, errorCode } = sidecar.PublishResponse.decode(response);
+  return new NexusdError('REFUSED', errorMessage, { isDenied: errorCode === status.PERMISSION_DENIED });
 }

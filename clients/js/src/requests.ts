@@ -59,13 +59,13 @@ export class Requests {
     this.#topic = `${replyTopic}/${randomUUID()}`;
   }
 
-  send(topic: string, payload: Payload, options: RequestOptions, defaultType = ''): Promise<Message> {
+  send(topic: string, payload: Payload, options: RequestOptions, trace: PublishOptions['headers'], defaultType = ''): Promise<Message> {
     checkOptions('the options of request', options);
     const id = randomUUID();
     const request = toRequest(topic, payload, {
       contentType: options.contentType ?? defaultType,
       correlationId: id,
-      headers: { ...options.headers, [REPLY_TO]: this.#topic },
+      headers: { ...trace, ...options.headers, [REPLY_TO]: this.#topic },
       ttlMs: options.ttlMs ?? 0,
     });
     const { signal } = options;

@@ -89,6 +89,12 @@ export function publish(request: sidecar.IPublishRequest): Question<sidecar.Publ
     );
 }
 
+/** Asks the daemon for any answer. */
+export const checkHealth: Question<unknown> = (client, metadata, onAnswer) => {
+  const empty = (): Buffer => Buffer.alloc(0);
+  return client.makeUnaryRequest('/grpc.health.v1.Health/Check', empty, empty, undefined, metadata, onAnswer);
+};
+
 /** Ends a subscription. */
 export function unsubscribe(request: sidecar.IUnsubscribeRequest, deadlineMs: number): Question<unknown> {
   return (client, metadata, onAnswer) =>

@@ -8,6 +8,8 @@ export interface AcknowledgeOptions {
   readonly maxInFlight?: number;
   /** The time after which a message that is not acknowledged is delivered again; 0 for never. */
   readonly timeoutMs?: number;
+  /** The time from the start of a handler for which the client keeps extending `timeoutMs`, while the event loop is not blocked. */
+  readonly autoExtendMs?: number;
   /** The number of deliveries after which a message is given up. */
   readonly maxDeliveries?: number;
   /** The topic on which given up messages are published; otherwise they are dropped. */
@@ -58,6 +60,7 @@ export const checkHandlerOptions = checks.options<HandlerOptions>(HANDLER_RULES)
 const checkAcknowledge = checks.options<AcknowledgeOptions>({
   maxInFlight: checks.integer(0),
   timeoutMs: checks.duration,
+  autoExtendMs: checks.limit,
   maxDeliveries: checks.integer(0),
   deadLetterTopic: checks.text,
 });

@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { Awaiter, awaiters } from './awaiters.js';
 import { retryDelayMs } from './backoff.js';
 import * as checks from './checks.js';
 import type { Connector } from './connector.js';
@@ -12,8 +13,9 @@ import { type Int64, toNumber } from './int64.js';
 import type { Message } from './message.js';
 import type { sidecar } from './rpc.js';
 import { type HandlerOptions, type SubscribeOptions, checkHandlerOptions, toSubscribeRequest } from './subscribe.js';
-import { endsBy } from './timers.js';
-import { emitOrWarn } from './warnings.js';
+import { LAST_CALL_MS, endsBy } from './timers.js';
+import { traced } from './tracing.js';
+import { emit, emitOrWarn } from './warnings.js';
 
 /** Messages are missing that the subscription does not get any more. */
 export interface Gap {
@@ -22,7 +24,7 @@ export interface Gap {
   readonly filters: readonly string[];
 }
 
-/** The daemon has dropped messages, because the application takes them too slowly or they have expired. */
+/** The daemon has dropped messages, because the application takes them too slowly or they have expired. With the reason `closed`, closing has discarded them. */
 export interface Drop {
   readonly dropped: number;
   readonly expired: number;
@@ -74,7 +76,7 @@ export interface SubscriptionStatistics {
 export type Handler = (message: Message) => unknown;
 
 export interface CloseOptions {
-  /** The longest wait for running handlers and for the daemon; by default 5 s. */
+  /** The longest wait for running handlers and for the daemon; by default 5 s, and 20 s for `drain`. */
   readonly timeoutMs?: number;
 }
 
@@ -85,9 +87,7 @@ export interface SubscriptionLifecycle {
 }
 
 const CLOSE_TIMEOUT_MS = 5000;
-
-/** The time for ending the subscription in the daemon when handlers have used up the limit. @internal */
-export const LAST_CALL_MS = 100;
+const DRAIN_TIMEOUT_MS = 20_000;
 
 /** The work after which outcomes are written before the next handler starts. A write for each shorter job would cost more than the job. */
 const MAX_UNWRITTEN_MS = 0.5;
@@ -98,9 +98,9 @@ const checkCloseOptions = checks.options<CloseOptions>({ timeoutMs: checks.limit
 const handled = new AsyncLocalStorage<Message>();
 
 /** Returns the time of `performance.now()` at which closing ends. @internal */
-export function deadlineOf(options: CloseOptions): number {
+export function deadlineOf(options: CloseOptions, drains = false): number {
   checkCloseOptions('the options of close', options);
-  return performance.now() + (options.timeoutMs ?? CLOSE_TIMEOUT_MS);
+  return performance.now() + (options.timeoutMs ?? (drains ? DRAIN_TIMEOUT_MS : CLOSE_TIMEOUT_MS));
 }
 
 /**
@@ -128,6 +128,14 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
   readonly #workers: Promise<unknown>[] = [];
   /** The messages that loops of an acknowledged subscription are working on, and the ends of these steps. */
   readonly #steps = new Map<Message, Promise<void>>();
+  /** Stands for the handlers whose messages are not tracked one by one. */
+  readonly #awaiter = new Awaiter();
+  #hasPlainHandlers = false;
+  #loopEnded: Promise<void> = Promise.resolve();
+  #isDraining = false;
+  /** Whether messages are counted instead of being handled. */
+  #isDiscarding = false;
+  #discarded = 0;
   #unwrittenMs = 0;
   #closed: Promise<void> | undefined;
   #interest: Interest | undefined;
@@ -139,11 +147,13 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
     readonly filters: readonly string[],
     options: SubscribeOptions,
     lifecycle: SubscriptionLifecycle,
+    private readonly traces: boolean,
   ) {
     super();
     const request = toSubscribeRequest(filters, options);
     this.#defaults = { ...options };
-    this.#deliveries = new Deliveries(this.#inbox, Boolean(options.group), options.concurrency ?? 1);
+    const rules = typeof options.acknowledge === 'object' ? { ...options.acknowledge } : {};
+    this.#deliveries = new Deliveries(this.#inbox, Boolean(options.group), options.concurrency ?? 1, rules);
     this.#feed = new Feed(connector, canCredentialsChange, request, this.#deliveries, this.#listener(lifecycle));
     void this.#feed.run();
   }
@@ -163,6 +173,8 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
 
   async *[Symbol.asyncIterator](): AsyncGenerator<Message, void, undefined> {
     this.#deliveries.addReaders(1);
+    let endLoop = (): void => {};
+    this.#loopEnded = new Promise((resolve) => (endLoop = resolve));
     try {
       for (let message = await this.#next(); message !== undefined; message = this.#poll() ?? (await this.#next())) {
         const endStep = this.#feed.isAcknowledged ? this.#beginStep(message) : undefined;
@@ -174,7 +186,10 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
         }
       }
     } finally {
+      endLoop();
+      this.#discard();
       await this.close();
+      this.#reportDiscarded();
     }
   }
 
@@ -196,19 +211,39 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
   }
 
   /**
-   * Ends the subscription. Running jobs and responders finish first. Called by one of them, or during a step of a loop, it returns at once,
-   * and the subscription ends after that work. Without an acknowledged subscription, messages that were received can still be taken.
+   * Ends the subscription. Running handlers finish first; without acknowledgements they also get the messages that were received, as far as
+   * the time allows. None starts afterwards. Called by one of them, or during a step of a loop, it returns at once, and the subscription ends
+   * after that work. A loop without acknowledgements can still take the messages that were received.
    */
   async close(options: CloseOptions = {}): Promise<void> {
-    const closed = this.closeBy(deadlineOf(options));
-    if (!this.mayWaitForCaller) {
+    await this.#end(deadlineOf(options), false);
+  }
+
+  /** As {@link close}, after the messages that wait in the daemon too. It does not wait for a loop, which ends after the last message. */
+  async drain(options: CloseOptions = {}): Promise<void> {
+    await this.#end(deadlineOf(options, true), true);
+  }
+
+  async #end(deadlineMs: number, drains: boolean): Promise<void> {
+    const closed = this.closeBy(deadlineMs, drains);
+    if (!this.mayWaitForCaller && !(this.#hasPlainHandlers && this.yieldsTo(await awaiters()))) {
       await closed;
     }
   }
 
   /** Whether closing may wait for the calling code. The body of a loop cannot be told from other code. @internal */
   get mayWaitForCaller(): boolean {
-    return this.#openSteps().length > 0 || this.#deliveries.isRunning(handled.getStore());
+    const isReadOn = this.#isDraining && this.#workers.length === 0 && !this.#isDiscarding;
+    return isReadOn || this.#openSteps().length > 0 || this.#deliveries.isRunning(handled.getStore());
+  }
+
+  /** Returns whether one of its handlers awaits the closing. Unless that is a drain, no further handler starts then. @internal */
+  yieldsTo(trace: string): boolean {
+    const isAwaited = this.#awaiter.isIn(trace);
+    if (isAwaited && !this.#isDraining) {
+      this.#discard();
+    }
+    return isAwaited;
   }
 
   /** Whether closing waits for code that may publish. @internal */
@@ -217,23 +252,48 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
   }
 
   /** @internal */
-  closeBy(deadlineMs: number): Promise<void> {
-    this.#closed ??= this.#close(deadlineMs);
+  closeBy(deadlineMs: number, drains = false): Promise<void> {
+    this.#closed ??= this.#close(deadlineMs, drains && !this.#feed.isAcknowledged);
     return this.#closed;
   }
 
-  async #close(deadlineMs: number): Promise<void> {
+  async #close(deadlineMs: number, drains: boolean): Promise<void> {
+    this.#isDraining = drains;
     const work = Promise.allSettled([...this.#workers, ...this.#openSteps()]);
     if (this.#feed.isAcknowledged) {
       this.#deliveries.stop();
     } else {
-      await this.#feed.close(deadlineMs);
+      await this.#feed.close(deadlineMs, drains);
+    }
+    if (drains && this.#workers.length === 0) {
+      // The loop may still publish, and ends this wait when it is left.
+      await endsBy(deadlineMs, this.#loopEnded);
     }
     if (!(await endsBy(deadlineMs, work))) {
+      this.#discard();
       const text = `a handler for ${this.filters.join(', ')} was still running when the timeoutMs of close had passed`;
       process.emitWarning(text, { type: 'NexusdWarning', code: 'NEXUSD_CLOSE' });
     }
     await this.#feed.close(Math.max(deadlineMs, performance.now() + LAST_CALL_MS));
+    this.#reportDiscarded();
+  }
+
+  /** Deliveries go back to the daemon instead. */
+  #discard(): void {
+    if (!this.#feed.isAcknowledged) {
+      this.#isDiscarding = true;
+      this.#discarded += this.#inbox.clear().length;
+    }
+  }
+
+  #reportDiscarded(): void {
+    const dropped = this.#discarded;
+    if (dropped > 0) {
+      this.#discarded = 0;
+      this.#counts.dropped += dropped;
+      const text = `closing has discarded ${dropped} received messages for ${this.filters.join(', ')}; drain handles them, given the time`;
+      emitOrWarn(this, 'drop', { dropped, expired: 0, reason: 'closed' }, text);
+    }
   }
 
   #openSteps(): Promise<void>[] {
@@ -259,18 +319,22 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
       if (!survivesErrors) {
         throw error;
       }
+      if (message.isUnreadable(error)) {
+        message.giveUp();
+      }
       message.reject({ delayMs: delayMs ?? retryDelayMs(message.deliveryCount) });
       const text = `the handler of ${message.topic} failed for message ${message.id}: ${textOf(error)}`;
       emitOrWarn(this, 'failure', { message, error }, text);
     };
     this.#deliveries.addReaders(length);
-    const workers = Array.from({ length }, () => this.#work(handler, isAwaited, onError));
-    if (isAwaited) {
-      this.#workers.push(...workers);
-    }
+    this.#hasPlainHandlers ||= !isAwaited;
+    const work = this.traces ? traced(handler) : handler;
+    const workers = Array.from({ length }, () => this.#awaiter.run(() => this.#work(work, isAwaited, onError)));
+    this.#workers.push(...workers);
     try {
       await Promise.all(workers);
     } finally {
+      this.#discard();
       await this.close();
     }
   }
@@ -332,7 +396,8 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
           this.#onResumed(info, address);
         }
       },
-      onMessage: (message) => this.#inbox.add(message),
+      onMessage: (message) => (this.#isDiscarding ? this.#discarded++ : this.#inbox.add(message)),
+      onBytes: (bytes) => this.#inbox.weigh(bytes),
       onDuplicate: () => this.#counts.duplicates++,
       onGap: () => this.#onGap(undefined),
       onDropped: (warning) => this.#onDropped(warning),
@@ -345,7 +410,7 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
   }
 
   #onResumed(info: sidecar.ISubscriptionInfo, address: string): void {
-    this.emit('resume', address);
+    emit(this, 'resume', address);
     if (info.gapDetected) {
       const count = info.missedMessageCount ?? 0;
       this.#onGap(count < 0 ? undefined : count);

@@ -39,7 +39,7 @@ class Role {
       const reply = await this.client.request(this.options.topic, `0 ${this.options.action} 0`);
       this.#print('reply', reply.text());
     } catch (error) {
-      this.#print('reply', `${error.code} ${error.message}`);
+      this.#print('reply', `${error.isDenied && error.code === 'REFUSED' ? 'DENIED' : error.code} ${error.message}`);
     }
   }
 
@@ -63,9 +63,14 @@ class Role {
     await this.client.close();
   }
 
+  drain() {
+    return this.client.drain({ timeoutMs: 120_000 });
+  }
+
   async #subscribe(handler) {
     const { topic, group, ack, window, limit, deliveries, dead, concurrency } = this.options;
     const rules = { maxInFlight: window, timeoutMs: limit, maxDeliveries: deliveries, deadLetterTopic: dead };
+    rules.autoExtendMs = this.options.extends && 600_000;
     const subscription = await this.client.subscribe(topic, { group, acknowledge: ack && rules, awaitInterestMs: 60_000 });
     for (const event of ['gap', 'drop']) {
       subscription.on(event, (details) => this.#print('problem', `${event} ${JSON.stringify(details)}`));
@@ -85,6 +90,8 @@ class Role {
     } else if (action === 'fail') {
       this.faultEndMs ??= Date.now() + ms;
       if (Date.now() < this.faultEndMs) throw new Error('a fault');
+    } else if (action === 'json') {
+      message.json();
     } else if (action === 'hang') {
       // Blocks the event loop, as a computation does.
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, message.deliveryCount === 1 ? ms : 0);
