@@ -32,6 +32,8 @@
     <jackson.version>2.18.2</jackson.version>
     <jackson3.version>3.0.1</jackson3.version>
     <junit.version>5.11.4</junit.version>
+    <micrometer-tracing.version>1.5.0</micrometer-tracing.version>
+    <opentelemetry.version>1.46.0</opentelemetry.version>
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot4.version>4.0.10</spring-boot4.version>
   </properties>

@@ -187,6 +187,8 @@ class ArchitectureTest {
                     "io.nexusd.proto.sidecar..",
                     "com.fasterxml.jackson.databind..",
                     "tools.jackson.databind..",
+                    "io.opentelemetry.api..",
+                    "io.opentelemetry.context..",
                     "com.google.protobuf..",
                     "io.vertx..",
                     "org.slf4j..",

@@ -60,6 +60,14 @@ final class Acknowledgements implements Acknowledger, Link.CallHandler {
     }
 
     @Override
+    public void giveUp(ReceivedMessage message, long delayMs) {
+        report(() -> unsentWithTimes.add(AckRequest.newBuilder()
+                .addRejected(message.deliveryId())
+                .setRedeliveryDelayMs(delayMs)
+                .setGiveUp(true)));
+    }
+
+    @Override
     public void extend(ReceivedMessage message, long limitMs) {
         report(() -> unsentWithTimes.add(
                 AckRequest.newBuilder().addExtended(message.deliveryId()).setExtensionMs(limitMs)));

@@ -23,6 +23,11 @@ interface Acknowledger {
 
     void reject(ReceivedMessage message, long delayMs);
 
+    /** Makes a message a dead letter. A daemon before version 0.3 delivers it again after the delay. */
+    default void giveUp(ReceivedMessage message, long delayMs) {
+        reject(message, delayMs);
+    }
+
     /** Restarts the time limit of a delivery; 0 stands for the limit of the subscription. */
     void extend(ReceivedMessage message, long limitMs);
 

@@ -1,13 +1,12 @@
 package io.nexusd.client;
 
-import io.nexusd.model.Endpoint;
+import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** The options of a client. {@link #connect} creates it. Not thread-safe. */
 public final class ClientBuilder {
@@ -18,7 +17,7 @@ public final class ClientBuilder {
     /** With the time for the outbox, less than the 30 s that Kubernetes gives a pod to stop. */
     private static final int CLOSE_TIMEOUT_MS = 20_000;
 
-    private final List<Endpoint> addresses;
+    private final List<DaemonAddress> addresses;
     private String clientId = "java";
     private Credentials credentials = Credentials.NONE;
     private int keepAliveMs = KEEP_ALIVE_MS;
@@ -34,13 +33,23 @@ public final class ClientBuilder {
     private String replyTopic = "replies";
     private Optional<Executor> handlers = Optional.empty();
     private Consumer<ConnectionState> onState = state -> {};
-    private TraceContext tracing = TraceContext.NONE;
+    private TraceContext tracing = defaultTracing();
 
     ClientBuilder(String... addresses) {
-        if (addresses.length == 0) {
-            throw new IllegalArgumentException("there is no address; give at least one host:port");
+        this.addresses = DaemonAddress.parse(List.of(addresses), System.getenv("NEXUSD_ADDRESS"));
+    }
+
+    private static TraceContext defaultTracing() {
+        // In the jar of the daemon, whose libraries are not relocated, OpenTelemetry is not that of an application.
+        if (!Vertx.class.getName().contains(".shaded.")) {
+            return TraceContext.NONE;
         }
-        this.addresses = Stream.of(addresses).map(Endpoint::parse).distinct().toList();
+        try {
+            Class.forName("io.opentelemetry.api.trace.Span", false, ClientBuilder.class.getClassLoader());
+            return new OpenTelemetryContext();
+        } catch (ClassNotFoundException e) {
+            return TraceContext.NONE;
+        }
     }
 
     /** Sets the name under which the subscriptions of the client appear in the tools of operators. */
@@ -170,13 +179,13 @@ public final class ClientBuilder {
         return this;
     }
 
-    /** Sets the receiver of changes of the connection. It is called on the event loop of the client and must not block. */
+    /** Sets the receiver of changes of the connection. It is called on a thread of its own, in order, and may use the client. */
     public ClientBuilder onConnectionState(Consumer<ConnectionState> receiver) {
         onState = receiver;
         return this;
     }
 
-    /** Passes the context of traces in the headers of messages. */
+    /** Passes the context of traces in the headers of messages. Default: that of OpenTelemetry, if the application has it. */
     public ClientBuilder tracing(TraceContext context) {
         tracing = context;
         return this;

@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 final class ClientLoop {
     private final Vertx vertx;
     private final Context context;
+    private final Callbacks callbacks = new Callbacks();
     /** Set by the first action on the event loop. */
     private volatile Thread thread;
 
@@ -49,6 +50,10 @@ final class ClientLoop {
         return CompletableFuture.supplyAsync(
                         ClientLoop::create, creation -> new Thread(creation, "nexusd-client-start").start())
                 .join();
+    }
+
+    Callbacks callbacks() {
+        return callbacks;
     }
 
     Vertx vertx() {

@@ -1,6 +1,5 @@
 package io.nexusd.client;
 
-import io.nexusd.model.Endpoint;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -16,7 +15,7 @@ import java.util.function.Consumer;
  * @param replyTopic the topic below which replies to requests come
  */
 record ClientSettings(
-        List<Endpoint> addresses,
+        List<DaemonAddress> addresses,
         String clientId,
         Credentials credentials,
         int connectTimeoutMs,

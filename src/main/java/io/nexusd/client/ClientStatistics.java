@@ -9,7 +9,7 @@ package io.nexusd.client;
  * @param received messages for all subscriptions, without repeated ones
  * @param repeated replayed messages that the client already had, and left out
  * @param missed messages that are known to be missed, in gaps
- * @param dropped messages that daemons dropped or that expired before this client could take them
+ * @param dropped messages that daemons dropped, that expired before this client could take them, or that closing discarded
  * @param connections connections that were opened
  */
 public record ClientStatistics(

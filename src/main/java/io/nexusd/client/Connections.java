@@ -1,7 +1,6 @@
 package io.nexusd.client;
 
 import io.nexusd.client.ConnectionState.Phase;
-import io.nexusd.model.Endpoint;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.transport.connect.ClientOptions;
 import io.nexusd.transport.connect.Connector;
@@ -165,23 +164,25 @@ final class Connections implements Link.Owner {
         if (closed) {
             return;
         }
-        Endpoint daemon = settings.addresses().get(next);
+        DaemonAddress daemon = settings.addresses().get(next);
         next = (next + 1) % settings.addresses().size();
         loop.vertx()
-                .executeBlocking(this::readFiles)
+                .executeBlocking(() -> readFiles(daemon))
                 .compose(access -> dial(daemon, access))
                 .onSuccess(this::connected)
                 .onFailure(e -> disconnected(daemon, String.valueOf(e.getMessage())));
     }
 
-    private Access readFiles() {
-        return new Access(settings.credentials().load(), settings.credentials().currentToken());
+    private Access readFiles(DaemonAddress daemon) {
+        Credentials credentials =
+                daemon.socket().map(settings.credentials()::withSocket).orElse(settings.credentials());
+        return new Access(credentials.load(), credentials.currentToken());
     }
 
-    private Future<Link> dial(Endpoint daemon, Access access) {
+    private Future<Link> dial(DaemonAddress daemon, Access access) {
         Connector connector = HttpClients.application(loop.vertx(), settings.connectTimeoutMs(), access.options());
         return connector
-                .connectToAny(daemon, settings.connectTimeoutMs())
+                .connectToAny(daemon.endpoint(), settings.connectTimeoutMs())
                 // A halted process accepts connections and does not answer.
                 .timeout(settings.connectTimeoutMs(), TimeUnit.MILLISECONDS)
                 .map(connection -> {
@@ -218,14 +219,16 @@ final class Connections implements Link.Owner {
     /** Not at once, since a draining daemon accepts connections too. */
     private void logRecovery(Link link) {
         if (link == current && lossLogged) {
-            LOG.info("connected to the daemon address={}", link.daemon());
+            loop.callbacks().run(() -> LOG.info("connected to the daemon address={}", link.daemon()));
             lossLogged = false;
         }
     }
 
-    private void disconnected(Endpoint daemon, String reason) {
+    private void disconnected(DaemonAddress daemon, String reason) {
         if (!closed && !lossLogged && (!isUsed || MonotonicClock.nowMs() - lostMs >= QUIET_OUTAGE_MS)) {
-            LOG.warn("no connection to the daemon, trying again address={} reason={}", daemon, reason);
+            loop.callbacks()
+                    .run(() ->
+                            LOG.warn("no connection to the daemon, trying again address={} reason={}", daemon, reason));
             lossLogged = true;
         }
         failedAttempts++;
@@ -288,7 +291,8 @@ final class Connections implements Link.Owner {
             loop.vertx()
                     .executeBlocking(settings.credentials()::currentToken)
                     .onSuccess(this::useToken)
-                    .onFailure(e -> LOG.warn("the token is not renewed reason={}", e.getMessage()));
+                    .onFailure(e ->
+                            loop.callbacks().run(() -> LOG.warn("the token is not renewed reason={}", e.getMessage())));
         }
         loop.runAfter(settings.keepAliveMs(), this::check);
     }
@@ -303,11 +307,13 @@ final class Connections implements Link.Owner {
         ConnectionState before = state;
         state = changed;
         if (before.phase() != changed.phase()) {
-            try {
-                settings.onState().accept(changed);
-            } catch (RuntimeException e) {
-                LOG.warn("the listener for the state of the connection has failed", e);
-            }
+            loop.callbacks().run(() -> {
+                try {
+                    settings.onState().accept(changed);
+                } catch (RuntimeException e) {
+                    LOG.warn("the listener for the state of the connection has failed", e);
+                }
+            });
         }
     }
 }

@@ -4,6 +4,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Starts the handlers of one subscription in the order of its messages, as many at a time as its concurrency allows. */
 final class Dispatcher implements Handover.Receiver {
@@ -15,6 +16,10 @@ final class Dispatcher implements Handover.Receiver {
     private final Handover handover;
     /** One for each submitted task. The task that begins first takes the oldest. */
     private final Queue<ReceivedMessage> submitted = new ConcurrentLinkedQueue<>();
+
+    private final Extensions extensions;
+    /** The messages without acknowledgements that the application has got. */
+    private final AtomicLong started = new AtomicLong();
 
     Dispatcher(
             Subscribe options,
@@ -29,6 +34,7 @@ final class Dispatcher implements Handover.Receiver {
         int concurrency = Math.max(options.concurrency(), isMeasured ? 1 : 0);
         isAcknowledged = options.isAcknowledged();
         isParallel = !isFlow && concurrency > 1;
+        extensions = new Extensions(options);
         tasks = new HandlerTasks(executor);
         deliveries = new Deliveries(concurrency, isMeasured, !options.group().isEmpty(), counters);
         long demand = isParallel ? concurrency : Long.MAX_VALUE;
@@ -41,6 +47,14 @@ final class Dispatcher implements Handover.Receiver {
 
     Deliveries deliveries() {
         return deliveries;
+    }
+
+    Extensions extensions() {
+        return extensions;
+    }
+
+    long started() {
+        return started.get();
     }
 
     HandlerTasks tasks() {
@@ -85,6 +99,11 @@ final class Dispatcher implements Handover.Receiver {
     /** Returns whether the application got the message. */
     private boolean handle(ReceivedMessage message) {
         if (!isAcknowledged) {
+            if (isParallel) {
+                started.incrementAndGet();
+            } else {
+                started.lazySet(started.getPlain() + 1);
+            }
             application.onMessage(message);
             return true;
         }
@@ -92,7 +111,9 @@ final class Dispatcher implements Handover.Receiver {
             return false;
         }
         long startNs = System.nanoTime();
+        extensions.started(message);
         application.onMessage(message);
+        extensions.forgetIfReported(message);
         deliveries.finished(message, System.nanoTime() - startNs);
         return true;
     }

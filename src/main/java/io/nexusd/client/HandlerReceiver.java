@@ -57,26 +57,37 @@ final class HandlerReceiver implements Handover.Receiver {
     }
 
     private void onFailure(ReceivedMessage message, Throwable failure) {
-        if (options.acknowledgement() == Acknowledgement.AUTOMATIC) {
+        if (failure instanceof UnreadableMessageException) {
+            message.giveUp();
+        } else if (options.acknowledgement() == Acknowledgement.AUTOMATIC) {
             message.reject(Duration.ofMillis(RetryDelay.afterMs(message.deliveryCount(), ThreadLocalRandom.current())));
         }
         logFailure(message, failure);
     }
 
-    private synchronized void logFailure(ReceivedMessage message, Throwable failure) {
+    private void logFailure(ReceivedMessage message, Throwable failure) {
+        long earlier = takeTurnToLog();
+        if (earlier >= 0) {
+            LOG.warn(
+                    "the handler has failed topic={} messageId={} earlierFailures={}",
+                    message.topic(),
+                    message.id(),
+                    earlier,
+                    failure);
+        }
+    }
+
+    /** Returns the number of failures that were not logged, or -1 if this one is not logged either. */
+    private synchronized long takeTurnToLog() {
         long nowNs = System.nanoTime();
         if (nowNs - lastLogNs < LOG_INTERVAL_NS) {
             unlogged++;
-            return;
+            return -1;
         }
         lastLogNs = nowNs;
-        LOG.warn(
-                "the handler has failed topic={} messageId={} earlierFailures={}",
-                message.topic(),
-                message.id(),
-                unlogged,
-                failure);
+        long earlier = unlogged;
         unlogged = 0;
+        return earlier;
     }
 
     private void log(SubscriptionEvent event) {

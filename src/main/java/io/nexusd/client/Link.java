@@ -1,8 +1,8 @@
 package io.nexusd.client;
 
 import io.nexusd.codec.MessageSlice;
-import io.nexusd.model.Endpoint;
 import io.nexusd.model.MonotonicClock;
+import io.nexusd.transport.connect.ConnectionActivity;
 import io.nexusd.transport.connect.Connector;
 import io.nexusd.transport.grpc.ClientCall;
 import io.nexusd.transport.grpc.ServiceNames;
@@ -52,7 +52,8 @@ final class Link {
     private final Owner owner;
     private final Connector connector;
     private final HttpClientConnection connection;
-    private final Endpoint daemon;
+    private final DaemonAddress daemon;
+    private final ConnectionActivity activity;
     private final Map<CallHandler, Optional<ClientCall>> calls = new HashMap<>();
     private final long openedMs = MonotonicClock.nowMs();
     /** Whether the daemon has answered a call or a check. */
@@ -68,12 +69,13 @@ final class Link {
     /** The last stream that the daemon processes, according to its GOAWAY. */
     private long lastStreamId = Long.MAX_VALUE;
 
-    Link(Owner owner, Connector connector, HttpClientConnection connection, Endpoint daemon) {
+    Link(Owner owner, Connector connector, HttpClientConnection connection, DaemonAddress daemon) {
         this.owner = owner;
         this.connector = connector;
         this.connection = connection;
         this.daemon = daemon;
         FrameAssembly.apply(connection);
+        activity = ConnectionActivity.of(connection);
         connection.goAwayHandler(goAway -> {
             if (goAway.getDebugData() != null && goAway.getDebugData().length() > 0) {
                 refusal = goAway.getDebugData().toString();
@@ -88,7 +90,7 @@ final class Link {
         connection.exceptionHandler(failure -> {});
     }
 
-    Endpoint daemon() {
+    DaemonAddress daemon() {
         return daemon;
     }
 
@@ -130,7 +132,11 @@ final class Link {
             return;
         }
         calls.put(handler, Optional.empty());
-        ClientCall.open(connection, daemon, ServiceNames.path(ServiceNames.SIDECAR, method), MAX_MESSAGE_BYTES)
+        ClientCall.open(
+                        connection,
+                        daemon.endpoint(),
+                        ServiceNames.path(ServiceNames.SIDECAR, method),
+                        MAX_MESSAGE_BYTES)
                 .onSuccess(call -> opened(call, handler))
                 .onFailure(e -> ended(handler, GrpcStatus.UNAVAILABLE, String.valueOf(e.getMessage())));
     }
@@ -145,15 +151,16 @@ final class Link {
         void accept(GrpcStatus status, String text);
     }
 
-    /** Checks that the daemon answers; closes the connection if it does not do so in time. */
+    /** Checks that the daemon answers; closes the connection if nothing comes in time. On a slow link, the answer waits behind messages. */
     void check(ClientLoop loop, long withinMs) {
         boolean[] answered = {false};
+        long bytesBefore = activity.bytesRead();
         connection.ping(PING).onSuccess(pong -> {
             answered[0] = true;
             heard = true;
         });
         loop.runAfter(withinMs, () -> {
-            if (!answered[0]) {
+            if (!answered[0] && activity.bytesRead() == bytesBefore) {
                 close("the daemon did not answer within " + withinMs + " ms");
             }
         });

@@ -50,8 +50,8 @@ public final class NexusdClient implements AutoCloseable {
         connections = new Connections(loop, settings, counters);
         outbox = new Outbox(settings.outboxMessages(), settings.outboxBytes(), settings.whenFull(), this::discarded);
         publisher = new BatchPublisher(loop, connections, outbox, counters, settings.resends());
-        subscriptions = new Subscriptions(loop, connections, settings, counters);
-        requests = new Requests(this, new Subscriptions(loop, connections, settings, counters));
+        subscriptions = new Subscriptions(loop, connections, settings, counters, true);
+        requests = new Requests(this, new Subscriptions(loop, connections, settings, counters, false));
         handlers = settings.handlers().orElse(threads);
         loop.run(() -> connections.start(this::failed));
         loop.run(publisher::start);
@@ -61,7 +61,8 @@ public final class NexusdClient implements AutoCloseable {
     /**
      * Creates a client with the default options. It connects in the background: calls wait until there is a connection.
      *
-     * @param addresses the daemon beside the application as {@code host:port}, and others for the time that it is not available
+     * @param addresses the daemon beside the application as {@code host:port} or {@code unix:/path}, and others for the time that it is not
+     *     available, also with commas between them; without any, the variable {@code NEXUSD_ADDRESS}, or else {@code localhost:5672}
      */
     public static NexusdClient connect(String... addresses) {
         return builder(addresses).connect();
@@ -92,9 +93,15 @@ public final class NexusdClient implements AutoCloseable {
     }
 
     private Message traced(Message message) {
-        return settings.tracing() == TraceContext.NONE
-                ? message
-                : message.headers(settings.tracing().current());
+        return settings.tracing() == TraceContext.NONE ? message : withTrace(message, settings.tracing());
+    }
+
+    private static Message withTrace(Message message, TraceContext tracing) {
+        Message traced = message.headers(tracing.current());
+        // Applications that have set these headers themselves did not ask for those of OpenTelemetry.
+        return traced != message && tracing instanceof OpenTelemetryContext
+                ? traced.headers(message.headers())
+                : traced;
     }
 
     /** Publishes a message that may wait in the outbox for this time. */
@@ -237,12 +244,34 @@ public final class NexusdClient implements AutoCloseable {
      * follows when the handler returns.
      */
     public CompletionStage<Void> closeAsync() {
+        return end(false);
+    }
+
+    /** Closes the client as {@link #drainAsync}, and waits for it as {@link #close} does. */
+    public void drain() {
+        CompletionStage<Void> closing = drainAsync();
+        if (!loop.isCurrent()) {
+            loop.await(() -> closing);
+        }
+    }
+
+    /** As {@link #closeAsync}, with {@link Subscription#drainAsync} for each subscription. */
+    public CompletionStage<Void> drainAsync() {
+        return end(true);
+    }
+
+    private CompletionStage<Void> end(boolean drains) {
         CompletableFuture<Void> result = new CompletableFuture<>();
         closed.thenRun(() -> result.complete(null));
         if (subscriptions.isHandling()) {
             loop.run(() -> publisher.flush(CLOSE_WITHIN_MS, () -> result.complete(null)));
         }
-        if (closing.compareAndSet(false, true)) {
+        if (!closing.compareAndSet(false, true)) {
+            return result;
+        }
+        if (drains) {
+            loop.run(() -> subscriptions.drain(this::disconnect));
+        } else {
             subscriptions.stopHandlers();
             loop.run(() -> subscriptions.close(this::disconnect));
         }
@@ -281,7 +310,11 @@ public final class NexusdClient implements AutoCloseable {
                 call -> call.completeExceptionally(new NexusdException(Reason.CLOSED, "the client was closed")));
         connected.completeExceptionally(new NexusdException(Reason.CLOSED, "the client was closed"));
         threads.close();
-        loop.close().onComplete(done -> closed.complete(null));
+        loop.close().onComplete(done -> loop.callbacks().close().thenRun(() -> closed.complete(null)));
+    }
+
+    Callbacks callbacks() {
+        return loop.callbacks();
     }
 
     /** The failure itself, without the exception that a stage adds. */

@@ -33,6 +33,7 @@ public class NexusdException extends RuntimeException {
     }
 
     private final Reason reason;
+    private boolean isForbidden;
 
     /** Creates a failure. */
     public NexusdException(Reason reason, String message) {
@@ -44,6 +45,20 @@ public class NexusdException extends RuntimeException {
     public NexusdException(Reason reason, String message, Throwable cause) {
         super(message, cause);
         this.reason = reason;
+    }
+
+    /** The failure of a publish that the access rules forbid. Its reason is REJECTED, which applications already handle. */
+    static NexusdException forbidden(String message) {
+        NexusdException failure = new NexusdException(Reason.REJECTED, message);
+        failure.isForbidden = true;
+        return failure;
+    }
+
+    /** Whether the cause is the credential or the access rules, so that repeating the call does not help. The reason may be REJECTED. */
+    public boolean isDenied() {
+        return isForbidden
+                || reason == Reason.DENIED
+                || (getCause() instanceof NexusdException cause && cause.isDenied());
     }
 
     public Reason reason() {

@@ -6,6 +6,7 @@ import io.nexusd.codec.ProtoFieldReader;
 import io.nexusd.codec.Utf8StringCache;
 import io.nexusd.proto.sidecar.PublishBatchResponse;
 import io.nexusd.proto.sidecar.PublishResponse;
+import io.vertx.grpc.common.GrpcStatus;
 import java.util.List;
 
 /** Decodes the responses to publishes and completes their futures. Lives on the event loop of its client. */
@@ -82,7 +83,9 @@ final class ReceiptDecoder {
 
     private void completeGenerated(PendingPublish publish, PublishResponse parsed) {
         if (!parsed.getSuccess()) {
-            fail(publish, new NexusdException(Reason.REJECTED, parsed.getErrorMessage()));
+            String text = parsed.getErrorMessage();
+            boolean isForbidden = parsed.getErrorCode() == GrpcStatus.PERMISSION_DENIED.code;
+            fail(publish, isForbidden ? NexusdException.forbidden(text) : new NexusdException(Reason.REJECTED, text));
             return;
         }
         List<Receipt.Node> nodes = parsed.getReceiptsList().stream()

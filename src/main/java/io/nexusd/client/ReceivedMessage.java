@@ -4,7 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 
 /** A message that a subscription has received. Thread-safe. */
 public final class ReceivedMessage {
@@ -17,14 +20,22 @@ public final class ReceivedMessage {
         REPLAYED
     }
 
+    /** What the application has reported about a message. */
+    public enum Outcome {
+        UNREPORTED,
+        ACKNOWLEDGED,
+        REJECTED,
+        GIVEN_UP
+    }
+
     /** The header with the topic for replies. */
     public static final String REPLY_TO = "reply-to";
 
     /** The header of a reply with the reason why a request has failed. */
     public static final String REPLY_ERROR = "reply-error";
 
-    private static final AtomicIntegerFieldUpdater<ReceivedMessage> REPORTED =
-            AtomicIntegerFieldUpdater.newUpdater(ReceivedMessage.class, "reported");
+    private static final AtomicReferenceFieldUpdater<ReceivedMessage, Outcome> REPORTED =
+            AtomicReferenceFieldUpdater.newUpdater(ReceivedMessage.class, Outcome.class, "reported");
 
     private final Kind kind;
     private final String id;
@@ -42,8 +53,8 @@ public final class ReceivedMessage {
     private final long ttlMs;
     private final long sourceSequence;
     private final Acknowledger acknowledger;
-    /** Whether it was acknowledged or rejected; see {@link #REPORTED}. */
-    private volatile int reported;
+    /** Null until there is an outcome; see {@link #REPORTED}. */
+    private volatile Outcome reported;
 
     ReceivedMessage(Kind kind, MessageFields fields, Acknowledger acknowledger) {
         this.kind = kind;
@@ -63,6 +74,26 @@ public final class ReceivedMessage {
         ttlMs = fields.ttlMs();
         sourceSequence = fields.sourceSequence();
         this.acknowledger = acknowledger;
+    }
+
+    /** Creates the first delivery of a message, for the test of a handler. {@link #outcome} has what that has reported. */
+    public static ReceivedMessage of(Message message) {
+        MessageFields fields = new MessageFields(
+                UUID.randomUUID().toString(),
+                message.topic(),
+                message.payload(),
+                message.contentType(),
+                System.currentTimeMillis(),
+                "",
+                message.correlationId(),
+                0,
+                message.headers(),
+                0,
+                1,
+                message.isRetained(),
+                message.ttlMs(),
+                0);
+        return new ReceivedMessage(Kind.LIVE, fields, Acknowledger.NONE);
     }
 
     public Kind kind() {
@@ -86,6 +117,25 @@ public final class ReceivedMessage {
     /** The payload as UTF-8. */
     public String text() {
         return new String(payload, StandardCharsets.UTF_8);
+    }
+
+    /**
+     * The payload as an object.
+     *
+     * @throws UnreadableMessageException if Jackson refuses the payload
+     * @throws Exception any other failure of the codec
+     */
+    public <T> T decode(Codec<T> codec) throws Exception {
+        try {
+            return codec.decode(payload);
+        } catch (Exception e) {
+            if (UnreadableMessageException.isBadJson(e)) {
+                // Without the cause, whose text can quote the payload.
+                throw new UnreadableMessageException("the payload of " + id + " is not JSON of the expected type ("
+                        + e.getClass().getSimpleName() + ")");
+            }
+            throw e;
+        }
     }
 
     public String contentType() {
@@ -137,7 +187,7 @@ public final class ReceivedMessage {
 
     /** Acknowledges the message. Only the first acknowledgement or rejection of a delivery has an effect. */
     public void acknowledge() {
-        if (REPORTED.compareAndSet(this, 0, 1)) {
+        if (REPORTED.compareAndSet(this, null, Outcome.ACKNOWLEDGED)) {
             acknowledger.acknowledge(this);
         }
     }
@@ -150,9 +200,21 @@ public final class ReceivedMessage {
     /** As {@link #reject()}, after a delay. */
     public void reject(Duration delay) {
         long delayMs = Math.max(0, delay.toMillis());
-        if (REPORTED.compareAndSet(this, 0, 1)) {
+        if (REPORTED.compareAndSet(this, null, Outcome.REJECTED)) {
             acknowledger.reject(this, delayMs);
         }
+    }
+
+    /** Makes the message a dead letter at once, because no further delivery could succeed; as {@link #acknowledge}. */
+    public void giveUp() {
+        if (REPORTED.compareAndSet(this, null, Outcome.GIVEN_UP)) {
+            acknowledger.giveUp(this, RetryDelay.afterMs(deliveryCount, ThreadLocalRandom.current()));
+        }
+    }
+
+    /** The first report about this delivery. */
+    public Outcome outcome() {
+        return Objects.requireNonNullElse(reported, Outcome.UNREPORTED);
     }
 
     /** Restarts the time in which the message has to be acknowledged, for a handler that is still working on it. */
@@ -216,7 +278,7 @@ public final class ReceivedMessage {
     }
 
     boolean isReported() {
-        return reported != 0;
+        return reported != null;
     }
 
     long deliveryId() {

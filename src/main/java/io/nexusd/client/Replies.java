@@ -40,7 +40,9 @@ final class Replies implements MessageHandler {
     }
 
     private void onUnsent(ReceivedMessage request, Throwable failure) {
-        LOG.warn("a reply was not published topic={} reason={}", request.topic(), failure.getMessage());
+        client.callbacks()
+                .run(() -> LOG.warn(
+                        "a reply was not published topic={} reason={}", request.topic(), failure.getMessage()));
         // An unconfirmed reply may still arrive, and a full outbox would discard another reply for the error.
         if (failure instanceof NexusdException known
                 && (known.reason() == NexusdException.Reason.REJECTED
@@ -54,10 +56,11 @@ final class Replies implements MessageHandler {
         client.publishAsync(request.reply("").header(ReceivedMessage.REPLY_ERROR, text))
                 .whenComplete((receipt, failure) -> {
                     if (failure != null) {
-                        LOG.warn(
-                                "the failure of a request was not published topic={} reason={}",
-                                request.topic(),
-                                failure.getMessage());
+                        client.callbacks()
+                                .run(() -> LOG.warn(
+                                        "the failure of a request was not published topic={} reason={}",
+                                        request.topic(),
+                                        failure.getMessage()));
                     }
                 });
     }

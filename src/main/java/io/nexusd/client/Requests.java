@@ -137,7 +137,7 @@ final class Requests {
             failAll(ended.failure());
         } else if (!waiting.isEmpty()
                 && (event instanceof SubscriptionEvent.Gap || event instanceof SubscriptionEvent.Dropped)) {
-            LOG.warn("replies may be missing event={}", event);
+            loop.callbacks().run(() -> LOG.warn("replies may be missing event={}", event));
         }
     }
 

@@ -2,6 +2,7 @@ package io.nexusd.client;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** The options of a subscription. Immutable: each method that changes something returns other options. */
@@ -38,6 +39,7 @@ public final class Subscribe {
     private int maxInFlight;
     private int concurrency;
     private long ackTimeoutMs = DEFAULT_ACK_TIMEOUT;
+    private long autoExtendMs;
     private int maxDeliveries;
     private String deadLetterTopic = "";
     private Consumer<SubscriptionEvent> events;
@@ -134,8 +136,23 @@ public final class Subscribe {
     }
 
     /**
+     * Lets the client keep extending the time for the acknowledgement of a message that the application is working on.
+     *
+     * @param total the time from the start of the handler for which it does so
+     */
+    public Subscribe autoExtend(Duration total) {
+        if (total.isNegative()) {
+            throw new IllegalArgumentException("the time " + total + " is negative; use zero for no extension");
+        }
+        Subscribe changed = copy();
+        changed.autoExtendMs = TimeUnit.MILLISECONDS.convert(total);
+        return changed;
+    }
+
+    /**
      * Gives up a message of an acknowledged subscription after a number of deliveries.
      *
+     * @param deliveries 0 for no limit
      * @param deadLetterTopic the topic on which it is published then; empty if it is dropped
      */
     public Subscribe giveUpAfter(int deliveries, String deadLetterTopic) {
@@ -176,6 +193,7 @@ public final class Subscribe {
         copy.acknowledgement = acknowledgement;
         copy.maxInFlight = maxInFlight;
         copy.ackTimeoutMs = ackTimeoutMs;
+        copy.autoExtendMs = autoExtendMs;
         copy.maxDeliveries = maxDeliveries;
         copy.deadLetterTopic = deadLetterTopic;
         copy.events = events;
@@ -226,6 +244,10 @@ public final class Subscribe {
 
     long ackTimeoutMs() {
         return ackTimeoutMs;
+    }
+
+    long autoExtendMs() {
+        return autoExtendMs;
     }
 
     int maxDeliveries() {

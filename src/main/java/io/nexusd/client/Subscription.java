@@ -15,7 +15,8 @@ public interface Subscription extends AutoCloseable {
 
     /**
      * Ends the subscription, without waiting. No further handler starts. Running ones finish and acknowledge their messages within
-     * {@link ClientBuilder#closeTimeout}; all other messages are delivered to other members of its group.
+     * {@link ClientBuilder#closeTimeout}; all other messages are delivered to other members of its group. Without acknowledgements, those that were
+     * received are discarded, and their number is logged.
      */
     @Override
     void close();
@@ -25,6 +26,14 @@ public interface Subscription extends AutoCloseable {
      * For one of these handlers, which cannot wait for itself, it completes at once.
      */
     CompletionStage<Void> closeAsync();
+
+    /**
+     * As {@link #closeAsync}, but a subscription without acknowledgements first handles the messages that were received or wait in the daemon,
+     * within {@link ClientBuilder#closeTimeout}. No new ones come.
+     */
+    default CompletionStage<Void> drainAsync() {
+        return closeAsync();
+    }
 
     /**
      * The nodes that know a subscription.

@@ -3,6 +3,7 @@ package io.nexusd.client;
 import io.nexusd.client.NexusdException.Reason;
 import io.nexusd.client.ReceivedMessage.Kind;
 import io.nexusd.codec.MessageSlice;
+import io.nexusd.model.MonotonicClock;
 import io.nexusd.proto.sidecar.BackpressureWarning;
 import io.nexusd.proto.sidecar.MessageEvent;
 import io.nexusd.proto.sidecar.SubscriptionInfo;
@@ -13,6 +14,7 @@ import io.nexusd.transport.grpc.StatusTexts;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -26,6 +28,8 @@ import org.slf4j.LoggerFactory;
 final class SubscriptionStream implements Subscription, Link.CallHandler, MessageDecoder.Receiver {
     private static final Logger LOG = LoggerFactory.getLogger(SubscriptionStream.class);
     private static final long RETRY_MS = 500;
+    /** The time for the running handler when a drain has used up its limit. */
+    private static final long LAST_HANDLER_MS = 200;
 
     private final Subscriptions shared;
     private final ClientLoop loop;
@@ -36,6 +40,7 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
     private final Handover handover;
     private final Dispatcher dispatcher;
     private final Worker worker;
+    private final Backlog backlog;
     private final Position position = new Position();
     private final MeshPosition inMesh = new MeshPosition();
     /** Completes with the first event of the first stream. */
@@ -50,6 +55,8 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
     private volatile String id = "";
     private volatile Informed informed = new Informed(0, 0);
     private boolean closed;
+    /** The time at which a drain is over; empty without one. */
+    private OptionalLong drainEndMs = OptionalLong.empty();
     /** The node of the last stream. One address can lead to several. */
     private String nodeId = "";
 
@@ -72,7 +79,8 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
         id = options.durableId();
         dispatcher = new Dispatcher(options, application, executor, counters, () -> loop.run(this::resumeReading));
         handover = dispatcher.handover();
-        worker = new Worker(loop, dispatcher.deliveries());
+        worker = new Worker(loop, dispatcher.deliveries(), dispatcher.extensions());
+        backlog = new Backlog(shared, options, dispatcher);
         requests = new SubscriptionRequests(
                 shared.settings().clientId(), options, dispatcher.deliveries().concurrency());
     }
@@ -83,6 +91,7 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
             return;
         }
         shared.add(this);
+        dispatcher.extensions().run(loop, finished);
         // The application may cancel the stage, or limit its time. Nobody else could close the subscription then.
         subscribed.whenComplete((subscription, failure) -> {
             if (failure != null) {
@@ -140,11 +149,38 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
     @Override
     public CompletionStage<Void> closeAsync() {
         dispatcher.stop();
-        if (!loop.run(() -> end(new NexusdException(Reason.CLOSED, "the subscription was closed")))) {
+        return ending(this::endByApplication);
+    }
+
+    @Override
+    public CompletionStage<Void> drainAsync() {
+        return options.isAcknowledged() ? closeAsync() : ending(this::drain);
+    }
+
+    private CompletionStage<Void> ending(Runnable action) {
+        if (!loop.run(action)) {
             removed.complete(null);
             finished.complete(null);
         }
         return isHandling() ? CompletableFuture.completedFuture(null) : CompletableFuture.allOf(finished, removed);
+    }
+
+    private void endByApplication() {
+        end(new NexusdException(Reason.CLOSED, "the subscription was closed"));
+    }
+
+    private void drain() {
+        if (!subscribed.isDone()) {
+            endByApplication();
+        } else if (!closed && drainEndMs.isEmpty()) {
+            int limitMs = shared.settings().closeTimeoutMs();
+            drainEndMs = OptionalLong.of(MonotonicClock.nowMs() + limitMs);
+            loop.runUnlessDone(finished, limitMs, this::endByApplication);
+            if (call == null) {
+                backlog.whenEmpty(this::endByApplication);
+            }
+            backlog.askForRest(id, () -> call == null || closed ? null : link);
+        }
     }
 
     /** Ends the subscription on the event loop; the daemon forgets it. */
@@ -169,6 +205,7 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
             endStream();
         }
         if (failure.reason() == Reason.CLOSED) {
+            finished.thenRun(this::reportDiscarded);
             awaitHandlers();
         } else {
             finished.complete(null);
@@ -181,10 +218,23 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
         resumeReading();
         dispatcher.tasks().finished().thenRun(() -> loop.run(() -> finished.complete(null)));
         int limitMs = shared.settings().closeTimeoutMs();
-        loop.runUnlessDone(finished, limitMs, () -> {
-            LOG.warn("closing without waiting longer for a handler filters={} closeTimeoutMs={}", filters(), limitMs);
+        long leftMs = drainEndMs.isEmpty()
+                ? limitMs
+                : Math.max(LAST_HANDLER_MS, drainEndMs.getAsLong() - MonotonicClock.nowMs());
+        loop.runUnlessDone(finished, leftMs, () -> {
+            loop.callbacks()
+                    .run(() -> LOG.warn(
+                            "closing without waiting longer for a handler filters={} closeTimeoutMs={}",
+                            filters(),
+                            limitMs));
             finished.complete(null);
         });
+    }
+
+    private void reportDiscarded() {
+        if (call == null && finished.isDone() && dispatcher.tasks().isStopped() && shared.reportsDiscards()) {
+            backlog.reportDiscarded();
+        }
     }
 
     /** Lets the daemon end the stream. After a cancellation alone, it would keep the subscription for a while. */
@@ -214,7 +264,7 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
     }
 
     private void open(Link connected) {
-        if (!closed) {
+        if (!closed && drainEndMs.isEmpty()) {
             link = connected;
             link.open(id.isEmpty() ? "Subscribe" : "ResumeSubscribe", this);
         }
@@ -222,7 +272,7 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
 
     @Override
     public void onOpen(ClientCall opened) {
-        if (closed) {
+        if (closed || drainEndMs.isPresent()) {
             opened.cancel();
             return;
         }
@@ -233,7 +283,7 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
         } else if (!subscribed.isDone()) {
             call.write(requests.claim(id));
         } else {
-            position.resumeAt(link.daemon());
+            position.resumeAt(link.daemon().endpoint());
             call.write(requests.resume(id, position, inMesh));
         }
         call.halfClose();
@@ -269,6 +319,7 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
             worker.arrived(message);
         } else {
             counters.received();
+            backlog.received();
         }
         read.add(message);
     }
@@ -301,7 +352,7 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
             worker.begin(link, call, info);
         }
         if (!resumed) {
-            position.beginAt(link.daemon());
+            position.beginAt(link.daemon().endpoint());
             if (shared.settings().resumes()) {
                 connections.stopFailingFast();
             }
@@ -330,6 +381,11 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
         call = null;
         worker.interrupted(text.equals(StatusTexts.DRAINING));
         if (closed) {
+            reportDiscarded();
+            return;
+        }
+        if (drainEndMs.isPresent()) {
+            backlog.whenEmpty(this::endByApplication);
             return;
         }
         if (status == GrpcStatus.INVALID_ARGUMENT

@@ -18,6 +18,7 @@ final class Subscriptions {
     private final Connections connections;
     private final ClientSettings settings;
     private final ClientCounters counters;
+    private final boolean reportsDiscards;
     private final MessageDecoder decoder = new MessageDecoder();
     /** Includes closed ones whose handlers still run. Other threads read it. */
     private final Set<SubscriptionStream> open = ConcurrentHashMap.newKeySet();
@@ -25,11 +26,22 @@ final class Subscriptions {
     private boolean closed;
     private boolean prepared;
 
-    Subscriptions(ClientLoop loop, Connections connections, ClientSettings settings, ClientCounters counters) {
+    Subscriptions(
+            ClientLoop loop,
+            Connections connections,
+            ClientSettings settings,
+            ClientCounters counters,
+            boolean reportsDiscards) {
+        this.reportsDiscards = reportsDiscards;
         this.loop = loop;
         this.connections = connections;
         this.settings = settings;
         this.counters = counters;
+    }
+
+    /** Whether messages that closing discards are a loss. Late replies are none. */
+    boolean reportsDiscards() {
+        return reportsDiscards;
     }
 
     ClientLoop loop() {
@@ -89,6 +101,15 @@ final class Subscriptions {
     /** Starts no further handler. May be called on any thread. */
     void stopHandlers() {
         open.forEach(SubscriptionStream::close);
+    }
+
+    /** Refuses further subscriptions, and runs the action when all have drained. */
+    void drain(Runnable then) {
+        closed = true;
+        List<SubscriptionStream> all = List.copyOf(open);
+        all.forEach(SubscriptionStream::drainAsync);
+        CompletableFuture.allOf(all.stream().map(SubscriptionStream::finished).toArray(CompletableFuture<?>[]::new))
+                .thenRun(then);
     }
 
     /** Whether the caller is a handler. May be called on any thread. */

@@ -20,6 +20,7 @@ final class Worker {
 
     private final ClientLoop loop;
     private final Deliveries deliveries;
+    private final Extensions extensions;
     /** The call of the current stream, and those to draining daemons. */
     private final List<Acknowledgements> calls = new ArrayList<>();
     /** Null while there is no stream. */
@@ -27,7 +28,8 @@ final class Worker {
 
     private boolean checking;
 
-    Worker(ClientLoop loop, Deliveries deliveries) {
+    Worker(ClientLoop loop, Deliveries deliveries, Extensions extensions) {
+        this.extensions = extensions;
         this.loop = loop;
         this.deliveries = deliveries;
     }
@@ -40,9 +42,9 @@ final class Worker {
     void begin(Link link, ClientCall stream, SubscriptionInfo info) {
         String id = info.getSubscriptionId();
         // A lost report would occupy its slot for ever, so the subscription needs a new stream.
-        current = new Acknowledgements(loop, id, deliveries::acknowledged, (status, text) -> {
+        current = new Acknowledgements(loop, id, this::onAcknowledged, (status, text) -> {
             if (status != GrpcStatus.UNAVAILABLE) {
-                LOG.warn("acknowledgements were refused subscription={} status={} reason={}", id, status, text);
+                loop.callbacks().run(() -> LOG.warn("acknowledgements were refused status={} reason={}", status, text));
             }
             loop.runAfter(status == GrpcStatus.UNAVAILABLE ? 0 : OWN_END_MS, stream::cancel);
         });
@@ -52,6 +54,12 @@ final class Worker {
             deliveries.attach(current);
         }
         link.open("AcknowledgeStream", current);
+    }
+
+    /** Called on any thread. */
+    private void onAcknowledged(ReceivedMessage message) {
+        deliveries.acknowledged(message);
+        extensions.forgetIfReported(message);
     }
 
     void arrived(ReceivedMessage message) {

@@ -34,6 +34,8 @@ public final class InitialLogging extends ContextAwareBase implements Configurat
         root.addAppender(appender);
         // Vert.x registers the same gauge for each connection, about which Micrometer warns.
         loggerContext.getLogger("io.micrometer").setLevel(Level.ERROR);
+        // A command that has the messages that it was asked for, or is interrupted, does not want the rest.
+        loggerContext.getLogger("io.nexusd.client.Backlog").setLevel(Level.ERROR);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 }

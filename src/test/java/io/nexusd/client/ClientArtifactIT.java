@@ -104,7 +104,7 @@ class ClientArtifactIT {
         assertThat(project.jars().toString()).contains("protobuf-java-3.", "netty-common-4.1.");
         try (TestDaemon daemon = TestDaemon.onLoopback("grpc-example").start().awaitReady();
                 Program beside = project.start("example.Beside", "127.0.0.1:" + daemon.appPort())) {
-            assertThat(beside.awaitSuccess()).contains("status: SERVING", "received apple");
+            assertThat(beside.awaitSuccess()).contains("status: SERVING", "received apple", "trace " + "ab".repeat(16));
         }
     }
 
@@ -112,7 +112,14 @@ class ClientArtifactIT {
     @ValueSource(strings = {"3.5.16", "4.2.0"})
     void shouldWorkInSpringBoot(String bootVersion, @TempDir Path certs) throws IOException {
         Needs.TIME.require();
-        var project = artifacts.build("spring-example", "compile", text -> text.replace("3.5.16", bootVersion));
+        boolean runsTests = bootVersion.startsWith("3.");
+        var project = artifacts.build(
+                "spring-example", runsTests ? "test" : "compile", text -> text.replace("3.5.16", bootVersion));
+        if (runsTests) {
+            assertThat(project.home().resolve("target/surefire-reports/TEST-example.TraceTest.xml"))
+                    .exists();
+            assertRunsWithoutAWebServer(project);
+        }
         CertificateAuthority authority = CertificateAuthority.create("default", Duration.ofDays(1));
         PemPair pair = authority.node("shop", List.of("localhost"), Duration.ofDays(1));
         Path ca = Files.writeString(certs.resolve("ca.crt"), authority.certificatePem());
@@ -166,6 +173,30 @@ class ClientArtifactIT {
         }
     }
 
+    private static void assertRunsWithoutAWebServer(StagedArtifacts.Project project) {
+        try (TestDaemon daemon = TestDaemon.onLoopback("spring-worker").start().awaitReady();
+                Program worker = project.start(
+                        "example.Shop",
+                        "--nexusd.address=127.0.0.1:" + daemon.appPort(),
+                        "--spring.main.web-application-type=none")) {
+            worker.awaitLines("started ", 1);
+            daemon.client().publish("orders/1", "s3cret");
+            daemon.client().publish("orders/2", "null");
+            daemon.client().publish("late", "too slow");
+            assertThat(worker.awaitLines("failed/orders ", 2)).containsExactlyInAnyOrder("s3cret", "null");
+            assertThat(worker.awaitLines("dead ", 1)).containsExactly("too slow");
+            for (int i = 0; i < 20; i++) {
+                daemon.client().publish("backlog", "");
+            }
+            worker.signal("TERM");
+            worker.awaitExit();
+            assertThat(worker.lines("caught up")).as(worker.output()).hasSize(20);
+            assertThat(worker.output())
+                    .containsOnlyOnce("s3cret")
+                    .doesNotContainPattern("(?s)database stopped.*caught up");
+        }
+    }
+
     private static String actuator(int port, String path) {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/actuator/" + path))
                 .build();
@@ -182,6 +213,8 @@ class ClientArtifactIT {
                 .contains("<version>" + version() + "</version>");
         assertThat(Files.readString(Path.of("docs/spring.md")))
                 .contains(Files.readString(EXAMPLE.resolveSibling("spring-example/src/main/java/example/Billing.java")))
+                .contains(
+                        Files.readString(EXAMPLE.resolveSibling("spring-example/src/test/java/example/WithMesh.java")))
                 .contains("<version>" + version() + "</version>");
         assertThat(Files.readString(EXAMPLE.resolve("pom.xml"))).contains("<version>" + version() + "</version>");
     }

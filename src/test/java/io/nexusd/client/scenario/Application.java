@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
@@ -34,6 +35,7 @@ final class Application implements AutoCloseable {
     private final PrintStream input;
     private final Path errors;
     private final Map<String, Role> roles = new ConcurrentHashMap<>();
+    private final List<String> otherOutput = new CopyOnWriteArrayList<>();
     private volatile boolean hasEnded;
 
     Application(Language language) {
@@ -112,6 +114,11 @@ final class Application implements AutoCloseable {
         }
     }
 
+    /** Returns the lines of standard output that are no events, such as those of a logger. */
+    String otherOutput() {
+        return String.join("\n", otherOutput);
+    }
+
     long residentBytes() {
         return ShellCommand.attempt("", List.of("ps", "-o", "rss=", "-p", String.valueOf(process.pid())))
                         .output()
@@ -132,6 +139,8 @@ final class Application implements AutoCloseable {
                 String[] words = line.split(" ", 3);
                 if (words.length == 3 && roles.containsKey(words[0])) {
                     roles.get(words[0]).add(words[1], words[2]);
+                } else {
+                    otherOutput.add(line);
                 }
             }
         } catch (IOException e) {

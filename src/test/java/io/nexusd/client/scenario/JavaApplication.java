@@ -9,6 +9,7 @@ import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.ResponderFailedException;
 import io.nexusd.client.Subscribe;
 import io.nexusd.client.SubscriptionEvent;
+import io.nexusd.client.UnreadableMessageException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -40,7 +41,10 @@ final class JavaApplication {
     private JavaApplication(String name, Map<String, String> options) {
         this.name = name;
         this.options = options;
-        ClientBuilder builder = NexusdClient.builder(options.get("at").split(",", -1));
+        ClientBuilder builder = NexusdClient.builder(options.get("at"));
+        if (options.containsKey("patient")) {
+            builder.closeTimeout(Duration.ofMinutes(2));
+        }
         client = (options.containsKey("token") ? builder.tokenFile(Path.of(options.get("token"))) : builder).connect();
     }
 
@@ -73,6 +77,7 @@ final class JavaApplication {
             case "request" -> print("reply", request());
             case "publish" -> publish();
             case "close" -> close();
+            case "drain" -> client.drain();
             default -> throw new IllegalArgumentException(command);
         }
         print("did", command);
@@ -94,10 +99,13 @@ final class JavaApplication {
         if (options.containsKey("concurrency")) {
             subscribe = subscribe.concurrency(number("concurrency", 0));
         }
+        if (options.containsKey("extends")) {
+            subscribe = subscribe.autoExtend(Duration.ofMinutes(10));
+        }
         return options.containsKey("ack") ? subscribe.acknowledged() : subscribe;
     }
 
-    private void work(ReceivedMessage message) throws InterruptedException {
+    private void work(ReceivedMessage message) throws Exception {
         String[] job = message.text().split(" ", -1);
         long ms = Long.parseLong(job[2]);
         print("started", job[0]);
@@ -110,6 +118,7 @@ final class JavaApplication {
                     throw new IllegalStateException("a fault");
                 }
             }
+            case "json" -> throw new UnreadableMessageException("no JSON");
             case "extend" -> {
                 message.extend(Duration.ofMinutes(5));
                 Thread.sleep(ms);
@@ -129,7 +138,8 @@ final class JavaApplication {
         } catch (ResponderFailedException e) {
             return "RESPONDER_FAILED " + e.getMessage();
         } catch (NexusdException e) {
-            return e.reason() + " " + e.getMessage();
+            return (e.isDenied() && e.reason() == NexusdException.Reason.REJECTED ? "DENIED" : e.reason()) + " "
+                    + e.getMessage();
         }
     }
 

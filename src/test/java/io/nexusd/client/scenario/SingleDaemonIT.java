@@ -8,6 +8,7 @@ import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -21,6 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(ShowLogs.class)
 class SingleDaemonIT {
     private static final int MIB = 1024 * 1024;
+    private static final String RULES = """
+            rules:
+              - {who: [anonymous, "*"], allow: [publish, subscribe, admin], topics: ["#"]}
+              - {who: [anonymous], deny: [publish], topics: [forbidden]}
+            """;
 
     @TempDir
     static Path directory;
@@ -36,6 +42,9 @@ class SingleDaemonIT {
                 .environment(
                         "NEXUSD_AUTH_TOKENS",
                         TokenFiles.permit(directory, "first").toString())
+                .environment(
+                        "NEXUSD_ACL_FILE",
+                        Files.writeString(directory.resolve("acl.yaml"), RULES).toString())
                 .start()
                 .awaitReady();
         address = "127.0.0.1:" + daemon.appPort();
@@ -72,6 +81,66 @@ class SingleDaemonIT {
             numbers.awaitResumes();
             numbers.assertComplete();
         }
+    }
+
+    @Test
+    void shouldTellADeniedPublishFromOtherRefusals() {
+        for (Application application : applications) {
+            Role denied = application.start("request topic=forbidden action=sleep at=" + address);
+            Role refused = application.start("request topic=wild/# action=sleep at=" + address);
+            assertThat(denied.events("reply")).singleElement().asString().startsWith("DENIED ");
+            assertThat(refused.events("reply"))
+                    .singleElement()
+                    .asString()
+                    .contains("wildcard")
+                    .doesNotContain("DENIED");
+        }
+    }
+
+    @Test
+    void shouldHandleTheBacklogInADrain() {
+        // More than the windows of HTTP/2 hold, so that some wait in the daemon.
+        List<Role> members = membersWithBacklog("drained", 2, 300, 40_000);
+        members.forEach(member -> member.application().tell(member, "drain"));
+        for (Role member : members) {
+            member.awaitClosed();
+            assertThat(member.events("done")).as(member.toString()).hasSize(301).doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
+    void shouldReportWhatAPlainCloseDiscards() {
+        List<Role> members = membersWithBacklog("closed", 1000, 300, 0);
+        members.forEach(Role::beginClosing);
+        for (Role member : members) {
+            member.awaitClosed();
+            int started = member.events("started").size();
+            String reports = member.application().errors()
+                    + member.events("problem")
+                    + member.application().otherOutput();
+            assertThat(started).isLessThan(301);
+            assertThat(reports)
+                    .as(member.toString())
+                    .containsPattern(
+                            "(?i)(discarded|closed).*\\b" + (301 - started) + "\\b|dropped\":" + (301 - started));
+        }
+    }
+
+    /** Returns the only member of a group in each language, while it works on a first job that holds up the others. */
+    private static List<Role> membersWithBacklog(String topic, int jobMs, int jobs, int paddingBytes) {
+        List<Role> members = applications.stream()
+                .map(application -> application.start(
+                        "work patient=true topic=" + topic + " group=" + application.language() + " at=" + address))
+                .toList();
+        try (NexusdClient publisher = NexusdClient.connect(address)) {
+            publisher.publish(topic, "first sleep 3000");
+            for (int id = 1; id < jobs; id++) {
+                publisher.publishAsync(Message.of(topic, id + " sleep " + jobMs + " ".repeat(paddingBytes)));
+            }
+            publisher.publish(topic, "last sleep 0");
+        }
+        members.forEach(member -> member.awaitEvents("started", 1));
+        return members;
     }
 
     @Test

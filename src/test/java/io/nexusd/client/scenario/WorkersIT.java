@@ -69,6 +69,8 @@ class WorkersIT {
         inEachClient("a dead letter fails again", this::repeatedDeadLetter);
         inEachClient("closing during a job and a request", this::closing);
         inEachClient("an extended time limit", this::extended);
+        inEachClient("a time limit that extends itself", this::selfExtended);
+        inEachClient("a payload that is not JSON", this::badJson);
         inEachClient("a late acknowledgement", queue -> backlog(queue, " limit=500", 2, 1500));
         inEachClient("a concurrency above the default window", this::concurrent);
         inEachClient("a connection breaks during a job", this::brokenConnection);
@@ -195,6 +197,21 @@ class WorkersIT {
         assertThat(reply.thenApply(ReceivedMessage::text))
                 .succeedsWithin(Application.LIMIT)
                 .isEqualTo("reply");
+    }
+
+    private void selfExtended(JobQueue queue) {
+        // With its only delivery timed out, it would be a dead letter.
+        queue.worker(mesh.at(1) + " limit=9000 deliveries=1 extends=true");
+        queue.publish(1, "sleep 12000");
+        queue.assertEachRanOnce();
+    }
+
+    private void badJson(JobQueue queue) {
+        queue.worker(mesh.at(1) + " deliveries=1000");
+        queue.publish(1, "json 0");
+        queue.awaitAll();
+        assertThat(queue.deadLetters()).hasSize(1);
+        assertThat(queue.events("started")).hasSize(1);
     }
 
     private void extended(JobQueue queue) {

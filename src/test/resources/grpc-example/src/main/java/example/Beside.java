@@ -8,9 +8,14 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.nexusd.client.Codec;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.client.TypedTopic;
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanContext;
+import io.opentelemetry.api.trace.TraceFlags;
+import io.opentelemetry.api.trace.TraceState;
+import io.opentelemetry.context.Scope;
 import java.util.concurrent.CompletableFuture;
 
-/** Uses grpc-java and the client in one JVM. */
+/** Uses grpc-java, OpenTelemetry and the client in one JVM. */
 public class Beside {
     public static void main(String[] args) {
         ManagedChannel channel = NettyChannelBuilder.forTarget(args[0]).usePlaintext().build();
@@ -21,6 +26,14 @@ public class Beside {
             names.subscribe((name, message) -> received.complete(name));
             names.publish(StringValue.of("apple"));
             System.out.println("received " + received.join().getValue());
+
+            CompletableFuture<String> trace = new CompletableFuture<>();
+            client.subscribe("traced", message -> trace.complete(Span.current().getSpanContext().getTraceId()));
+            SpanContext span = SpanContext.create("ab".repeat(16), "cd".repeat(8), TraceFlags.getSampled(), TraceState.getDefault());
+            try (Scope scope = Span.wrap(span).makeCurrent()) {
+                client.publish("traced", "");
+            }
+            System.out.println("trace " + trace.join());
         }
         channel.shutdownNow();
     }

@@ -16,7 +16,7 @@ class Billing {
         this.nexusd = nexusd;
     }
 
-    @NexusdListener(value = "orders/#", group = "billing", acknowledged = true)
+    @NexusdListener(value = "orders/#", group = "billing", acknowledged = true, deadLetterTopic = "failed/orders")
     void bill(Order order) {
         nexusd.publish("invoices", new Invoice(order.orderId(), order.apples() * 40));
     }

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 
@@ -40,12 +42,47 @@ public class Shop {
         System.out.println("finished");
     }
 
+    @NexusdListener(value = "late", acknowledged = true, ackTimeout = "${shop.limit:200ms}", maxDeliveries = 1, deadLetterTopic = "dead")
+    void outlastTheTimeLimit() throws InterruptedException {
+        closing.await();
+    }
+
+    @NexusdListener(value = "backlog", group = "shop")
+    void catchUp() throws InterruptedException {
+        closing.await();
+        Thread.sleep(20);
+        System.out.println("caught up");
+    }
+
+    @Bean
+    SmartLifecycle database() {
+        return new SmartLifecycle() {
+            private volatile boolean isRunning;
+
+            @Override
+            public void start() {
+                isRunning = true;
+            }
+
+            @Override
+            public void stop() {
+                System.out.println("database stopped");
+                isRunning = false;
+            }
+
+            @Override
+            public boolean isRunning() {
+                return isRunning;
+            }
+        };
+    }
+
     @EventListener(ContextClosedEvent.class)
     void onClosing() {
         closing.countDown();
     }
 
-    @NexusdListener({"invoices", "dead"})
+    @NexusdListener({"invoices", "dead", "failed/orders"})
     void print(ReceivedMessage message, String text) {
         System.out.println(message.topic() + " " + text);
     }

@@ -4,14 +4,19 @@ import io.nexusd.client.Codec;
 import io.nexusd.client.MessageHandler;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscribe;
+import io.nexusd.client.UnreadableMessageException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Parameter;
 import java.lang.reflect.Type;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.GenericTypeResolver;
 import org.springframework.util.ReflectionUtils;
 
@@ -40,20 +45,36 @@ final class ListenerMethod implements MessageHandler {
                 annotation.maxDeliveries() == 0 || annotation.acknowledged(),
                 "has maxDeliveries; set acknowledged too");
         require(
-                annotation.deadLetterTopic().isEmpty() || annotation.maxDeliveries() > 0,
-                "has a deadLetterTopic; set maxDeliveries too");
+                annotation.acknowledged()
+                        || (annotation.deadLetterTopic() + annotation.ackTimeout() + annotation.autoExtend()).isEmpty(),
+                "has a deadLetterTopic, ackTimeout or autoExtend; set acknowledged too");
         // Through the proxy, so that @Transactional and the like apply.
         method = AopUtils.selectInvocableMethod(declared, bean.getClass());
         ReflectionUtils.makeAccessible(method);
-        for (Type type : declared.getGenericParameterTypes()) {
+        for (Parameter parameter : declared.getParameters()) {
+            Type type = parameter.getParameterizedType();
             if (type.equals(ReceivedMessage.class)) {
                 parameters.add(message -> message);
             } else {
                 Codec<Object> codec =
                         payloads.codec(GenericTypeResolver.resolveType(type, AopUtils.getTargetClass(bean)));
-                parameters.add(message -> codec.decode(message.payload()));
+                boolean isNullable = Stream.of(
+                                parameter.getAnnotations(),
+                                parameter.getAnnotatedType().getAnnotations())
+                        .flatMap(Stream::of)
+                        .anyMatch(mark -> mark.annotationType().getSimpleName().equals("Nullable"));
+                parameters.add(message -> payload(message, codec, isNullable));
             }
         }
+    }
+
+    private Object payload(ReceivedMessage message, Codec<Object> codec, boolean isNullable) throws Exception {
+        Object payload = message.decode(codec);
+        if (payload == null && !isNullable) {
+            throw new UnreadableMessageException("the payload of " + message.id()
+                    + " is null; to get it, mark the parameter of " + name + " as @Nullable");
+        }
+        return payload;
     }
 
     private void require(boolean condition, String problem) {
@@ -77,10 +98,20 @@ final class ListenerMethod implements MessageHandler {
         if (annotation.acknowledged()) {
             options = options.acknowledged();
         }
-        if (annotation.maxDeliveries() != 0) {
-            options = options.giveUpAfter(annotation.maxDeliveries(), placeholders.apply(annotation.deadLetterTopic()));
+        options = options.giveUpAfter(annotation.maxDeliveries(), placeholders.apply(annotation.deadLetterTopic()));
+        options =
+                with(options, placeholders.apply(annotation.ackTimeout()), (before, time) -> before.inFlight(0, time));
+        options = with(options, placeholders.apply(annotation.autoExtend()), Subscribe::autoExtend);
+        return with(options, placeholders.apply(annotation.awaitInterest()), Subscribe::awaitInterest);
+    }
+
+    private Subscribe with(Subscribe options, String duration, BiFunction<Subscribe, Duration, Subscribe> option) {
+        if (duration.isEmpty()) {
+            return options;
         }
-        return options;
+        Duration time = DurationStyle.detectAndParse(duration);
+        require(!time.isNegative(), "has the negative time " + duration + "; write one such as 30s");
+        return option.apply(options, time);
     }
 
     @Override

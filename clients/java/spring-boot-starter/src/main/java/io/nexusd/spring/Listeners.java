@@ -15,14 +15,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /** The subscriptions of all {@link NexusdListener}s. They begin after all other beans have started, and end before those stop. */
 final class Listeners implements SmartLifecycle {
+    static final String BEAN_NAME = "nexusdListeners";
+
     private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
 
     private final NexusdClient client;
@@ -31,6 +35,7 @@ final class Listeners implements SmartLifecycle {
     private final List<Subscription> subscriptions = new ArrayList<>();
     private final Map<String, String> failureByListener = new ConcurrentHashMap<>();
     private volatile boolean isRunning;
+    private CompletableFuture<Void> stopped = new CompletableFuture<>();
 
     Listeners(NexusdClient client, ConfigurableApplicationContext context) {
         this.client = client;
@@ -52,6 +57,24 @@ final class Listeners implements SmartLifecycle {
             }
         }
         isRunning = true;
+        if (!subscriptions.isEmpty()) {
+            stopBeforeOtherBeans();
+            // The threads of the client are daemon threads, so a worker without a web server would end after its start.
+            stopped = new CompletableFuture<>();
+            Thread keeper = new Thread(stopped::join, "nexusd-keep-alive");
+            keeper.setDaemon(false);
+            keeper.start();
+        }
+    }
+
+    /** No phase is later than the default one of other beans. Within a phase, Spring stops a bean after those that depend on it. */
+    private void stopBeforeOtherBeans() {
+        ConfigurableListableBeanFactory beans = context.getBeanFactory();
+        for (String name : beans.getBeanNamesForType(Lifecycle.class, false, false)) {
+            if (!name.equals(BEAN_NAME)) {
+                beans.registerDependentBean(BeanFactoryUtils.transformedBeanName(name), BEAN_NAME);
+            }
+        }
     }
 
     private List<ListenerMethod> find() {
@@ -89,23 +112,20 @@ final class Listeners implements SmartLifecycle {
         return Map.copyOf(failureByListener);
     }
 
+    /** Blocks for up to {@code nexusd.close-timeout}: Spring would stop other beans during an asynchronous stop. */
     @Override
     public void stop() {
         close().toCompletableFuture().join();
     }
 
-    @Override
-    public void stop(Runnable onStopped) {
-        close().whenComplete((done, failure) -> onStopped.run());
-    }
-
     private synchronized CompletionStage<Void> close() {
         isRunning = false;
         CompletableFuture<?>[] closing = subscriptions.stream()
-                .map(each -> each.closeAsync().toCompletableFuture())
+                .map(each -> each.drainAsync().toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new);
         subscriptions.clear();
-        return CompletableFuture.allOf(closing);
+        CompletableFuture<Void> ended = stopped;
+        return CompletableFuture.allOf(closing).whenComplete((done, failure) -> ended.complete(null));
     }
 
     @Override

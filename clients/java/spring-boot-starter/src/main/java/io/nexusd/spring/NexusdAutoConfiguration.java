@@ -1,6 +1,8 @@
 package io.nexusd.spring;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.tracing.Tracer;
+import io.micrometer.tracing.propagation.Propagator;
 import io.nexusd.client.ClientBuilder;
 import io.nexusd.client.NexusdClient;
 import org.springframework.beans.factory.BeanFactory;
@@ -34,7 +36,7 @@ public class NexusdAutoConfiguration {
         return new NexusdTemplate(client, new Payloads(beans));
     }
 
-    @Bean
+    @Bean(Listeners.BEAN_NAME)
     Listeners nexusdListeners(NexusdClient client, ConfigurableApplicationContext context) {
         return new Listeners(client, context);
     }
@@ -45,6 +47,15 @@ public class NexusdAutoConfiguration {
         @Bean
         MeterBinder nexusdMeters(NexusdClient client) {
             return new ClientMeters(client);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(Tracer.class)
+    static class Tracing {
+        @Bean
+        NexusdClientCustomizer nexusdTracing(ObjectProvider<Tracer> tracers, ObjectProvider<Propagator> propagators) {
+            return new MicrometerContext(tracers, propagators);
         }
     }
 

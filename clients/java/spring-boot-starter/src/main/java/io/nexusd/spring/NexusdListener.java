@@ -30,9 +30,18 @@ public @interface NexusdListener {
     /** Whether a message is delivered again until the method returns without an exception. */
     boolean acknowledged() default false;
 
-    /** The deliveries after which an acknowledged listener gives a message up; 0 for the default of the daemon. */
+    /** The deliveries after which an acknowledged listener gives a message up; 0 for no limit. */
     int maxDeliveries() default 0;
 
-    /** The topic of messages that were given up after {@link #maxDeliveries}. */
+    /** The topic of messages that were given up: after {@link #maxDeliveries}, or because their JSON cannot be read. */
     String deadLetterTopic() default "";
+
+    /** The time from the start of the method after which its message is delivered again, such as {@code 5m}; empty for 30 s. */
+    String ackTimeout() default "";
+
+    /** The time from the start of the method for which the client keeps extending {@link #ackTimeout}; empty for none. */
+    String autoExtend() default "";
+
+    /** The longest wait at the start until all nodes know the subscription; empty for none. */
+    String awaitInterest() default "";
 }

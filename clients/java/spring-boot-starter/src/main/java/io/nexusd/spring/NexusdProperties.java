@@ -14,13 +14,13 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * The properties {@code nexusd.*}. Those that are not set are null, and keep the default of the client.
  *
- * @param address Daemons as host:port, the preferred one first.
+ * @param address Daemons as host:port or unix:/path, the preferred one first.
  * @param socket Unix socket of the daemon, instead of an address.
  * @param clientId Name of this client in the daemon.
  * @param token Token of the application.
  * @param tokenFile File with the token, which may change at any time.
  * @param timeout Time for which calls wait for a connection.
- * @param closeTimeout Time in which running listeners may finish at a shutdown.
+ * @param closeTimeout Time in which listeners may finish their backlog at a shutdown.
  * @param tls Encryption of the connection.
  */
 @ConfigurationProperties("nexusd")

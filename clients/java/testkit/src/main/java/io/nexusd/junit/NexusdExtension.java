@@ -13,15 +13,19 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
  * A mesh of NexusD daemons for tests, in the JVM of the tests and on free ports of the loopback interface. In a static field, it serves all
- * tests of the class; otherwise each test gets its own. After each test, its clients are closed and all links are healed.
+ * tests of the class; otherwise each test gets its own. After each test, its clients are closed and all links are healed. For Spring's test classes,
+ * whose cached context outlives the class, it runs until the JVM ends.
  *
  * <pre>{@code
  * @RegisterExtension
@@ -39,7 +43,10 @@ public final class NexusdExtension
     private final List<NexusdClient> clients = new ArrayList<>();
     private String configuration = "# The defaults.\n";
     private Path file;
-    private boolean shared;
+    /** The test classes that are running with this mesh, nested ones included. */
+    private int classes;
+
+    private boolean isKept;
     private boolean cut;
 
     private NexusdExtension(int size) {
@@ -60,8 +67,16 @@ public final class NexusdExtension
         return this;
     }
 
+    /** Keeps the mesh of a static field until the JVM ends, so that all classes that use the field have the same addresses. */
+    public NexusdExtension forAllClasses() {
+        isKept = true;
+        return this;
+    }
+
     /** Returns the address of a node for applications, as {@code host:port}. The first node has the number 0. */
     public String address(int node) {
+        // With one instance for each class, Spring loads its context before the mesh would start.
+        start();
         return "127.0.0.1:" + nodes.get(node).appPort();
     }
 
@@ -96,23 +111,24 @@ public final class NexusdExtension
     }
 
     @Override
-    public void beforeAll(ExtensionContext context) {
-        shared = true;
+    public synchronized void beforeAll(ExtensionContext context) {
+        classes++;
+        isKept |= AnnotationSupport.findRepeatableAnnotations(context.getRequiredTestClass(), ExtendWith.class).stream()
+                .flatMap(annotation -> Stream.of(annotation.value()))
+                .anyMatch(extension -> extension.getSimpleName().equals("SpringExtension"));
         start();
     }
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        if (!shared) {
-            start();
-        }
+        start();
     }
 
     @Override
     public void afterEach(ExtensionContext context) {
         clients.forEach(NexusdClient::close);
         clients.clear();
-        if (!shared) {
+        if (classes == 0) {
             stop();
         } else if (cut) {
             heal();
@@ -120,13 +136,19 @@ public final class NexusdExtension
     }
 
     @Override
-    public void afterAll(ExtensionContext context) {
-        stop();
+    public synchronized void afterAll(ExtensionContext context) {
+        if (--classes == 0 && !isKept) {
+            stop();
+        }
     }
 
-    private void start() {
+    private synchronized void start() {
+        if (!nodes.isEmpty()) {
+            return;
+        }
         try {
             file = Files.writeString(Files.createTempFile("nexusd", ".yaml"), configuration);
+            file.toFile().deleteOnExit();
         } catch (IOException e) {
             throw new IllegalStateException("the configuration cannot be written: " + e.getMessage(), e);
         }

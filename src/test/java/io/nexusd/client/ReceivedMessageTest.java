@@ -1,0 +1,43 @@
+package io.nexusd.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.nexusd.client.ReceivedMessage.Outcome;
+import org.junit.jupiter.api.Test;
+
+class ReceivedMessageTest {
+    record Order(int apples) {}
+
+    @Test
+    void shouldShowTheFirstOutcomeToATest() {
+        ReceivedMessage message = ReceivedMessage.of(Message.of("orders/1", "hello"));
+        assertThat(message.outcome()).isEqualTo(Outcome.UNREPORTED);
+        message.reject();
+        message.acknowledge();
+
+        assertThat(message.outcome()).isEqualTo(Outcome.REJECTED);
+        assertThat(message.text()).isEqualTo("hello");
+    }
+
+    @Test
+    void shouldGiveUpBadJsonWithoutQuotingIt() {
+        assertThat(outcomeOf("s3cret", Order.class)).isEqualTo(Outcome.GIVEN_UP);
+        assertThat(outcomeOf("{\"apples\": \"many\"}", Order.class)).isEqualTo(Outcome.GIVEN_UP);
+        assertThatThrownBy(() -> ReceivedMessage.of(Message.of("t", "s3cret")).decode(Codec.json(Order.class)))
+                .hasNoCause()
+                .hasMessageNotContaining("s3cret");
+    }
+
+    @Test
+    void shouldKeepAMessageIfTheClassIsAtFault() {
+        assertThat(outcomeOf("{}", Runnable.class)).isEqualTo(Outcome.REJECTED);
+    }
+
+    private static Outcome outcomeOf(String payload, Class<?> type) {
+        ReceivedMessage message = ReceivedMessage.of(Message.of("t", payload));
+        new HandlerReceiver(Subscribe.to("t").acknowledged(), each -> each.decode(Codec.json(type)), TraceContext.NONE)
+                .onMessage(message);
+        return message.outcome();
+    }
+}
