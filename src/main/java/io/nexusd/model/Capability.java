@@ -18,7 +18,8 @@ public enum Capability {
     GOSSIP(8);
 
     /** The capabilities of this software. */
-    public static final long ALL = CALLS.flag | SURVEY.flag | REPLAY.flag | JOBS.flag | ROAMING.flag | FLEET.flag | GOSSIP.flag;
+    public static final long ALL =
+            CALLS.flag | SURVEY.flag | REPLAY.flag | JOBS.flag | ROAMING.flag | FLEET.flag | GOSSIP.flag;
 
     private final long flag;
 

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * Passes calls to the nodes of their subscriptions. It asks all members for an unknown one, and remembers the node that has its stream. A node
@@ -30,7 +30,7 @@ public final class CallForwarder {
     private static final int MAX_HOMES = 10_000;
     private static final int UNAVAILABLE = 14;
 
-    private record Open(Call call, Consumer<Outcome> done) {}
+    private record Open(Call call, BiConsumer<Outcome, Optional<NodeId>> done) {}
 
     /** A call at another node. If that node was only {@code remembered}, a miss starts a search. */
     private record Sent(Open open, NodeId node, boolean remembered, long untilNs) {}
@@ -61,17 +61,26 @@ public final class CallForwarder {
         this.peers = peers;
     }
 
-    /** Forwards a call. Its outcome is ABSENT with the status 0 only if every member has said so. */
-    public void forward(Call call, Consumer<Outcome> done) {
+    /**
+     * Forwards a call. Its outcome is ABSENT with the status 0 only if every member in question has said so.
+     *
+     * @param node the only member in question; empty for all
+     * @param done also gets the member that has served the call
+     */
+    public void forward(Call call, Optional<NodeId> node, BiConsumer<Outcome, Optional<NodeId>> done) {
         if (calls >= MAX_CALLS || bytes + call.request().size() > MAX_BYTES) {
-            done.accept(unavailable("too many calls wait for the nodes of their subscriptions; try again"));
+            done.accept(
+                    unavailable("too many calls wait for the nodes of their subscriptions; try again"),
+                    Optional.empty());
             return;
         }
         calls++;
         bytes += call.request().size();
         Open open = new Open(call, done);
         NodeId home = homes.get(call.key());
-        if (home != null && peers.isReachable(home) && !searchesByKey.containsKey(call.key())) {
+        if (node.isPresent()) {
+            send(open, node.get(), false);
+        } else if (home != null && peers.isReachable(home) && !searchesByKey.containsKey(call.key())) {
             send(open, home, true);
         } else {
             search(open);
@@ -95,7 +104,7 @@ public final class CallForwarder {
                 homes.remove(call.open().call().key(), from);
                 search(call.open());
             } else {
-                finish(call.open(), outcome);
+                finish(call.open(), outcome, Optional.of(from).filter(node -> outcome.presence() != Presence.ABSENT));
             }
         }
     }
@@ -168,9 +177,13 @@ public final class CallForwarder {
     }
 
     private void finish(Open open, Outcome outcome) {
+        finish(open, outcome, Optional.empty());
+    }
+
+    private void finish(Open open, Outcome outcome, Optional<NodeId> server) {
         calls--;
         bytes -= open.call().request().size();
-        open.done().accept(outcome);
+        open.done().accept(outcome, server);
     }
 
     private Outcome silence(NodeId node) {

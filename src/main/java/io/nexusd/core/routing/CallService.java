@@ -18,7 +18,12 @@ final class CallService implements NoteExchange.Protocol {
         this.bus = bus;
         this.notes = notes;
         forwarder = new CallForwarder(notes.peers());
-        bus.answer(Calls.FORWARD, call -> notes.<Outcome>ask(done -> forwarder.forward(call, done)));
+        bus.answer(
+                Calls.FORWARD,
+                wanted -> notes.<Calls.Forwarded>ask(done -> forwarder.forward(
+                        wanted.call(),
+                        wanted.node(),
+                        (outcome, node) -> done.accept(new Calls.Forwarded(outcome, node)))));
     }
 
     @Override

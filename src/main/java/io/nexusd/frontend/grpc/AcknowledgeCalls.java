@@ -44,7 +44,7 @@ final class AcknowledgeCalls {
     }
 
     private Future<AckResponse> acknowledge(Caller caller, AckRequest request) {
-        return calls.acknowledge(caller, request);
+        return calls.acknowledge(caller, request, new NamedCalls.Binding());
     }
 
     private void serveStream(Caller caller, ServerCall call) {

@@ -23,6 +23,7 @@ final class AcknowledgeStream {
     private final Caller caller;
     private final ServerCall call;
     private final ArrayDeque<MessageSlice> waiting = new ArrayDeque<>();
+    private final NamedCalls.Binding binding = new NamedCalls.Binding();
     private boolean isForwarding;
     private boolean isHalfClosed;
 
@@ -53,10 +54,10 @@ final class AcknowledgeStream {
             for (int bytes = 0;
                     !waiting.isEmpty() && forwarded.size() < MAX_FORWARDED && bytes < MAX_FORWARDED_BYTES; ) {
                 AckRequest request = waiting.remove().parsed(AckRequest.parser());
-                if (forwarded.isEmpty() && calls.isLocal(caller, request.getSubscriptionId())) {
+                if (forwarded.isEmpty() && calls.isLocal(caller, request.getSubscriptionId(), binding)) {
                     responses.appendBuffer(GrpcFrames.frame(calls.acknowledgeHere(caller, request)));
                 } else {
-                    forwarded.add(calls.acknowledge(caller, request));
+                    forwarded.add(calls.acknowledge(caller, request, binding));
                     bytes += request.getSerializedSize();
                 }
             }

@@ -15,6 +15,7 @@ import io.nexusd.core.session.Sessions;
 import io.nexusd.frontend.SessionStatus;
 import io.nexusd.frontend.SubscriptionRequests;
 import io.nexusd.model.Bytes;
+import io.nexusd.model.NodeId;
 import io.nexusd.model.note.CallNote.Call;
 import io.nexusd.model.note.CallNote.Method;
 import io.nexusd.model.note.CallNote.Outcome;
@@ -48,24 +49,61 @@ final class NamedCalls {
         bus.answer(Calls.SERVE, call -> Future.succeededFuture(serve(call)));
     }
 
+    /**
+     * The node that has served the reports of one call about a subscription. Later ones go there too: a client states a concurrency of 0 when
+     * its stream ends, which must not reach the stream that it has opened on another node since.
+     */
+    static final class Binding {
+        private String id = "";
+        private boolean isHere;
+        private Optional<NodeId> node = Optional.empty();
+
+        private void select(String wanted) {
+            if (!id.equals(wanted)) {
+                id = wanted;
+                isHere = false;
+                node = Optional.empty();
+            }
+        }
+    }
+
     /** Whether a call is applied here without asking other nodes. */
-    boolean isLocal(Caller caller, String id) {
+    boolean isLocal(Caller caller, String id, Binding binding) {
+        binding.select(id);
+        binding.isHere |= binding.node.isEmpty() && isLocal(caller, id);
+        return binding.isHere;
+    }
+
+    private boolean isLocal(Caller caller, String id) {
         return id.isEmpty() || keys.presence(caller, id) == Presence.STREAMING;
     }
 
-    Future<AckResponse> acknowledge(Caller caller, AckRequest request) {
+    Future<AckResponse> acknowledge(Caller caller, AckRequest request, Binding binding) {
         String id = request.getSubscriptionId();
-        if (isLocal(caller, id)) {
+        if (isLocal(caller, id, binding)) {
             return attempt(() -> acknowledgeHere(caller, request));
         }
+        Optional<NodeId> bound = binding.node;
         return forward(
                         caller,
                         id,
                         Method.ACKNOWLEDGE,
-                        request.toBuilder().clearSubscriptionId().build())
-                .compose(outcome -> attempt(() -> isForHere(caller, id, outcome)
-                        ? acknowledgeHere(caller, request)
-                        : response(outcome, AckResponse.parser())));
+                        request.toBuilder().clearSubscriptionId().build(),
+                        bound)
+                .compose(forwarded -> attempt(() -> {
+                    Outcome outcome = forwarded.outcome();
+                    if (bound.isEmpty() && isForHere(caller, id, outcome)) {
+                        return acknowledgeHere(caller, request);
+                    }
+                    if (outcome.presence() == Presence.ABSENT && outcome.status() == 0) {
+                        throw new GrpcStatusException(
+                                GrpcStatus.NOT_FOUND, "the subscription has ended or moved; report on a new call");
+                    }
+                    if (binding.id.equals(id)) {
+                        binding.node = forwarded.node();
+                    }
+                    return response(outcome, AckResponse.parser());
+                }));
     }
 
     Future<UnsubscribeResponse> unsubscribe(Caller caller, UnsubscribeRequest request) {
@@ -128,9 +166,15 @@ final class NamedCalls {
     }
 
     private Future<Outcome> forward(Caller caller, String id, Method method, Message request) {
+        return forward(caller, id, method, request, Optional.empty()).map(Calls.Forwarded::outcome);
+    }
+
+    private Future<Calls.Forwarded> forward(
+            Caller caller, String id, Method method, Message request, Optional<NodeId> node) {
         boolean isKeptHere = keys.presence(caller, id) == Presence.KEPT;
         Call call = new Call(0, SessionKeys.of(caller, id), method, Bytes.wrap(request.toByteArray()), isKeptHere);
-        return bus.request(Calls.FORWARD, call).otherwise(Outcome.absent(0));
+        return bus.request(Calls.FORWARD, new Calls.Forward(call, node))
+                .otherwise(new Calls.Forwarded(Outcome.absent(0), Optional.empty()));
     }
 
     /** No other node has taken the call. If one was silent, only a subscription on this node settles it. */

@@ -3,11 +3,13 @@ package io.nexusd.client.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.stub.StreamObserver;
 import io.nexusd.client.ForeignClient;
 import io.nexusd.client.ForeignSubscription;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.proto.sidecar.AckMode;
 import io.nexusd.proto.sidecar.AckRequest;
+import io.nexusd.proto.sidecar.AckResponse;
 import io.nexusd.proto.sidecar.GapRecoveryMode;
 import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
@@ -21,11 +23,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls that name a subscription and reach another node than its stream. */
 @LongRun
@@ -110,6 +115,42 @@ class CallBalancerIT {
             assertThat(client(2).acknowledge(late).getUnknown()).isOne();
             // This node still keeps the subscription, without a stream.
             assertThat(client(0).acknowledge(current).getAccepted()).isOne();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void shouldNotLetTheReportsOfAnEndedStreamStopItsSuccessor(int reportedAt) {
+        String topic = "successor/" + reportedAt;
+        SubscribeRequest options =
+                acknowledged(topic).toBuilder().setGroup("g").setConcurrency(1).build();
+        ForeignSubscription before = client(0).subscribe(options);
+        AtomicInteger answers = new AtomicInteger();
+        StreamObserver<AckRequest> reports = client(reportedAt).acknowledgeStream(new StreamObserver<>() {
+            @Override
+            public void onNext(AckResponse response) {
+                answers.incrementAndGet();
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                answers.incrementAndGet();
+            }
+
+            @Override
+            public void onCompleted() {}
+        });
+        AckRequest.Builder limit = AckRequest.newBuilder().setSubscriptionId(before.id());
+        reports.onNext(limit.setConcurrency(1).build());
+        Application.waitFor("the first answer", () -> answers.get() == 1);
+        client(0).unsubscribe(before.id());
+
+        try (ForeignSubscription after =
+                client(1).resume(resuming(before).setOptions(options).build())) {
+            reports.onNext(limit.setConcurrency(0).build());
+            Application.waitFor("the second answer", () -> answers.get() == 2);
+            client(1).publish(topic, "job");
+            assertThat(after.awaitMessages(1).payloads()).containsExactly("job");
         }
     }
 
