@@ -11,6 +11,7 @@ import java.util.Map;
 final class OpenTelemetryContext implements TraceContext {
     private static final TextMapGetter<ReceivedMessage> HEADERS = new TextMapGetter<>() {
         @Override
+        @SuppressWarnings("deprecation") // The versions of applications may still require it.
         public Iterable<String> keys(ReceivedMessage message) {
             return message.headers().keySet();
         }

@@ -94,6 +94,7 @@ class OpenApiTest {
         Set<String> published = fields(PublishResponse.getDescriptor());
         // A refused publish is a problem document.
         published.remove("error_message");
+        published.remove("error_code");
         assertThat(properties("Published")).isEqualTo(published);
         assertThat(properties("Receipt")).isEqualTo(fields(NodeReceipt.getDescriptor()));
         assertThat(properties("Topics")).isEqualTo(fields(GetTopicsResponse.getDescriptor()));
