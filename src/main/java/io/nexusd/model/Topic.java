@@ -113,8 +113,10 @@ public final class Topic {
         if (text.isEmpty()) {
             return Optional.of(what + " is empty; it needs 1 to " + MAX_BYTES + " bytes");
         }
-        // A char has at least one byte in UTF-8, so a text with more chars is not encoded.
-        int bytes = text.length() > MAX_BYTES ? text.length() : text.getBytes(StandardCharsets.UTF_8).length;
+        // A char has one to three bytes in UTF-8, so only a text of doubtful length is encoded.
+        int bytes = text.length() > MAX_BYTES || text.length() <= MAX_BYTES / 3
+                ? text.length()
+                : text.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > MAX_BYTES) {
             return Optional.of(
                     what + " has more than " + MAX_BYTES + " bytes of UTF-8; at most " + MAX_BYTES + " are allowed");

@@ -2,12 +2,12 @@ package io.nexusd.core.routing;
 
 import io.nexusd.bus.Gossip;
 import io.nexusd.bus.Routing.Receiver;
-import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
 import io.nexusd.model.Utf8Order;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * routes. A change of interest removes only the routes that it may affect. Not thread-safe.
  */
 public final class RouteTable {
-    /** Maximum number of cached routes. */
+    /** The number of slots of the cache. A topic has one, by its hash. */
     static final int MAX_CACHED = 4096;
 
     private final TopicTrie<Long> subscriptions = new TopicTrie<>();
@@ -34,7 +34,13 @@ public final class RouteTable {
     /** Each distinct and in byte order. The received list is kept without a copy, because it may have a hundred thousand filters. */
     private final Map<NodeId, List<String>> interestByPeer = new HashMap<>();
 
-    private final Map<String, Route> cache = BoundedMap.leastRecentlyUsed(MAX_CACHED);
+    private final String[] cachedTopics = new String[MAX_CACHED];
+    private final Route[] cachedRoutes = new Route[MAX_CACHED];
+    private boolean isCacheEmpty = true;
+
+    /** Many topics have the same receivers, and then share the route. */
+    private Route lastRoute = new Route(List.of(), List.of(), List.of());
+
     private long peerInterestBytes;
     private Gossip.Neighbours neighbours = Gossip.Neighbours.ALL;
 
@@ -53,9 +59,10 @@ public final class RouteTable {
 
     /** The route of a valid topic. */
     public Route route(String topic) {
-        Route known = cache.get(topic);
-        if (known != null) {
-            return known;
+        int slot = slot(topic);
+        String cached = cachedTopics[slot];
+        if (cached != null && cached.hashCode() == topic.hashCode() && cached.equals(topic)) {
+            return cachedRoutes[slot];
         }
         Set<Long> matchedSubscriptions = new LinkedHashSet<>();
         subscriptions.match(topic, matchedSubscriptions);
@@ -63,10 +70,40 @@ public final class RouteTable {
         peers.match(topic, matchedPeers);
         Set<String> matchedSharedFilters = new LinkedHashSet<>();
         groups.match(topic, matchedSharedFilters);
-        Route route = new Route(
-                List.copyOf(matchedSubscriptions), List.copyOf(matchedPeers), List.copyOf(matchedSharedFilters));
-        cache.put(topic, route);
-        return route;
+        if (!areSame(matchedSubscriptions, lastRoute.subscriptions())
+                || !areSame(matchedPeers, lastRoute.peers())
+                || !areSame(matchedSharedFilters, lastRoute.sharedFilters())) {
+            lastRoute = new Route(
+                    List.copyOf(matchedSubscriptions), List.copyOf(matchedPeers), List.copyOf(matchedSharedFilters));
+        }
+        cachedTopics[slot] = topic;
+        cachedRoutes[slot] = lastRoute;
+        isCacheEmpty = false;
+        return lastRoute;
+    }
+
+    private static int slot(String topic) {
+        int hash = topic.hashCode() * 0x9E3779B9;
+        return (hash ^ (hash >>> 16)) & (MAX_CACHED - 1);
+    }
+
+    private static <T> boolean areSame(Set<T> matched, List<T> known) {
+        if (matched.size() != known.size()) {
+            return false;
+        }
+        int index = 0;
+        for (T holder : matched) {
+            if (!holder.equals(known.get(index++))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void clearCache() {
+        Arrays.fill(cachedTopics, null);
+        Arrays.fill(cachedRoutes, null);
+        isCacheEmpty = true;
     }
 
     /**
@@ -178,7 +215,7 @@ public final class RouteTable {
         if (filters != null) {
             filters.forEach(filter -> removePeerInterest(id, filter));
             peerInterestBytes -= Topic.memoryOfFilters(filters);
-            cache.clear();
+            clearCache();
         }
     }
 
@@ -209,16 +246,16 @@ public final class RouteTable {
 
     /** Removes the cached routes that a change of these filters may affect: one for each filter without wildcards. */
     private void invalidate(List<String> interest) {
-        if (cache.isEmpty()) {
+        if (isCacheEmpty) {
             return;
         }
         for (String one : interest) {
             String filter = SharedFilter.filterOf(one);
             if (Topic.hasWildcard(filter)) {
-                cache.clear();
+                clearCache();
                 return;
             }
-            cache.remove(filter);
+            cachedTopics[slot(filter)] = null;
         }
     }
 

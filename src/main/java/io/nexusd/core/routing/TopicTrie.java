@@ -38,7 +38,7 @@ public final class TopicTrie<T> {
 
     /** Adds the holders of all matching filters to the set. */
     public void match(String topic, Set<T> matched) {
-        match(root, levels(topic), 0, topic.charAt(0) != '$', matched);
+        match(root, topic, 0, topic.charAt(0) != '$', matched);
     }
 
     /** The number of pairs of a filter and a holder. */
@@ -60,24 +60,28 @@ public final class TopicTrie<T> {
         return true;
     }
 
-    private void match(Node<T> node, String[] levels, int depth, boolean wildcards, Set<T> matched) {
-        if (wildcards) {
-            Node<T> rest = node.children.get(REST);
-            if (rest != null) {
-                matched.addAll(rest.holders);
-            }
+    /** Matches the levels from this offset on; one beyond the end of the topic stands for none. */
+    private void match(Node<T> node, String topic, int from, boolean wildcards, Set<T> matched) {
+        Node<T> rest = node.children.get(REST);
+        if (rest != null && wildcards) {
+            matched.addAll(rest.holders);
         }
-        if (depth == levels.length) {
+        if (from > topic.length()) {
             matched.addAll(node.holders);
             return;
         }
-        Node<T> exact = node.children.get(levels[depth]);
+        if (node.children.size() == (rest == null ? 0 : 1)) {
+            return;
+        }
+        int slash = topic.indexOf('/', from);
+        int end = slash < 0 ? topic.length() : slash;
+        Node<T> exact = node.children.get(topic.substring(from, end));
         if (exact != null) {
-            match(exact, levels, depth + 1, true, matched);
+            match(exact, topic, end + 1, true, matched);
         }
         Node<T> one = wildcards ? node.children.get(ONE) : null;
         if (one != null) {
-            match(one, levels, depth + 1, true, matched);
+            match(one, topic, end + 1, true, matched);
         }
     }
 
