@@ -5,6 +5,7 @@ import java.lang.management.ManagementFactory;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.slf4j.Logger;
@@ -32,19 +33,26 @@ final class HeapTrimmer implements Runnable {
     /** The number of checks after which an idle process is trimmed again, since it allocates a little all the time. */
     private static final int REPEAT_AFTER_CHECKS = 30;
 
+    /** An idle process is trimmed again when its budget has released this much, as when its log has aged. */
+    private static final long RELEASED_BYTES = 8 << 20;
+
     private final OperatingSystemMXBean process = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
 
     private final Semaphore collections = new Semaphore(0);
     private Optional<HeapSizer> sizer = Optional.empty();
 
-    private HeapTrimmer() {}
+    private final LongSupplier held;
+
+    private HeapTrimmer(LongSupplier held) {
+        this.held = held;
+    }
 
     /** Starts the thread. Options of the JVM that the operator has set are not changed. */
-    static void start() {
+    static void start(LongSupplier heldBytes) {
         if (ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class) == null) {
             return;
         }
-        Thread thread = new Thread(new HeapTrimmer(), "heap-trimmer");
+        Thread thread = new Thread(new HeapTrimmer(heldBytes), "heap-trimmer");
         thread.setDaemon(true);
         thread.start();
     }
@@ -55,6 +63,7 @@ final class HeapTrimmer implements Runnable {
         sizer.ifPresent(found -> found.start(collections::release));
         boolean wasBusy = true;
         int idleChecks = 0;
+        long heldAtTrim = 0;
         int checksSinceTrim = 0;
         long cpuNs = process.getProcessCpuTime();
         long checkedNs = System.nanoTime();
@@ -68,11 +77,14 @@ final class HeapTrimmer implements Runnable {
                 checkedNs = nowNs;
                 checksSinceTrim++;
                 idleChecks = load < IDLE_LOAD ? idleChecks + 1 : 0;
-                wasBusy |= load >= BUSY_LOAD || checksSinceTrim >= REPEAT_AFTER_CHECKS;
+                wasBusy |= held.getAsLong() < heldAtTrim - RELEASED_BYTES
+                        || load >= BUSY_LOAD
+                        || checksSinceTrim >= REPEAT_AFTER_CHECKS;
                 if (wasBusy && idleChecks >= IDLE_CHECKS) {
                     sizer.ifPresentOrElse(HeapSizer::shrink, System::gc);
                     trimNativeHeap();
                     wasBusy = false;
+                    heldAtTrim = held.getAsLong();
                     checksSinceTrim = 0;
                 } else if (load >= BUSY_LOAD) {
                     trimNativeHeap();

@@ -154,7 +154,7 @@ public final class Main {
                     running.complete(node);
                     node.onSettings(Logging::apply);
                     node.onLevel(Logging::setLevel);
-                    HeapTrimmer.start();
+                    HeapTrimmer.start(node::heldBytes);
                     log.info("started id={} took_ms={}", node.id(), uptimeMs());
                 })
                 .onFailure(e -> {

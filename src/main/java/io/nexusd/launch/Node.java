@@ -149,6 +149,11 @@ public final class Node implements ProcessSignals.Running {
         return settings;
     }
 
+    /** Returns what is charged to the memory budget. */
+    long heldBytes() {
+        return bus.memory().held();
+    }
+
     /** Returns how many links were renewed since the start. */
     int renewedLinks() {
         return (int) meters.reconnects();

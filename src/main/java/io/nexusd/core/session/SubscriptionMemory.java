@@ -13,7 +13,7 @@ import java.util.Map;
 /** Charges subscriptions and their filters to the budget, with what the router and the frontend keep for them. Not thread-safe. */
 final class SubscriptionMemory {
     /** A session with its stream, without filters and messages. */
-    private static final int SESSION_BYTES = 4096;
+    private static final int SESSION_BYTES = 4608;
 
     private final MemoryBudget budget;
     private final Account account;
