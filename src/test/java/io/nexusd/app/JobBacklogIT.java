@@ -53,7 +53,8 @@ class JobBacklogIT {
                 "backlog",
                 node -> node.javaOptions(
                                 "-XX:MaxRAM=512m",
-                                "-XX:MaxRAMPercentage=45",
+                                "-XX:MaxRAMPercentage=50",
+                                "-XX:NewRatio=5",
                                 "-XX:+UseSerialGC",
                                 "-XX:TieredStopAtLevel=1")
                         .environment("NEXUSD_JOBS_GROUPS", "workers/jobs"))) {

@@ -1,9 +1,9 @@
 package io.nexusd.app;
 
+import static io.nexusd.testkit.PodDaemon.publish;
 import static org.awaitility.Awaitility.await;
 
 import io.nexusd.client.Message;
-import io.nexusd.client.NexusdClient;
 import io.nexusd.k8s.cluster.app.Sockets;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.testkit.FreePort;
@@ -14,8 +14,6 @@ import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
@@ -166,14 +164,5 @@ class MemoryAccountsIT {
 
     private static long charged(TestDaemon daemon) {
         return (long) daemon.metric("nexusd_memory_held_bytes");
-    }
-
-    private static void publish(TestDaemon daemon, int count, IntFunction<Message> message) {
-        try (NexusdClient client = NexusdClient.connect("127.0.0.1:" + daemon.appPort())) {
-            IntStream.range(0, count)
-                    .mapToObj(i -> client.publishAsync(message.apply(i)).toCompletableFuture())
-                    .toList()
-                    .forEach(CompletableFuture::join);
-        }
     }
 }

@@ -60,7 +60,11 @@ class RecoveryIT {
         mesh = new LoopbackMesh(
                 "recovery",
                 node -> node.javaOptions(
-                        "-XX:MaxRAM=512m", "-XX:MaxRAMPercentage=45", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+                        "-XX:MaxRAM=512m",
+                        "-XX:MaxRAMPercentage=50",
+                        "-XX:NewRatio=5",
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1"));
     }
 
     @AfterAll

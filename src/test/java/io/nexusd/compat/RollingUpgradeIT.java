@@ -11,16 +11,18 @@ import io.nexusd.testkit.TestDaemon;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replaces three released nodes in turn, and takes one back, while the released application of each node keeps running. */
 @ExtendWith(ShowLogs.class)
 @LongRun
 class RollingUpgradeIT {
-    @Test
-    void shouldServeTheApplicationsAtEveryStep() {
-        Path released = Baseline.file("nexusd.jar");
+    @ParameterizedTest(name = "from the last release: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldServeTheApplicationsAtEveryStep(boolean isLast) {
+        Path released = isLast ? Baseline.ofLastRelease("nexusd.jar") : Baseline.file("nexusd.jar");
         try (MixedMesh mesh = new MixedMesh(released, released, released)) {
             mesh.awaitFull();
             mesh.runReleasedCli(0, "PUBLISH state before-the-upgrade --retain");

@@ -4,28 +4,41 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 
-/** The release that this tree must stay compatible with, as {@code scripts/nexusd-baseline} builds it. */
+/** The releases that this tree must stay compatible with, as {@code scripts/nexusd-baseline} builds them. */
 public final class Baseline {
     static final String PROPERTY = "nexusd.baseline";
 
+    private static final String LAST_RELEASE = "baseline-43f0f1f1";
+
     private Baseline() {}
 
+    /** A file of the last release. */
+    public static Path ofLastRelease(String name) {
+        return file("../" + LAST_RELEASE + "/" + name);
+    }
+
+    /** A file of the first release. */
     public static Path file(String name) {
         Needs.BASELINE.require();
-        Path file = Path.of(System.getProperty(PROPERTY), name).toAbsolutePath();
+        Path file = Path.of(System.getProperty(PROPERTY), name).toAbsolutePath().normalize();
         assertThat(file)
                 .as("-D%s must be what scripts/nexusd-baseline prints", PROPERTY)
                 .exists();
         return file;
     }
 
-    /** Checks with japicmp that programs which use a package of a released jar still link and compile with the current jar. */
+    /** Checks with japicmp that programs which use a package of this jar of any release still link and compile with the current jar. */
     public static void assertApiIsKept(String releasedJar, Path currentJar, String packageName) {
+        assertApiIsKept(file(releasedJar), currentJar, packageName);
+        assertApiIsKept(ofLastRelease(releasedJar), currentJar, packageName);
+    }
+
+    private static void assertApiIsKept(Path releasedJar, Path currentJar, String packageName) {
         try (Program japicmp = new Program(Program.java(
                 "-jar",
                 file("japicmp.jar").toString(),
                 "--old",
-                file(releasedJar).toString(),
+                releasedJar.toString(),
                 "--new",
                 currentJar.toString(),
                 "--include",

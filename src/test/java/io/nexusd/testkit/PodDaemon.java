@@ -1,9 +1,14 @@
 package io.nexusd.testkit;
 
+import io.nexusd.client.Message;
+import io.nexusd.client.NexusdClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /** A daemon on the loopback interface with the options of the image, the queue sizes of the manifests, and the heap of a pod. */
 public final class PodDaemon {
@@ -40,5 +45,15 @@ public final class PodDaemon {
     /** What a holder has charged to the budget of a daemon. */
     public static long held(TestDaemon daemon, String holder) {
         return (long) daemon.metric("nexusd_memory_held_bytes", "holder=\"" + holder + "\"");
+    }
+
+    /** Publishes messages, and waits until all are confirmed. */
+    public static void publish(TestDaemon daemon, int count, IntFunction<Message> message) {
+        try (NexusdClient client = NexusdClient.connect("127.0.0.1:" + daemon.appPort())) {
+            IntStream.range(0, count)
+                    .mapToObj(i -> client.publishAsync(message.apply(i)).toCompletableFuture())
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
     }
 }

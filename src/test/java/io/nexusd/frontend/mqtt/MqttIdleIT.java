@@ -31,7 +31,8 @@ class MqttIdleIT {
         try (TestDaemon daemon = MqttMesh.withPort(TestDaemon.onLoopback("mqtt-idle"), port)
                 .javaOptions(
                         "-XX:MaxRAM=512m",
-                        "-XX:MaxRAMPercentage=45",
+                        "-XX:MaxRAMPercentage=50",
+                        "-XX:NewRatio=5",
                         "-XX:MaxDirectMemorySize=64m",
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1")

@@ -1,0 +1,80 @@
+package io.nexusd.core.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class MemoryBudgetTest {
+    private static final long LIMIT = 1_000_000;
+    private static final long MIB = 1 << 20;
+    private static final List<Holder> ELASTIC =
+            Stream.of(Holder.values()).filter(Holder::isElastic).toList();
+
+    private final MemoryBudget budget = new MemoryBudget(LIMIT);
+
+    @Test
+    void shouldLetAnElasticHolderUseAllThatIsFree() {
+        budget.charge(Holder.JOBS, 300_000);
+
+        assertThat(budget.allowance(Holder.HISTORY)).isEqualTo(700_000);
+    }
+
+    @Test
+    void shouldTakeFromCachesBeforeTheLogAndFromTheLogBeforeQueues() {
+        budget.charge(Holder.HISTORY, 300_000);
+        budget.charge(Holder.LOG, 600_000);
+        budget.charge(Holder.QUEUES, 300_000);
+
+        assertThat(budget.allowance(Holder.HISTORY)).isEqualTo(100_000);
+        assertThat(budget.allowance(Holder.LOG)).isEqualTo(650_000);
+        assertThat(budget.allowance(Holder.QUEUES)).isEqualTo(550_000);
+    }
+
+    @Test
+    void shouldRefuseJobsFirstAndKeepAReserveForCopies() {
+        budget.charge(Holder.JOBS, 330_000);
+        budget.charge(Holder.JOB_COPIES, 350_000);
+
+        assertThat(budget.committedRatio()).isEqualTo(1);
+        assertThat(budget.room(Holder.JOBS)).isZero();
+        assertThat(budget.room(Holder.SUBSCRIPTIONS)).isPositive().isLessThan(budget.room(Holder.JOB_COPIES));
+        assertThat(budget.refusal("a job")).contains("a job", "680000", "1000000", "memory.limit-bytes");
+    }
+
+    @Test
+    void shouldKeepTheSumWithinTheLimitOnceEachHolderHasFollowedItsAllowance() {
+        Random random = new Random(1);
+        for (int round = 0; round < 10_000; round++) {
+            Holder changed = Holder.values()[random.nextInt(Holder.values().length)];
+            long most = changed.isElastic()
+                    ? budget.allowance(changed)
+                    : changed.isFirm() ? budget.held(changed) + Math.max(0, budget.room(changed)) : LIMIT / 100 * 8;
+            budget.charge(changed, (random.nextBoolean() ? most : random.nextLong(most + 1)) - budget.held(changed));
+            ELASTIC.forEach(
+                    holder -> budget.charge(holder, Math.min(0, budget.allowance(holder) - budget.held(holder))));
+
+            assertThat(budget.held()).as("round %d", round).isLessThanOrEqualTo(LIMIT);
+        }
+    }
+
+    @Test
+    void shouldChargeTheDifferenceOfAnAccount() {
+        Account one = budget.open(Holder.QUEUES);
+        budget.open(Holder.QUEUES).set(10);
+        one.set(500);
+        one.set(200);
+
+        assertThat(budget.held(Holder.QUEUES)).isEqualTo(210);
+    }
+
+    @Test
+    void shouldFollowTheHeapOrTheContainerWhicheverIsSmaller() {
+        assertThat(Heap.capacity(256 * MIB, 0, 8192 * MIB) / MIB).isEqualTo(180);
+        assertThat(Heap.capacity(252 * MIB, 213 * MIB, 512 * MIB) / MIB).isEqualTo(179);
+        assertThat(Heap.capacity(126 * MIB, 106 * MIB, 256 * MIB) / MIB).isEqualTo(58);
+        assertThat(Heap.capacity(32 * MIB, 0, 128 * MIB)).isEqualTo(Heap.MIN_LIMIT_BYTES);
+    }
+}
