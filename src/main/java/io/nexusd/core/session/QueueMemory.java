@@ -1,5 +1,8 @@
 package io.nexusd.core.session;
 
+import io.nexusd.model.Envelope;
+import java.util.IdentityHashMap;
+import java.util.Map;
 import io.nexusd.core.flow.BoundedQueue;
 
 /**
@@ -13,6 +16,10 @@ final class QueueMemory implements BoundedQueue.Ledger<QueuedMessage> {
     /** However many subscriptions hold messages, each may have this much before its publishers wait. */
     private static final int MIN_SHARE_BYTES = 32 * 1024;
 
+    /** Enough for the sessions that one drain brings, or the subscriptions that begin in one tick, to share their messages. */
+    private static final int MAX_RECENT = 20_000;
+
+    private Map<Envelope, QueuedMessage> recent = new IdentityHashMap<>();
     private long bytes;
     private long allowance = Long.MAX_VALUE;
     private int holders;
@@ -31,6 +38,26 @@ final class QueueMemory implements BoundedQueue.Ledger<QueuedMessage> {
     public boolean isCrowded(long streamBytes, int messages) {
         return isTight()
                 && weight(streamBytes, messages) > Math.max(MIN_SHARE_BYTES, allowance / 2 / Math.max(1, holders));
+    }
+
+    /** Returns a message that is not routed live. Subscriptions that get the same one at about the same time share it. */
+    QueuedMessage share(Envelope envelope, long sequence, QueuedMessage.Kind kind, long nowNs) {
+        QueuedMessage message = recent.get(envelope);
+        if (message == null || message.sequence() != sequence || message.kind() != kind) {
+            message = new QueuedMessage(envelope, sequence, kind, false, nowNs);
+            if (recent.size() < MAX_RECENT) {
+                recent.put(envelope, message);
+            }
+        }
+        return message;
+    }
+
+    /** Stops sharing the messages that no subscription holds. To be called periodically. */
+    void forgetUnheld() {
+        if (!recent.isEmpty()) {
+            recent.values().removeIf(message -> !message.isHeld());
+            recent = recent.isEmpty() ? new IdentityHashMap<>() : recent;
+        }
     }
 
     /** The memory of messages for a subscription that shares them with no other. */

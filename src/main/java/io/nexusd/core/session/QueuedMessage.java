@@ -186,13 +186,18 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
         return added;
     }
 
-    /** Undoes {@link #hold}, and returns the memory that this frees. */
+    boolean isHeld() {
+return original.holders > 0;
+}
+
+/** Undoes {@link #hold}, and returns the memory that this frees. */
     @SuppressWarnings("ReferenceEquality") // A copy is another object.
     int release() {
         int freed = original == this ? 0 : COPY_BYTES;
         if (--original.holders == 0) {
             freed += original.heldBytes;
             original.heldBytes = 0;
+original.payloadForms = Map.of();
         }
         return freed;
     }

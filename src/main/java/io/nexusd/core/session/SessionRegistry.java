@@ -209,7 +209,8 @@ final class SessionRegistry {
             // A timer would wake an idle node.
             vertx.cancelTimer(tickTimer);
             tickTimer = NO_TIMER;
-            sweep = new Sweep(List.of());
+            memory.forgetUnheld();
+sweep = new Sweep(List.of());
             gauges.setQueued(0, 0);
             gauges.setUnacknowledged(0);
         }

@@ -1,5 +1,7 @@
 package io.nexusd.frontend.http;
 
+import java.util.stream.IntStream;
+import java.util.HexFormat;
 import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.model.Bytes;
 import java.nio.ByteBuffer;
@@ -13,10 +15,9 @@ import java.util.Base64;
 final class JsonPayload {
     private static final byte[] TEXT_NAME = ascii("\"payload\":\"");
     private static final byte[] BASE64_NAME = ascii("\"payload" + ProtoJson.BASE64 + "\":\"");
-    private static final byte[] HEX = ascii("0123456789ABCDEF");
-    private static final String ESCAPED = "\"\\\b\t\n\f\r";
-    private static final String ESCAPES = "\"\\btnfr";
-    private static final int UNICODE_ESCAPE_BYTES = 6;
+    
+/** By character, up to the backslash. */
+private static final byte[][] ESCAPES = IntStream.rangeClosed(0, '\\').mapToObj(JsonPayload::escape).toArray(byte[][]::new);
 
     /** A multiple of three, so that only the last piece has padding. */
     private static final int BASE64_PIECE_BYTES = 3 * 4096;
@@ -35,21 +36,24 @@ final class JsonPayload {
         int end = payload.offset() + payload.size();
         int size = TEXT_NAME.length + 1;
         for (int i = payload.offset(); i < end; i++) {
-            size += isPlain(array[i]) ? 1 : ESCAPED.indexOf(array[i]) >= 0 ? 2 : UNICODE_ESCAPE_BYTES;
+            size += isPlain(array[i]) ? 1 : ESCAPES[array[i]].length;
         }
         ByteBuffer json = ByteBuffer.allocate(size).put(TEXT_NAME);
         for (int i = payload.offset(); i < end; i++) {
-            byte next = array[i];
-            if (isPlain(next)) {
-                json.put(next);
-            } else if (ESCAPED.indexOf(next) >= 0) {
-                json.put((byte) '\\').put((byte) ESCAPES.charAt(ESCAPED.indexOf(next)));
-            } else {
-                json.put((byte) '\\').put((byte) 'u').put(HEX[0]).put(HEX[0]);
-                json.put(HEX[next >> 4]).put(HEX[next & 0xF]);
-            }
-        }
+            if (isPlain(array[i])) {
+json.put(array[i]);
+} else {
+for (byte part : ESCAPES[array[i]]) {
+json.put(part);
+}
+}
+}
         return json;
+    }
+
+    private static byte[] escape(int character) {
+        int index = "\"\\\b\t\n\f\r".indexOf(character);
+        return ascii(index >= 0 ? "\\" + "\"\\btnfr".charAt(index) : "\\u" + HexFormat.of().withUpperCase().toHexDigits((char) character));
     }
 
     private static boolean isPlain(byte next) {

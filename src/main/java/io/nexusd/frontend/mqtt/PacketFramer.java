@@ -1,5 +1,7 @@
 package io.nexusd.frontend.mqtt;
 
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -17,7 +19,10 @@ final class PacketFramer extends ChannelInboundHandlerAdapter {
     /** So many SUBSCRIBE packets in a row pass the pause of the first, and wait for the other nodes together. */
     private static final int MAX_SUBSCRIBES = 100;
 
-    private final Wire wire;
+    /** Incomplete packets wait on the heap, where the budget counts them. Direct memory is much smaller. */
+private static final ByteBufAllocator HEAP = new UnpooledByteBufAllocator(false, true);
+
+private final Wire wire;
     private ChannelHandlerContext context;
     private ByteBuf pending = Unpooled.EMPTY_BUFFER;
     private boolean hasConnect;
@@ -34,7 +39,7 @@ final class PacketFramer extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        pending = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), pending, (ByteBuf) message);
+        pending = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(HEAP, pending, (ByteBuf) message);
         cut();
     }
 
@@ -72,7 +77,11 @@ final class PacketFramer extends ChannelInboundHandlerAdapter {
         }
         if (wire.isClosed() || !pending.isReadable()) {
             discard();
-        } else if (pending.refCnt() == 1) {
+        } else if (pending.isDirect()) {
+ByteBuf rest = HEAP.heapBuffer(pending.readableBytes()).writeBytes(pending);
+pending.release();
+pending = rest;
+} else if (pending.refCnt() == 1) {
             pending.discardSomeReadBytes();
         }
     }
