@@ -3,7 +3,7 @@
 # Grafana: http://127.0.0.1:3000, Prometheus: http://127.0.0.1:9090. See docs/docker.md.
 # For MQTT, add: -f compose.yaml -f deploy/compose/mqtt.yaml
 x-node: &node
-  image: nexusd:0.2.0
+  image: nexusd:0.3.0
   build: .
   command: [--config, /etc/nexusd]
   environment:
