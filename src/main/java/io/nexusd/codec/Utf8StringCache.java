@@ -1,6 +1,9 @@
 package io.nexusd.codec;
 
 import com.google.protobuf.ByteString;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -14,6 +17,8 @@ public final class Utf8StringCache {
     /** Longer strings are not cached. */
     private static final int MAX_BYTES = 256;
 
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final char REPLACEMENT = '\uFFFD';
 
     /**
@@ -31,7 +36,32 @@ public final class Utf8StringCache {
         }
     }
 
-    private final Utf8String[] slots = new Utf8String[SLOTS];
+    private final Utf8String[] slots;
+
+    public Utf8StringCache() {
+        this(SLOTS);
+    }
+
+    /** Creates a cache with this number of slots, a power of two. */
+    public Utf8StringCache(int slotCount) {
+        slots = new Utf8String[slotCount];
+    }
+
+    /** Hashes the end and the middle, where topics mostly differ. */
+    private static int hash(byte[] bytes, int from, int to) {
+        int length = to - from;
+        if (length < Long.BYTES) {
+            int hash = 0;
+            for (int i = from; i < to; i++) {
+                hash = 31 * hash + bytes[i];
+            }
+            return hash;
+        }
+        long end = (long) LONG.get(bytes, to - Long.BYTES);
+        long middle = (long) LONG.get(bytes, from + (length - Long.BYTES) / 2);
+        long mixed = (end * GOLDEN_RATIO + middle + length) * GOLDEN_RATIO;
+        return (int) (((mixed ^ (mixed >>> Integer.SIZE)) * GOLDEN_RATIO) >>> Integer.SIZE);
+    }
 
     /** The string in a range of bytes, null when the bytes are not UTF-8. */
     public Utf8String get(byte[] bytes, int from, int to) {
@@ -39,8 +69,7 @@ public final class Utf8StringCache {
         if (length == 0) {
             return Utf8String.EMPTY;
         }
-        // Topics differ at their ends.
-        int slot = (length + 7 * bytes[to - 1] + 31 * bytes[from + length / 2]) & SLOTS - 1;
+        int slot = hash(bytes, from, to) & (slots.length - 1);
         Utf8String cached = slots[slot];
         if (cached != null && Arrays.equals(cached.utf8, 0, cached.utf8.length, bytes, from, to)) {
             return cached;

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  */
 public final class RouteTable {
     /** The number of slots of the cache. A topic has one, by its hash. */
-    static final int MAX_CACHED = 4096;
+    static final int MAX_CACHED = 8192;
 
     private final TopicTrie<Long> subscriptions = new TopicTrie<>();
     private final TopicTrie<NodeId> peers = new TopicTrie<>();

@@ -75,7 +75,7 @@ final class Backlog {
 
     private final Deque<Run> runs = new ArrayDeque<>(1);
     private final Meters meters;
-private final QueueMemory memory;
+    private final QueueMemory memory;
     private final boolean isAcknowledged;
     private int messages;
     private long bytes;
@@ -87,7 +87,7 @@ private final QueueMemory memory;
      * @param isAcknowledged whether messages count as delivered only once the application has acknowledged them, and not here
      */
     Backlog(Meters meters, QueueMemory memory, boolean isAcknowledged) {
-this.memory = memory;
+        this.memory = memory;
         this.meters = meters;
         this.isAcknowledged = isAcknowledged;
     }
@@ -195,7 +195,9 @@ this.memory = memory;
                 meters.dropped(Meters.Dropped.EXPIRED, envelope.topic(), 1);
                 continue;
             }
-            QueuedMessage message = run.topic == null ? memory.share(envelope, sequence, run.kind, nowNs) : new QueuedMessage(envelope, sequence, run.kind, false, nowNs);
+            QueuedMessage message = run.topic == null
+                    ? memory.share(envelope, sequence, run.kind, nowNs)
+                    : new QueuedMessage(envelope, sequence, run.kind, false, nowNs);
             lastMessageId = envelope.messageId();
             events.add(message);
             taken += message.bytes();

@@ -1,9 +1,9 @@
 package io.nexusd.core.session;
 
+import io.nexusd.core.flow.BoundedQueue;
 import io.nexusd.model.Envelope;
 import java.util.IdentityHashMap;
 import java.util.Map;
-import io.nexusd.core.flow.BoundedQueue;
 
 /**
  * The memory of everything that waits for the subscribers of a node. A message counts once, however many subscriptions hold it; each of

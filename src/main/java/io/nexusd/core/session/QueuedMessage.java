@@ -187,17 +187,17 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
     }
 
     boolean isHeld() {
-return original.holders > 0;
-}
+        return original.holders > 0;
+    }
 
-/** Undoes {@link #hold}, and returns the memory that this frees. */
+    /** Undoes {@link #hold}, and returns the memory that this frees. */
     @SuppressWarnings("ReferenceEquality") // A copy is another object.
     int release() {
         int freed = original == this ? 0 : COPY_BYTES;
         if (--original.holders == 0) {
             freed += original.heldBytes;
             original.heldBytes = 0;
-original.payloadForms = Map.of();
+            original.payloadForms = Map.of();
         }
         return freed;
     }

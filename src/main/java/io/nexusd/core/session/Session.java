@@ -63,7 +63,8 @@ final class Session {
         this.address = caller.address();
         this.options = options;
         this.meters = meters;
-        this.backlog = new Backlog(meters, outlet.memory(), options.acknowledgement().isPresent());
+        this.backlog =
+                new Backlog(meters, outlet.memory(), options.acknowledgement().isPresent());
         this.queue = new DeliveryQueue(
                 limits.subscriberQueueLimit(),
                 limits.subscriberQueueBytes(),

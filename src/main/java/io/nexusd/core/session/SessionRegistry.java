@@ -210,7 +210,7 @@ final class SessionRegistry {
             vertx.cancelTimer(tickTimer);
             tickTimer = NO_TIMER;
             memory.forgetUnheld();
-sweep = new Sweep(List.of());
+            sweep = new Sweep(List.of());
             gauges.setQueued(0, 0);
             gauges.setUnacknowledged(0);
         }

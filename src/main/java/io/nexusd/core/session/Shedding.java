@@ -85,8 +85,8 @@ final class Shedding {
     /** Performs the periodic work. */
     void tick(long nowNs) {
         stuckBytes = 0;
-memory.forgetUnheld();
-if (writes.isFull()) {
+        memory.forgetUnheld();
+        if (writes.isFull()) {
             int aborted = writes.abortStalled(nowNs - STALLED_NS);
             meters.memoryPressure(Meters.Pressure.DISCONNECTED, aborted);
             unloggedStreams += aborted;

@@ -23,6 +23,9 @@ import java.util.Optional;
  */
 public final class PublishRequestDecoder implements Publication {
 
+    /** A topic that is found in the cache is neither decoded, checked nor hashed again, and later lookups compare it by identity. */
+    private static final int CACHED_TEXTS = 8192;
+
     private final Utf8StringCache texts;
     private final ProtoFieldReader fields = new ProtoFieldReader();
     private final HeaderDecoder headerReader = new HeaderDecoder();
@@ -38,17 +41,18 @@ public final class PublishRequestDecoder implements Publication {
     private int waitFor;
     private int waitTimeoutMs;
     private Map<String, String> headers;
-    /** The last valid topic. */
-    private Utf8String validTopic;
+    /** Topics that were found valid, by their hash. */
+    private final Utf8String[] validTopics;
 
     public PublishRequestDecoder() {
-        texts = new Utf8StringCache();
+        texts = new Utf8StringCache(CACHED_TEXTS);
+        validTopics = new Utf8String[CACHED_TEXTS];
     }
 
     /** Creates a decoder that takes over the caches of another one. */
     PublishRequestDecoder(PublishRequestDecoder previous) {
         texts = previous.texts;
-        validTopic = previous.validTopic;
+        validTopics = previous.validTopics;
     }
 
     /**
@@ -81,12 +85,13 @@ public final class PublishRequestDecoder implements Publication {
     @Override
     public Optional<String> topicProblem() {
         // Equal topics are mostly the same instance, because the cache of strings returns it.
-        if (topic == validTopic) {
+        int slot = topic.string().hashCode() & (CACHED_TEXTS - 1);
+        if (topic == validTopics[slot]) {
             return Optional.empty();
         }
         Optional<String> problem = Topic.problemWithTopic(topic.string());
         if (problem.isEmpty()) {
-            validTopic = topic;
+            validTopics[slot] = topic;
         }
         return problem;
     }

@@ -1,12 +1,12 @@
 package io.nexusd.frontend.http;
 
-import java.util.stream.IntStream;
-import java.util.HexFormat;
 import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.model.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.HexFormat;
+import java.util.stream.IntStream;
 
 /**
  * Encodes a large payload as a field of a JSON object, into one array of the exact size. As text it can take six times its size, and the
@@ -15,9 +15,10 @@ import java.util.Base64;
 final class JsonPayload {
     private static final byte[] TEXT_NAME = ascii("\"payload\":\"");
     private static final byte[] BASE64_NAME = ascii("\"payload" + ProtoJson.BASE64 + "\":\"");
-    
-/** By character, up to the backslash. */
-private static final byte[][] ESCAPES = IntStream.rangeClosed(0, '\\').mapToObj(JsonPayload::escape).toArray(byte[][]::new);
+
+    /** By character, up to the backslash. */
+    private static final byte[][] ESCAPES =
+            IntStream.rangeClosed(0, '\\').mapToObj(JsonPayload::escape).toArray(byte[][]::new);
 
     /** A multiple of three, so that only the last piece has padding. */
     private static final int BASE64_PIECE_BYTES = 3 * 4096;
@@ -41,19 +42,22 @@ private static final byte[][] ESCAPES = IntStream.rangeClosed(0, '\\').mapToObj(
         ByteBuffer json = ByteBuffer.allocate(size).put(TEXT_NAME);
         for (int i = payload.offset(); i < end; i++) {
             if (isPlain(array[i])) {
-json.put(array[i]);
-} else {
-for (byte part : ESCAPES[array[i]]) {
-json.put(part);
-}
-}
-}
+                json.put(array[i]);
+            } else {
+                for (byte part : ESCAPES[array[i]]) {
+                    json.put(part);
+                }
+            }
+        }
         return json;
     }
 
     private static byte[] escape(int character) {
         int index = "\"\\\b\t\n\f\r".indexOf(character);
-        return ascii(index >= 0 ? "\\" + "\"\\btnfr".charAt(index) : "\\u" + HexFormat.of().withUpperCase().toHexDigits((char) character));
+        return ascii(
+                index >= 0
+                        ? "\\" + "\"\\btnfr".charAt(index)
+                        : "\\u" + HexFormat.of().withUpperCase().toHexDigits((char) character));
     }
 
     private static boolean isPlain(byte next) {

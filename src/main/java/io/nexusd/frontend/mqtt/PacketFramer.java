@@ -1,9 +1,9 @@
 package io.nexusd.frontend.mqtt;
 
-import io.netty.buffer.UnpooledByteBufAllocator;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -20,9 +20,9 @@ final class PacketFramer extends ChannelInboundHandlerAdapter {
     private static final int MAX_SUBSCRIBES = 100;
 
     /** Incomplete packets wait on the heap, where the budget counts them. Direct memory is much smaller. */
-private static final ByteBufAllocator HEAP = new UnpooledByteBufAllocator(false, true);
+    private static final ByteBufAllocator HEAP = new UnpooledByteBufAllocator(false, true);
 
-private final Wire wire;
+    private final Wire wire;
     private ChannelHandlerContext context;
     private ByteBuf pending = Unpooled.EMPTY_BUFFER;
     private boolean hasConnect;
@@ -78,10 +78,10 @@ private final Wire wire;
         if (wire.isClosed() || !pending.isReadable()) {
             discard();
         } else if (pending.isDirect()) {
-ByteBuf rest = HEAP.heapBuffer(pending.readableBytes()).writeBytes(pending);
-pending.release();
-pending = rest;
-} else if (pending.refCnt() == 1) {
+            ByteBuf rest = HEAP.heapBuffer(pending.readableBytes()).writeBytes(pending);
+            pending.release();
+            pending = rest;
+        } else if (pending.refCnt() == 1) {
             pending.discardSomeReadBytes();
         }
     }
