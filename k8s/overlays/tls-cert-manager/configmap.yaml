@@ -8,8 +8,7 @@ metadata:
 data:
   nexusd.yaml: |
     # conf/nexusd.yaml describes every key. Keep these consistent with other objects: the ports (StatefulSet, Services),
-    # delivery.drain-timeout-ms (below terminationGracePeriodSeconds), and the sizes of queues, history and retained
-    # messages (within the memory limit; mesh.outbound-queue-bytes applies to each peer).
+    # and delivery.drain-timeout-ms (below terminationGracePeriodSeconds). The memory budget follows the limit of the container.
     admin:
       bind: 0.0.0.0
       port: 9090

@@ -9,6 +9,5 @@ metadata:
 data:
   nexusd.yaml: |
     # conf/nexusd.yaml describes every key. Keep these consistent with other objects: the ports (StatefulSet, Services),
-    # delivery.drain-timeout-ms (below terminationGracePeriodSeconds), and the sizes of queues, history and retained
-    # messages (within the memory limit; mesh.outbound-queue-bytes applies to each peer).
+    # and delivery.drain-timeout-ms (below terminationGracePeriodSeconds). The memory budget follows the limit of the container.
     {{- include "nexusd.config" . | nindent 4 }}
