@@ -201,4 +201,8 @@ final class InheritedWills {
         long lateMs = (peers.clock().nowNs() - one.sinceNs()) / 1_000_000;
         frontend.onWillDue(new DueWill(one.will(), one.holder(), Math.max(1, lateMs)));
     }
+
+    long heldBytes() {
+        return bytes;
+    }
 }

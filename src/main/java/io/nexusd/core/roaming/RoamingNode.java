@@ -143,6 +143,11 @@ public final class RoamingNode {
         return copies.uncopied() + wills.uncopied();
     }
 
+    /** The memory of the copies of wills, of this node and of others. */
+    public long willBytes() {
+        return copies.heldBytes() + wills.heldBytes();
+    }
+
     public void onNote(NodeId from, RoamingNote note) {
         if (note instanceof Seek seek) {
             peers.clock().observe(seek.title().stamp());

@@ -112,4 +112,8 @@ final class WillCopies {
         }
         return standby != null && (isFirst || !unsent.isEmpty());
     }
+
+    long heldBytes() {
+        return bytes;
+    }
 }

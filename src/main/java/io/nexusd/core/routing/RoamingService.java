@@ -3,6 +3,8 @@ package io.nexusd.core.routing;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Roaming;
+import io.nexusd.core.memory.Account;
+import io.nexusd.core.memory.Holder;
 import io.nexusd.core.roaming.ClientCensus;
 import io.nexusd.core.roaming.RoamingNode;
 import io.nexusd.model.NodeId;
@@ -21,11 +23,13 @@ final class RoamingService implements NoteExchange.Protocol, RoamingNode.Fronten
     private final NoteExchange notes;
     private final RoamingNode node;
     private final ClientCensus census;
+    private final Account memory;
     private long warnedUncopied;
 
     RoamingService(Bus bus, NoteExchange notes) {
         this.bus = bus;
         this.notes = notes;
+        memory = bus.memory().open(Holder.SUBSCRIPTIONS);
         node = new RoamingNode(notes.peers(), this);
         census = new ClientCensus(
                 notes.peers(),
@@ -121,12 +125,15 @@ final class RoamingService implements NoteExchange.Protocol, RoamingNode.Fronten
     @Override
     public boolean advance() {
         boolean isCounting = census.advance();
-        return node.advance() || isCounting;
+        boolean isWaiting = node.advance();
+        memory.set(node.willBytes());
+        return isWaiting || isCounting;
     }
 
     @Override
     public void tick() {
         node.tick();
+        memory.set(node.willBytes());
         if (node.uncopiedWills() > 2 * warnedUncopied) {
             warnedUncopied = node.uncopiedWills();
             LOG.warn(

@@ -251,12 +251,18 @@ class RoamingSimulationTest {
         first.insure("b", 0);
         first.insure("c", 40_000);
         mesh.run(2 * SECOND, () -> {});
+        assertThat(willBytes(mesh)).as("at the node and at its standby").isEqualTo(2 * first.roaming.willBytes());
+        assertThat(first.roaming.willBytes()).isPositive();
         mesh.end(first, false);
         mesh.any(running(mesh)).orElseThrow().connect("b", "owner");
         mesh.run(25 * SECOND, () -> {});
         assertThat(published(mesh)).as("%s", mesh.events).containsExactly("a");
         mesh.run(35 * SECOND, () -> {});
         assertThat(published(mesh)).as("%s", mesh.events).containsExactly("a", "c");
+    }
+
+    private static long willBytes(SimulatedMesh mesh) {
+        return running(mesh).mapToLong(node -> node.roaming.willBytes()).sum();
     }
 
     @Test
