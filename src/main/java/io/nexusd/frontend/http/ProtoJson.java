@@ -153,7 +153,7 @@ final class ProtoJson {
         return new GrpcStatusException(GrpcStatus.INVALID_ARGUMENT, text);
     }
 
-    /** Returns a message with all of its fields, except for empty texts and absent messages. */
+    /** Returns a message with all of its fields, except for empty texts, absent messages and the error code of a success. */
     static JsonObject write(Message message) {
         JsonObject json = new JsonObject();
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
@@ -169,11 +169,17 @@ final class ProtoJson {
                 JsonArray elements = new JsonArray();
                 ((List<?>) value).forEach(element -> elements.add(json(element)));
                 json.put(field.getName(), elements);
-            } else if (!"".equals(value) && (field.getJavaType() != JavaType.MESSAGE || message.hasField(field))) {
+            } else if (isStated(message, field)) {
                 json.put(field.getName(), isUnsigned(field) ? Long.toUnsignedString((long) value) : json(value));
             }
         }
         return json;
+    }
+
+    private static boolean isStated(Message message, FieldDescriptor field) {
+        boolean isOptional =
+                field.getJavaType() == JavaType.MESSAGE || field.getName().equals("error_code");
+        return isOptional ? message.hasField(field) : !"".equals(message.getField(field));
     }
 
     /** Such a number is a hash, which JavaScript could not represent. */
