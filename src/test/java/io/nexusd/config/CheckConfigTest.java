@@ -155,9 +155,11 @@ class CheckConfigTest {
                         .replace(file.toString(), "FILE")
                         .replaceAll("[0-9a-f]{64}", "DIGEST")
                         .lines())
-                .as("these lines, and one for each later key")
+                .as("these lines, one for each later key, and two of the memory")
                 .containsSubsequence(GOLDEN.lines().toList())
-                .hasSize(Keys.ALL.size() + 2);
+                .hasSize(Keys.ALL.size() + 4)
+                .filteredOn(line -> line.startsWith("# memory: "))
+                .hasSize(2);
     }
 
     @Test

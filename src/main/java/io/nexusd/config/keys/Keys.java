@@ -38,7 +38,7 @@ public final class Keys {
     public static final Key<String> NODE_NAME = Key.of(
                     "node.name",
                     visible(253),
-                    "core.routing, frontend.admin, launch, mesh.gossip, tracing",
+                    "core.routing, frontend.admin, frontend.grpc, launch, mesh.gossip, tracing",
                     "Name of this node in logs, metrics and the member lists of other nodes; it should be unique.")
             .defaultIs("host name")
             .flag("--name")
