@@ -17,7 +17,6 @@ import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
@@ -34,13 +33,12 @@ final class GrpcJavaLoad extends ThreadedLoad {
     @Option(names = "--payloads-only", description = "Decode only payloads, instead of using generated classes.")
     private boolean isPayloadsOnly;
 
-    private final String topic = "bench/" + UUID.randomUUID();
     private final List<ManagedChannel> channels = new ArrayList<>();
 
     @Override
     void subscribe(String server, SubscriberStats tally) {
         SubscribeRequest request = SubscribeRequest.newBuilder()
-                .addTopics(topic)
+                .addTopics("bench/+")
                 .setAcceptBatches(ratePerSecond == 0)
                 .build();
         if (isPayloadsOnly) {
@@ -69,9 +67,10 @@ final class GrpcJavaLoad extends ThreadedLoad {
 
     @Override
     Outlet outlet(String server) {
+        List<String> topics = topics("bench/");
         if (ratePerSecond > 0) {
             StreamObserver<PublishRequest> stream = open(server, ForeignClient.PUBLISH_STREAM, this::onResponse);
-            return payload -> stream.onNext(request(payload));
+            return (topic, payload) -> stream.onNext(request(topics.get(topic), payload));
         }
         StreamObserver<PublishBatch> stream = open(
                 server,
@@ -80,8 +79,9 @@ final class GrpcJavaLoad extends ThreadedLoad {
         PublishBatch.Builder batch = PublishBatch.newBuilder();
         return new Outlet() {
             @Override
-            public void publish(byte[] payload) {
-                if (batch.addRequests(request(payload)).getRequestsCount() * payloadBytes >= BATCH_BYTES) {
+            public void publish(int topic, byte[] payload) {
+                batch.addRequests(request(topics.get(topic), payload));
+                if (batch.getRequestsCount() * payloadBytes >= BATCH_BYTES) {
                     flush();
                 }
             }
@@ -105,7 +105,7 @@ final class GrpcJavaLoad extends ThreadedLoad {
                 : ClientCalls.asyncBidiStreamingCall(channel.newCall(method, CallOptions.DEFAULT), observer(responses));
     }
 
-    private PublishRequest request(byte[] payload) {
+    private PublishRequest request(String topic, byte[] payload) {
         return PublishRequest.newBuilder()
                 .setTopic(topic)
                 .setPayload(UnsafeByteOperations.unsafeWrap(payload))

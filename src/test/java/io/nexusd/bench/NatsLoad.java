@@ -16,7 +16,6 @@ import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import picocli.CommandLine;
@@ -29,7 +28,6 @@ public final class NatsLoad extends ThreadedLoad implements Runnable {
     @Option(names = "--ca")
     private Path authorities;
 
-    private final String subject = "bench." + UUID.randomUUID();
     private final List<Connection> connections = new ArrayList<>();
 
     /** Runs the load and prints the result as JSON. */
@@ -53,7 +51,7 @@ public final class NatsLoad extends ThreadedLoad implements Runnable {
             count(tally, PayloadStamp.intendedNs(payload, 0), PayloadStamp.rest(payload, 0));
         });
         dispatcher.setPendingLimits(-1, -1);
-        dispatcher.subscribe(subject);
+        dispatcher.subscribe("bench.*");
         try {
             connection.flush(Duration.ofSeconds(5));
         } catch (java.util.concurrent.TimeoutException e) {
@@ -64,7 +62,8 @@ public final class NatsLoad extends ThreadedLoad implements Runnable {
     @Override
     Outlet outlet(String server) throws IOException, InterruptedException {
         Connection connection = connect(server);
-        return payload -> connection.publish(subject, payload);
+        List<String> subjects = topics("bench.");
+        return (topic, payload) -> connection.publish(subjects.get(topic), payload);
     }
 
     @Override

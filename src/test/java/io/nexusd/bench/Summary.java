@@ -80,7 +80,11 @@ public final class Summary implements Callable<Integer> {
             nats = pair(Kind.NATS);
             List<Candidate> candidates = candidates();
             for (Case each : cases) {
-                measure(each, candidates);
+                measure(
+                        each,
+                        candidates.stream()
+                                .filter(candidate -> candidate.runs(each))
+                                .toList());
             }
             tables.memory(
                     "`bin/nexusd`, never loaded, at its start", idle.atReady().residentBytes() / MB);
@@ -129,7 +133,7 @@ public final class Summary implements Callable<Integer> {
                 zenoh.ifPresent(routers -> tables.memory("Zenoh under full load", residentMb(routers.firstPid())));
             }
         }
-        if (each == Case.ONE_TO_ONE) {
+        if (each == Case.THOUSAND_TOPICS) {
             DaemonMemory before = DaemonMemory.of(daemons.get(0));
             long messages = load(Candidate.GRPC_JAVA, options(each, daemons, 0, durationS))
                     .published();
@@ -171,7 +175,7 @@ public final class Summary implements Callable<Integer> {
 
     private static List<String> options(Case each, List<ColdServer> servers, double warmUpS, double seconds) {
         List<ColdServer> nodes = servers.subList(0, each.nodes);
-        return List.of(
+        List<String> options = new ArrayList<>(List.of(
                 "--target",
                 nodes.get(0).address(),
                 "--target2=" + nodes.get(each.nodes - 1).address(),
@@ -181,7 +185,11 @@ public final class Summary implements Callable<Integer> {
                 "--subscribers=" + each.subscribers,
                 "--rate=" + each.ratePerSecond,
                 "--warm-up=" + warmUpS,
-                "--duration=" + seconds);
+                "--duration=" + seconds));
+        if (each.topics > 1) {
+            options.add("--topics=" + each.topics);
+        }
+        return options;
     }
 
     private List<ColdServer> pair(Kind kind) {

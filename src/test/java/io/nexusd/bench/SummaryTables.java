@@ -3,17 +3,22 @@ package io.nexusd.bench;
 import io.nexusd.testkit.Median;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
 /** Collects the figures of {@link Summary} and writes them as Markdown. */
 final class SummaryTables {
     enum Case {
+        THOUSAND_TOPICS("one to one, 1,000 topics", 1, 1000),
+        MANY_TOPICS("one to one, 100,000 topics", 1, 100_000),
+        CROSS_NODE_MANY_TOPICS("across nodes, 100,000 topics", 2, 100_000),
         ONE_TO_ONE("one to one, 256 bytes", 1, 1, 256, 0),
         ONE_TO_EIGHT("one to eight, 256 bytes", 1, 8, 256, 0),
         CROSS_NODE("across nodes, 256 bytes", 2, 1, 256, 0),
@@ -26,13 +31,23 @@ final class SummaryTables {
         final int subscribers;
         final int payloadBytes;
         final int ratePerSecond;
+        final int topics;
+
+        Case(String title, int nodes, int topics) {
+            this(title, nodes, 1, 256, 0, topics);
+        }
 
         Case(String title, int nodes, int subscribers, int payloadBytes, int ratePerSecond) {
+            this(title, nodes, subscribers, payloadBytes, ratePerSecond, 1);
+        }
+
+        Case(String title, int nodes, int subscribers, int payloadBytes, int ratePerSecond, int topics) {
             this.title = title;
             this.nodes = nodes;
             this.subscribers = subscribers;
             this.payloadBytes = payloadBytes;
             this.ratePerSecond = ratePerSecond;
+            this.topics = topics;
         }
     }
 
@@ -47,6 +62,11 @@ final class SummaryTables {
 
         Candidate(String title) {
             this.title = title;
+        }
+
+        /** The loads of the Java client and of Zenoh have one topic. */
+        boolean runs(Case each) {
+            return each.topics == 1 || (this != JAVA_CLIENT && this != ZENOH);
         }
     }
 
@@ -109,17 +129,16 @@ final class SummaryTables {
         if (cases.isEmpty()) {
             return;
         }
-        Map<Candidate, List<Turn>> first = turns.get(cases.get(0));
+        Set<Candidate> columns = EnumSet.noneOf(Candidate.class);
+        cases.forEach(each -> columns.addAll(turns.get(each).keySet()));
         text.append("| ").append(title).append(" |");
-        first.keySet().forEach(candidate -> text.append(String.format(Locale.ROOT, " %s |", candidate.title)));
-        text.append("\n|---|---:|").append("---|".repeat(first.size() - 1)).append('\n');
+        columns.forEach(candidate -> text.append(String.format(Locale.ROOT, " %s |", candidate.title)));
+        text.append("\n|---|---:|").append("---|".repeat(columns.size() - 1)).append('\n');
         for (Case each : cases) {
             for (Row row : rows) {
                 text.append(String.format(Locale.ROOT, "| %s%s |", each.title, row.suffix()));
-                turns.get(each)
-                        .keySet()
-                        .forEach(candidate ->
-                                text.append(String.format(Locale.ROOT, " %s |", cell(each, candidate, row))));
+                columns.forEach(
+                        candidate -> text.append(String.format(Locale.ROOT, " %s |", cell(each, candidate, row))));
                 text.append('\n');
             }
         }
@@ -129,6 +148,9 @@ final class SummaryTables {
     private String cell(Case each, Candidate candidate, Row row) {
         List<Turn> nats = turns.get(each).get(Candidate.NATS);
         List<Turn> own = turns.get(each).get(candidate);
+        if (own == null) {
+            return "";
+        }
         return candidate == Candidate.NATS
                 ? String.format(Locale.ROOT, row.natsFormat(), Median.of(nats, row.figure()))
                 : Median.withRange(IntStream.range(0, own.size())

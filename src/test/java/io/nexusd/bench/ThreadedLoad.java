@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Option;
@@ -29,8 +30,8 @@ abstract class ThreadedLoad implements Phases.Load {
 
     /** The connection of a publisher. */
     interface Outlet {
-        /** Takes the array for good. */
-        void publish(byte[] payload);
+        /** Publishes on the topic with that index in {@link #topics}, and takes the array for good. */
+        void publish(int topic, byte[] payload);
 
         /** Called when no further message is ready. */
         default void flush() {}
@@ -44,6 +45,9 @@ abstract class ThreadedLoad implements Phases.Load {
 
     @Option(names = "--size", defaultValue = "256")
     int payloadBytes;
+
+    @Option(names = "--topics", defaultValue = "1")
+    private int topics;
 
     @Option(names = "--publishers", defaultValue = "1")
     private int publishers;
@@ -78,6 +82,11 @@ abstract class ThreadedLoad implements Phases.Load {
 
     /** Closes all connections. */
     abstract void disconnect() throws InterruptedException;
+
+    /** Returns the topics, on which each publisher publishes in turn. They are the same in each run, as those of a fleet of devices. */
+    final List<String> topics(String prefix) {
+        return IntStream.range(0, topics).mapToObj(index -> prefix + index).toList();
+    }
 
     /** Runs the load once. */
     final Result measure(Consumer<Phases.Progress> progress) {
@@ -129,7 +138,7 @@ abstract class ThreadedLoad implements Phases.Load {
             if (probes == PROBES) {
                 throw new CliException(CliException.TIMED_OUT, "messages from " + target + " reach no subscriber");
             }
-            threads.get(0).outlet.publish(new byte[PayloadStamp.BYTES]);
+            threads.get(0).outlet.publish(0, new byte[PayloadStamp.BYTES]);
             threads.get(0).outlet.flush();
             Thread.sleep(PROBE_PAUSE_MS);
         }
@@ -228,7 +237,7 @@ abstract class ThreadedLoad implements Phases.Load {
                     PayloadStamp.write(payload, 0, dueNs, now, index, number);
                     number++;
                     flow.published(index, number);
-                    outlet.publish(payload);
+                    outlet.publish((int) (number % topics), payload);
                 }
                 outlet.flush();
             }
