@@ -1,10 +1,11 @@
 package io.nexusd.core.memory;
 
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The memory of one node: what each {@link Holder} has, and what it may have. Firm holders ask for {@link #room} before they accept
@@ -19,11 +20,12 @@ public final class MemoryBudget {
 
     private static final int MIN_REQUESTS_PERCENT = 8;
 
-    private final AtomicLongArray held = new AtomicLongArray(HOLDERS.size());
+    private final Map<Holder, AtomicLong> held = new EnumMap<>(Holder.class);
     private volatile long limitBytes;
 
     public MemoryBudget(long limitBytes) {
         this.limitBytes = limitBytes;
+        HOLDERS.forEach(holder -> held.put(holder, new AtomicLong()));
     }
 
     public void setLimit(long bytes) {
@@ -41,18 +43,18 @@ public final class MemoryBudget {
 
     /** Charges memory, or releases it if the number is negative. */
     public void charge(Holder holder, long bytes) {
-        held.addAndGet(holder.ordinal(), bytes);
+        held.get(holder).addAndGet(bytes);
     }
 
     public long held(Holder holder) {
-        return held.get(holder.ordinal());
+        return held.get(holder).get();
     }
 
     /** The memory of all holders. */
     public long held() {
         long bytes = 0;
-        for (int i = 0; i < HOLDERS.size(); i++) {
-            bytes += held.get(i);
+        for (Holder holder : HOLDERS) {
+            bytes += held(holder);
         }
         return bytes;
     }
@@ -67,8 +69,8 @@ public final class MemoryBudget {
     /** The memory of the firm holders. */
     public long firm() {
         long bytes = 0;
-        for (int i = 0; i < HOLDERS.size(); i++) {
-            bytes += HOLDERS.get(i).isFirm() ? held.get(i) : 0;
+        for (Holder holder : HOLDERS) {
+            bytes += holder.isFirm() ? held(holder) : 0;
         }
         return bytes;
     }
@@ -102,11 +104,11 @@ public final class MemoryBudget {
         long limit = limitBytes;
         long shared = Math.max(percent(limit, MIN_ELASTIC_PERCENT), limit - firm() - held(Holder.REQUESTS));
         long left = shared;
-        for (int i = 0; HOLDERS.get(i).isElastic(); i++) {
-            if (i < elastic.ordinal()) {
-                left -= Math.min(held.get(i), percent(shared, HOLDERS.get(i).guaranteedPercent));
-            } else if (i > elastic.ordinal()) {
-                left -= held.get(i);
+        for (Holder other : HOLDERS) {
+            if (other.compareTo(elastic) < 0) {
+                left -= Math.min(held(other), percent(shared, other.guaranteedPercent));
+            } else if (other != elastic && other.isElastic()) {
+                left -= held(other);
             }
         }
         return Math.max(left, percent(shared, elastic.guaranteedPercent));

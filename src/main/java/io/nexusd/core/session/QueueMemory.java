@@ -3,7 +3,6 @@ package io.nexusd.core.session;
 import io.nexusd.core.flow.BoundedQueue;
 import io.nexusd.model.Envelope;
 import java.util.IdentityHashMap;
-import java.util.Map;
 
 /**
  * The memory of everything that waits for the subscribers of a node. A message counts once, however many subscriptions hold it; each of
@@ -19,7 +18,7 @@ final class QueueMemory implements BoundedQueue.Ledger<QueuedMessage> {
     /** Enough for the sessions that one drain brings, or the subscriptions that begin in one tick, to share their messages. */
     private static final int MAX_RECENT = 20_000;
 
-    private Map<Envelope, QueuedMessage> recent = new IdentityHashMap<>();
+    private IdentityHashMap<Envelope, QueuedMessage> recent = new IdentityHashMap<>();
     private long bytes;
     private long allowance = Long.MAX_VALUE;
     private int holders;

@@ -8,7 +8,6 @@ import io.nexusd.model.Topic;
 import io.nexusd.telemetry.Meters;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 
 /** Charges subscriptions and their filters to the budget, with what the router and the frontend keep for them. Not thread-safe. */
 final class SubscriptionMemory {
@@ -18,7 +17,7 @@ final class SubscriptionMemory {
     private final MemoryBudget budget;
     private final Account account;
     private final Meters meters;
-    private final Map<Session, Long> charged = new IdentityHashMap<>();
+    private final IdentityHashMap<Session, Long> charged = new IdentityHashMap<>();
 
     SubscriptionMemory(MemoryBudget budget, Meters meters) {
         this.budget = budget;

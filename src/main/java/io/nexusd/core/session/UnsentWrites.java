@@ -8,7 +8,6 @@ import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -60,7 +59,7 @@ final class UnsentWrites {
 
     private final QueueMemory memory;
     private final Executor loop;
-    private final Map<SubscriberSink, Stream> streams = new IdentityHashMap<>();
+    private final IdentityHashMap<SubscriberSink, Stream> streams = new IdentityHashMap<>();
 
     /** The sessions whose next message is large. */
     private final Set<Runnable> waitingForRoom = new LinkedHashSet<>();

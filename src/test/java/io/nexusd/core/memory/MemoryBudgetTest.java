@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 class MemoryBudgetTest {
     private static final long LIMIT = 1_000_000;
     private static final long MIB = 1 << 20;
+    private static final List<Holder> ALL = List.of(Holder.values());
     private static final List<Holder> ELASTIC =
             Stream.of(Holder.values()).filter(Holder::isElastic).toList();
 
@@ -48,7 +49,7 @@ class MemoryBudgetTest {
     void shouldKeepTheSumWithinTheLimitOnceEachHolderHasFollowedItsAllowance() {
         Random random = new Random(1);
         for (int round = 0; round < 10_000; round++) {
-            Holder changed = Holder.values()[random.nextInt(Holder.values().length)];
+            Holder changed = ALL.get(random.nextInt(ALL.size()));
             long most = changed.isElastic()
                     ? budget.allowance(changed)
                     : changed.isFirm() ? budget.held(changed) + Math.max(0, budget.room(changed)) : LIMIT / 100 * 8;
