@@ -1,6 +1,8 @@
 package io.nexusd.frontend.http;
 
 import io.nexusd.security.Requirement;
+import io.nexusd.transport.HeapInput;
+import io.nexusd.transport.NettyChannels;
 import io.nexusd.transport.grpc.Admission;
 import io.nexusd.transport.http.Problem;
 import io.nexusd.transport.http2.GuardedConnections;
@@ -53,6 +55,7 @@ final class WebSockets {
         HttpConnection connection = request.connection();
         UnfinishedRequests memory = GuardedConnections.unfinished(connection);
         request.toWebSocket().onSuccess(socket -> {
+            HeapInput.useForFrames(NettyChannels.of(connection));
             GuardedConnections.setStreaming(connection, true);
             WebSocketSession session =
                     new WebSocketSession(exchange.request(), socket, exchange.caller(), services, memory);

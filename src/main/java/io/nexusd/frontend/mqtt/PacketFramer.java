@@ -1,12 +1,10 @@
 package io.nexusd.frontend.mqtt;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
-import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.codec.ByteToMessageDecoder;
+import io.nexusd.transport.HeapInput;
 
 /**
  * Cuts the bytes of a client into packets for Netty's decoder. It refuses a packet by its first bytes if it is too large or out of order,
@@ -18,9 +16,6 @@ final class PacketFramer extends ChannelInboundHandlerAdapter {
 
     /** So many SUBSCRIBE packets in a row pass the pause of the first, and wait for the other nodes together. */
     private static final int MAX_SUBSCRIBES = 100;
-
-    /** Incomplete packets wait on the heap, where the budget counts them. Direct memory is much smaller. */
-    private static final ByteBufAllocator HEAP = new UnpooledByteBufAllocator(false, true);
 
     private final Wire wire;
     private ChannelHandlerContext context;
@@ -39,7 +34,7 @@ final class PacketFramer extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        pending = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(HEAP, pending, (ByteBuf) message);
+        pending = HeapInput.join(pending, (ByteBuf) message);
         cut();
     }
 
@@ -78,9 +73,7 @@ final class PacketFramer extends ChannelInboundHandlerAdapter {
         if (wire.isClosed() || !pending.isReadable()) {
             discard();
         } else if (pending.isDirect()) {
-            ByteBuf rest = HEAP.heapBuffer(pending.readableBytes()).writeBytes(pending);
-            pending.release();
-            pending = rest;
+            pending = HeapInput.keep(pending);
         } else if (pending.refCnt() == 1) {
             pending.discardSomeReadBytes();
         }

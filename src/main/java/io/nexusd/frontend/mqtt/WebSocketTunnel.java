@@ -28,6 +28,7 @@ import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
 import io.netty.util.ReferenceCountUtil;
 import io.nexusd.telemetry.Meters.Closed;
 import io.nexusd.telemetry.SafeText;
+import io.nexusd.transport.HeapInput;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -108,6 +109,7 @@ final class WebSocketTunnel extends ChannelDuplexHandler {
                 .build();
         try {
             new WebSocketServerHandshaker13(request.uri(), "mqtt,mqttv3.1", frames).handshake(ctx.channel(), request);
+            HeapInput.useForFrames(ctx.channel());
             isOpen = true;
         } catch (WebSocketHandshakeException e) {
             refuse(HttpResponseStatus.BAD_REQUEST, "this port serves MQTT, and HTTP only to open a WebSocket for it");
