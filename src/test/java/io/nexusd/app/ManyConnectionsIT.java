@@ -191,6 +191,8 @@ class ManyConnectionsIT {
         return TestDaemon.onLoopback(name)
                 .environment("NEXUSD_DELIVERY_BACKPRESSURE_POLICY", policy)
                 .environment("NEXUSD_DELIVERY_BLOCK_TIMEOUT_MS", "60000")
+                // The share of the small heap of a test would stop a publisher after 2 MB.
+                .environment("NEXUSD_CONNECTIONS_MAX_REQUEST_BYTES", "50000000")
                 .start()
                 .awaitReady();
     }
