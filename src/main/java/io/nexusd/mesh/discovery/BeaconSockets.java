@@ -161,6 +161,8 @@ final class BeaconSockets {
         DatagramSocketOptions options = new DatagramSocketOptions()
                 .setReuseAddress(true)
                 .setReceiveBufferSize(RECEIVE_BUFFER_BYTES)
+                // Windows applies this option to the receiver.
+                .setLoopbackModeDisabled(false)
                 .setIpV6(isIpv6);
         DatagramSocket socket = vertx.createDatagramSocket(options);
         socket.handler(onDatagram::accept);
@@ -242,6 +244,8 @@ final class BeaconSockets {
         DatagramSocketOptions options = new DatagramSocketOptions()
                 .setMulticastNetworkInterface(network.name())
                 .setMulticastTimeToLive(multicast.ttl())
+                // Daemons and tools on this host need the beacons too. Before 4.2.20, Netty inverts this option.
+                .setLoopbackModeDisabled(false)
                 .setIpV6(isIpv6);
         return vertx.createDatagramSocket(options);
     }
