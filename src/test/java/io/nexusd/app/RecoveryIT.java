@@ -169,7 +169,9 @@ class RecoveryIT {
         int received = 0;
         for (MessageEvent event = events.next(); !event.hasReplayComplete(); event = events.next()) {
             if (!event.hasHeartbeat()) {
-                assertThat(event.hasReplayMessage()).as("%s after %d", event, received).isTrue();
+                assertThat(event.hasReplayMessage())
+                        .as("%s after %d", event, received)
+                        .isTrue();
                 assertThat(event.getReplayMessage()
                                 .getPayload()
                                 .asReadOnlyByteBuffer()
