@@ -14,7 +14,8 @@ import (
 var (
 	// ErrInvalid means that an argument is wrong. Other calls are not affected.
 	ErrInvalid = errors.New("nexusd: invalid argument")
-	// ErrRefused means that the daemon has refused the call. The text names the rule.
+	// ErrRefused means that the daemon has refused the call. The text names the rule. If it cannot take a message
+	// now, such as a job with too few copies, the error is also an ErrUnavailable, and repeating the call is safe.
 	ErrRefused = errors.New("nexusd: refused")
 	// ErrDenied is an ErrRefused because of the credentials or the access rules.
 	ErrDenied = fmt.Errorf("%w access", ErrRefused)
@@ -46,16 +47,21 @@ func refusal(code codes.Code, text string) error {
 	case codes.PermissionDenied, codes.Unauthenticated:
 		return fmt.Errorf("%w: %s", ErrDenied, text)
 	case codes.InvalidArgument:
-		return invalidRefusal{fmt.Errorf("%w: %s", ErrRefused, text)}
+		return refusalAlso{fmt.Errorf("%w: %s", ErrRefused, text), ErrInvalid}
+	case codes.Unavailable:
+		return refusalAlso{fmt.Errorf("%w: %s", ErrRefused, text), ErrUnavailable}
 	default:
 		return fmt.Errorf("%w: %s", ErrRefused, text)
 	}
 }
 
-// invalidRefusal is also an ErrInvalid.
-type invalidRefusal struct{ error }
+// refusalAlso is a refusal with a second reason.
+type refusalAlso struct {
+	error
+	reason error
+}
 
-func (e invalidRefusal) Unwrap() []error { return []error{e.error, ErrInvalid} }
+func (e refusalAlso) Unwrap() []error { return []error{e.error, e.reason} }
 
 // ending is the status with which a call has ended.
 type ending struct {
@@ -86,6 +92,11 @@ func (e ending) isPassing() bool {
 
 func (e ending) isDraining() bool {
 	return e.code == codes.Unavailable && strings.Contains(e.text, "this node is draining")
+}
+
+// lacksCopies reports whether a daemon that is in order has refused a job, which no node keeps.
+func (e ending) lacksCopies() bool {
+	return e.code == codes.Unavailable && strings.Contains(e.text, "jobs.min-copies")
 }
 
 func (e ending) err() error {

@@ -242,7 +242,9 @@ func (f *feed) onEvent(ctx context.Context, l *link, abort context.CancelCauseFu
 	} else if token := event.GetHeartbeat().GetPosition(); token != "" {
 		f.position.moveTo(token)
 	} else if gap := event.GetGap(); gap != nil {
-		f.inbox.addEvent(ctx, Gap{Missed: -1, Reason: gap.Reason})
+		f.inbox.addEvent(ctx, Gap{
+			Missed: -1, Reason: gap.Reason, SourceNode: gap.SourceNodeId, From: knownTime(gap.FromMs), Until: knownTime(gap.UntilMs),
+		})
 	} else if warning := event.GetBackpressureWarning(); warning != nil {
 		f.connector.counters.dropped.Add(int64(warning.MessagesDropped + warning.MessagesExpired))
 		f.inbox.addEvent(ctx, Dropped{warning.MessagesDropped, warning.MessagesExpired, warning.Reason})

@@ -70,7 +70,17 @@ func (b *inbox) addEvent(ctx context.Context, event Event) {
 	}
 	switch event := event.(type) {
 	case Gap:
-		b.logger.Warn("nexusd: messages are missing", "missed", event.Missed, "reason", event.Reason)
+		attributes := []any{"missed", event.Missed, "reason", event.Reason}
+		if event.SourceNode != "" {
+			attributes = append(attributes, "source", event.SourceNode)
+		}
+		if !event.From.IsZero() {
+			attributes = append(attributes, "from", event.From)
+		}
+		if !event.Until.IsZero() {
+			attributes = append(attributes, "until", event.Until)
+		}
+		b.logger.Warn("nexusd: messages are missing", attributes...)
 	case Dropped:
 		b.logger.Warn("nexusd: the daemon has dropped messages", "dropped", event.Dropped, "expired", event.Expired, "reason", event.Reason)
 	case Ended:

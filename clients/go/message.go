@@ -47,6 +47,8 @@ type Receipt struct {
 	Waiting int
 	// Dropped counts the receivers whose full queue lost a message.
 	Dropped int
+	// Copies counts the nodes that had the job when it was confirmed: 1 or 2. It is 0 for other messages, and before daemon 0.3.
+	Copies int
 }
 
 // Delivery is a message that was received. It shares memory with those that came with it, so an application that keeps
@@ -123,6 +125,10 @@ type Gap struct {
 	// Missed is their number, or -1 if no daemon can know it.
 	Missed int
 	Reason string
+	// SourceNode is the node on which they were published. It is empty if that is unknown, or there are several.
+	SourceNode string
+	// They were published between From and Until. An unknown time is zero.
+	From, Until time.Time
 }
 
 // Dropped reports messages that the daemon has dropped, because its queue was full or they had expired.
@@ -141,6 +147,14 @@ func (Gap) isEvent()     {}
 func (Dropped) isEvent() {}
 func (Resumed) isEvent() {}
 func (Ended) isEvent()   {}
+
+// knownTime returns the zero time for 0.
+func knownTime(ms int64) time.Time {
+	if ms == 0 {
+		return time.Time{}
+	}
+	return time.UnixMilli(ms)
+}
 
 func milliseconds(duration time.Duration) int64 {
 	ms := max(0, duration).Milliseconds()

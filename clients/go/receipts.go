@@ -82,6 +82,9 @@ func (c *Client) callPublish(ctx context.Context, limit time.Duration, request *
 		data, err := l.ask(ctx, service+"Publish", request)
 		l.release()
 		end, response := endingOf(err), new(pb.PublishResponse)
+		if end.lacksCopies() {
+			return nil, refusal(end.code, end.text)
+		}
 		if end.code == codes.Unavailable {
 			c.connector.retire(l, end)
 		}
@@ -106,5 +109,6 @@ func receiptOf(response *pb.PublishResponse) Receipt {
 		Receivers: int(response.SubscriberCount),
 		Waiting:   int(response.SubscribersWaiting),
 		Dropped:   int(response.SubscribersDropped),
+		Copies:    int(response.Copies),
 	}
 }

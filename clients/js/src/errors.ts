@@ -24,19 +24,31 @@ export type ErrorCode =
 export class NexusdError extends Error {
   override readonly name = 'NexusdError';
   readonly #isForbidden: boolean;
+  readonly #isTemporary: boolean;
 
   constructor(
     readonly code: ErrorCode,
     message: string,
-    options?: { cause?: unknown; isDenied?: boolean },
+    options?: { cause?: unknown; isDenied?: boolean; isTemporary?: boolean },
   ) {
     super(message, options);
     this.#isForbidden = options?.isDenied ?? false;
+    this.#isTemporary = options?.isTemporary ?? false;
+  }
+
+  /** Whether the daemon has refused a message for the moment, such as a job with too few copies. Publishing it again is safe. */
+  get isTemporary(): boolean {
+    return this.#isTemporary;
   }
 
   /** Whether the cause is the credentials or the access rules, so that trying again does not help. The code may be `REFUSED`. */
   get isDenied(): boolean {
     return this.#isForbidden || this.code === 'PERMISSION_DENIED' || this.code === 'UNAUTHENTICATED';
+  }
+
+  /** @internal */
+  static ofRefusal(code: status, text: string): NexusdError {
+    return new NexusdError('REFUSED', text, { isDenied: code === status.PERMISSION_DENIED, isTemporary: code === status.UNAVAILABLE });
   }
 
   /** @internal */
@@ -63,6 +75,11 @@ export function isPassing(ended: Pick<StatusObject, 'code'>): boolean {
 /** Whether the daemon ended a stream of publishes after it had answered everything that it accepted. @internal */
 export function isDraining(ended: Pick<StatusObject, 'code' | 'details'>): boolean {
   return ended.code === status.UNAVAILABLE && ended.details.includes('draining');
+}
+
+/** Whether a daemon that is in order has refused a job, which no node keeps. @internal */
+export function lacksCopies(ended: Pick<StatusObject, 'code' | 'details'>): boolean {
+  return ended.code === status.UNAVAILABLE && ended.details.includes('jobs.min-copies');
 }
 
 /** Whether gRPC has ended a call that no daemon has processed: it had no connection, or HTTP/2 refused its stream. @internal */

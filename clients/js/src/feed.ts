@@ -24,7 +24,7 @@ export interface FeedListener {
   /** A message that the subscription has had before, and does not get again. */
   onDuplicate(): void;
   /** An unknown number of messages is missing. */
-  onGap(): void;
+  onGap(gap: sidecar.IGap): void;
   onDropped(warning: sidecar.IBackpressureWarning): void;
   /** Acknowledgements came too late. */
   onTooLate(count: number): void;
@@ -265,7 +265,7 @@ export class Feed implements SettlementListener {
     } else if (event.heartbeat?.position) {
       this.#inMesh.moveTo(event.heartbeat.position);
     } else if (event.gap) {
-      this.listener.onGap();
+      this.listener.onGap(event.gap);
     } else if (event.backpressureWarning) {
       this.listener.onDropped(event.backpressureWarning);
     }

@@ -48,6 +48,8 @@ export interface PublishReceipt {
   readonly waiting: number;
   /** The number of subscribers on this node whose full queue lost a message. */
   readonly dropped: number;
+  /** The number of nodes that had the job when it was confirmed, 1 or 2; 0 for other messages, and from a daemon before version 0.3. */
+  readonly copies: number;
   /** The outcome on each node with receivers; only with `awaitDeliveryMs`. */
   readonly nodes: readonly NodeReceipt[];
 }
@@ -126,6 +128,7 @@ export function toReceipt(response: sidecar.IPublishResponse): PublishReceipt {
     receivers: response.subscriberCount ?? 0,
     waiting: response.subscribersWaiting ?? 0,
     dropped: response.subscribersDropped ?? 0,
+    copies: response.copies ?? 0,
     nodes: (response.receipts ?? []).map((node) => ({
       nodeId: node.nodeId ?? '',
       nodeName: node.nodeName ?? '',

@@ -2,7 +2,7 @@ import type { StatusObject } from '@grpc/grpc-js';
 import * as checks from './checks.js';
 import type { Connector } from './connector.js';
 import { type Element, Encoder, joined } from './encoder.js';
-import { NexusdError, isDraining, isPassing, isUnprocessed, textOf } from './errors.js';
+import { NexusdError, isDraining, isPassing, isUnprocessed, lacksCopies, textOf } from './errors.js';
 import type { Link } from './link.js';
 import { Outbox, type OutboxLimits, type PendingPublish, isLarge } from './outbox.js';
 import { type Payload, type PublishReceipt, type PublishStatistics, checkPayload, toReceipt } from './publish.js';
@@ -175,12 +175,14 @@ export class Publisher {
     try {
       const answer = await link.ask(publishOne(publish.alone as sidecar.IPublishRequest));
       if (this.#awaiting.delete(publish)) {
-        this.#settle(publish, answer.success ? toReceipt(answer) : new NexusdError('REFUSED', answer.errorMessage));
+        this.#settle(publish, answer.success ? toReceipt(answer) : NexusdError.ofRefusal(answer.errorCode, answer.errorMessage));
       }
     } catch (error) {
       if (this.#awaiting.delete(publish)) {
         const ended = error as StatusObject;
-        if (typeof ended.code === 'number') {
+        if (lacksCopies(ended)) {
+          this.#settle(publish, NexusdError.ofRefusal(ended.code, ended.details));
+        } else if (typeof ended.code === 'number') {
           this.#onUnanswered(link, [publish], ended, !isPassing(ended));
         } else {
           const text = `the message was not sent: ${textOf(error)}`;

@@ -1,4 +1,3 @@
-import { status } from '@grpc/grpc-js';
 import { NexusdError } from './errors.js';
 import { Fields } from './fields.js';
 import type { NodeReceipt, PublishReceipt } from './publish.js';
@@ -17,7 +16,7 @@ export function receiptsOf(bytes: Buffer): (PublishReceipt | NexusdError)[] {
     if (responses.number !== 1) {
       continue;
     }
-    const receipt = { messageId: '', receivers: 0, waiting: 0, dropped: 0, nodes: NO_NODES };
+    const receipt = { messageId: '', receivers: 0, waiting: 0, dropped: 0, copies: 0, nodes: NO_NODES };
     let isAccepted = false;
     for (field.enter(responses); field.next(); ) {
       if (field.number === 1) {
@@ -30,6 +29,8 @@ export function receiptsOf(bytes: Buffer): (PublishReceipt | NexusdError)[] {
         receipt.dropped = field.integer;
       } else if (field.number === 8) {
         receipt.waiting = field.integer;
+      } else if (field.number === 10) {
+        receipt.copies = field.integer;
       }
     }
     outcomes.push(isAccepted ? receipt : refusalOf(bytes.subarray(responses.start, responses.end)));
@@ -39,5 +40,5 @@ export function receiptsOf(bytes: Buffer): (PublishReceipt | NexusdError)[] {
 
 function refusalOf(response: Buffer): NexusdError {
   const { errorMessage, errorCode } = sidecar.PublishResponse.decode(response);
-  return new NexusdError('REFUSED', errorMessage, { isDenied: errorCode === status.PERMISSION_DENIED });
+  return NexusdError.ofRefusal(errorCode, errorMessage);
 }

@@ -22,6 +22,13 @@ export interface Gap {
   /** Their number; undefined where the daemon cannot know it. */
   readonly missed: number | undefined;
   readonly filters: readonly string[];
+  /** `evicted`, `node_lost`, `older_node` or `unknown_position`. This and the following are absent where the daemon does not state them. */
+  readonly reason?: string;
+  /** The node on which they were published. */
+  readonly sourceNode?: string;
+  /** They were published between `from` and `until`. */
+  readonly from?: Date;
+  readonly until?: Date;
 }
 
 /** The daemon has dropped messages, because the application takes them too slowly or they have expired. With the reason `closed`, closing has discarded them. */
@@ -399,7 +406,7 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
       onMessage: (message) => (this.#isDiscarding ? this.#discarded++ : this.#inbox.add(message)),
       onBytes: (bytes) => this.#inbox.weigh(bytes),
       onDuplicate: () => this.#counts.duplicates++,
-      onGap: () => this.#onGap(undefined),
+      onGap: (gap) => this.#onGap(undefined, gap),
       onDropped: (warning) => this.#onDropped(warning),
       onTooLate: (count) => (this.#counts.lateAcknowledgements += count),
       onEnded: (error) => {
@@ -417,11 +424,18 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
     }
   }
 
-  #onGap(missed: number | undefined): void {
+  #onGap(missed: number | undefined, stated: sidecar.IGap = {}): void {
     this.#counts.missed += missed ?? 0;
     this.#counts.unknownGaps += missed === undefined ? 1 : 0;
     const text = `${missed ?? 'an unknown number of'} messages for ${this.filters.join(', ')} are missing`;
-    emitOrWarn(this, 'gap', { missed, filters: this.filters }, text);
+    const [fromMs, untilMs] = [stated.fromMs, stated.untilMs].map((ms) => (ms ? toNumber(ms as Int64) : 0));
+    const extent = {
+      ...(stated.reason && { reason: stated.reason }),
+      ...(stated.sourceNodeId && { sourceNode: stated.sourceNodeId }),
+      ...(fromMs && { from: new Date(fromMs) }),
+      ...(untilMs && { until: new Date(untilMs) }),
+    };
+    emitOrWarn(this, 'gap', { missed, filters: this.filters, ...extent }, stated.reason ? `${text}: ${JSON.stringify(extent)}` : text);
   }
 
   #onDropped(warning: sidecar.IBackpressureWarning): void {

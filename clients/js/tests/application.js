@@ -43,6 +43,15 @@ class Role {
     }
   }
 
+  async job() {
+    try {
+      const { copies } = await this.client.publish(this.options.topic, '0 sleep 0', { awaitDeliveryMs: this.options.awaits && 60_000 });
+      this.#print('outcome', `copies ${copies}`);
+    } catch (error) {
+      this.#print('outcome', `${error.isTemporary && error.code === 'REFUSED' ? 'TEMPORARY' : error.code} ${error.message}`);
+    }
+  }
+
   publish() {
     const startMs = performance.now();
     let next = 0;
@@ -75,6 +84,9 @@ class Role {
     for (const event of ['gap', 'drop']) {
       subscription.on(event, (details) => this.#print('problem', `${event} ${JSON.stringify(details)}`));
     }
+    subscription.on('gap', ({ reason, sourceNode, from, until }) => {
+      if (from && until) this.#print('gap', `${reason} ${sourceNode} ${from.getTime()} ${until.getTime()}`);
+    });
     subscription.on('resume', (address) => this.#print('resumed', address));
     subscription.forEach(handler, { concurrency }).catch((error) => this.#print('problem', error));
   }

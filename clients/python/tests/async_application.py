@@ -39,6 +39,13 @@ class Role(BaseRole):
         except nexusd.NexusdError as error:
             self.on_failed_request(error)
 
+    async def job(self) -> None:
+        try:
+            receipt = await self._client.publish(self.topic, "0 sleep 0", **self.job_options())
+            self.print("outcome", f"copies {receipt.copies}")
+        except nexusd.NexusdError as error:
+            self.on_failed_job(error)
+
     async def publish(self) -> None:
         self._publishing = [asyncio.create_task(self._publish()), asyncio.create_task(self._confirm())]
 

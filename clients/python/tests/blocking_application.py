@@ -39,6 +39,13 @@ class Role(BaseRole):
         except nexusd.NexusdError as error:
             self.on_failed_request(error)
 
+    def job(self) -> None:
+        try:
+            receipt = self._client.publish(self.topic, "0 sleep 0", **self.job_options())
+            self.print("outcome", f"copies {receipt.copies}")
+        except nexusd.NexusdError as error:
+            self.on_failed_job(error)
+
     def publish(self) -> None:
         self._confirming = threading.Thread(target=self._confirm)
         self._confirming.start()

@@ -32,8 +32,15 @@ class BaseRole:
             "max_deliveries": self._number("deliveries"),
             "dead_letter_topic": self.options.get("dead"),
             "await_interest": 60,
-            "on_event": lambda event: self.print("resumed" if isinstance(event, nexusd.Resumed) else "problem", event),
+            "on_event": self._on_event,
         }
+
+    def job_options(self) -> nexusd.PublishOptions:
+        return {"await_delivery": 60} if "awaits" in self.options else {}
+
+    def on_failed_job(self, error: nexusd.NexusdError) -> None:
+        is_temporary = isinstance(error, nexusd.RefusedError) and isinstance(error, nexusd.UnavailableError)
+        self.print("outcome", f"TEMPORARY {error}" if is_temporary else repr(error))
 
     def on_message(self, message: nexusd.Message) -> None:
         self.print("got", f"{message.text()} {time.time_ns() // 1_000_000}")
@@ -65,6 +72,12 @@ class BaseRole:
             case "extend":
                 message.extend(300)
         return job, time_s
+
+    def _on_event(self, event: nexusd.Event) -> None:
+        if isinstance(event, nexusd.Gap) and event.since and event.until:
+            times = " ".join(str(round(each.timestamp() * 1000)) for each in (event.since, event.until))
+            self.print("gap", f"{event.reason} {event.source_node} {times}")
+        self.print("resumed" if isinstance(event, nexusd.Resumed) else "problem", event)
 
     def _number(self, option: str) -> int | None:
         return int(self.options[option]) if option in self.options else None

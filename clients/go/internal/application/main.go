@@ -66,6 +66,8 @@ func (r *role) run(ctx context.Context, command string) {
 		_, err = r.client.Respond(ctx, topic, r.respond, r.subscribeOptions()...)
 	case "request":
 		r.print("reply", r.request(ctx, topic))
+	case "job":
+		r.print("outcome", r.job(ctx, topic))
 	case "publish":
 		r.publishing.Lock()
 		go r.publish(ctx, topic)
@@ -104,6 +106,9 @@ func (r *role) subscribeOptions() []nexusd.Option {
 }
 
 func (r *role) onEvent(event nexusd.Event) {
+	if gap, ok := event.(nexusd.Gap); ok && !gap.From.IsZero() && !gap.Until.IsZero() {
+		r.print("gap", fmt.Sprintf("%s %s %d %d", gap.Reason, gap.SourceNode, gap.From.UnixMilli(), gap.Until.UnixMilli()))
+	}
 	if resumed, ok := event.(nexusd.Resumed); ok {
 		r.print("resumed", resumed.Address)
 	} else {
@@ -165,6 +170,25 @@ func (r *role) request(ctx context.Context, topic string) string {
 		return err.Error()
 	default:
 		return string(reply.Payload)
+	}
+}
+
+func (r *role) job(ctx context.Context, topic string) string {
+	job := nexusd.Message{Topic: topic, Payload: []byte("0 sleep 0")}
+	var receipt nexusd.DeliveryReceipt
+	var err error
+	if r.options["awaits"] == "" {
+		receipt.Receipt, err = r.client.Publish(ctx, job)
+	} else {
+		receipt, err = r.client.Deliver(ctx, job, time.Minute)
+	}
+	switch {
+	case errors.Is(err, nexusd.ErrRefused) && errors.Is(err, nexusd.ErrUnavailable):
+		return "TEMPORARY " + err.Error()
+	case err != nil:
+		return err.Error()
+	default:
+		return fmt.Sprint("copies ", receipt.Copies)
 	}
 }
 

@@ -490,7 +490,10 @@ type PublishResponse struct {
 	// Extension: the number of local subscriptions without a stream. They get the message when they are resumed.
 	SubscribersWaiting int32 `protobuf:"varint,8,opt,name=subscribers_waiting,json=subscribersWaiting,proto3" json:"subscribers_waiting,omitempty"`
 	// Extension, without success: the gRPC status with which Publish would have ended, such as 7 for PERMISSION_DENIED. 0: not stated.
-	ErrorCode     int32 `protobuf:"varint,9,opt,name=error_code,json=errorCode,proto3" json:"error_code,omitempty"`
+	ErrorCode int32 `protobuf:"varint,9,opt,name=error_code,json=errorCode,proto3" json:"error_code,omitempty"`
+	// Extension: the number of nodes that had the job when it was confirmed, 1 or 2. 0: the message is no job, or the daemon does not say.
+	// A job with fewer than jobs.min-copies is refused with UNAVAILABLE and a text that names this key.
+	Copies        int32 `protobuf:"varint,10,opt,name=copies,proto3" json:"copies,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -584,6 +587,13 @@ func (x *PublishResponse) GetSubscribersWaiting() int32 {
 func (x *PublishResponse) GetErrorCode() int32 {
 	if x != nil {
 		return x.ErrorCode
+	}
+	return 0
+}
+
+func (x *PublishResponse) GetCopies() int32 {
+	if x != nil {
+		return x.Copies
 	}
 	return 0
 }
@@ -1915,7 +1925,12 @@ func (x *Heartbeat) GetPosition() string {
 type Gap struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// evicted, node_lost, older_node or unknown_position.
-	Reason        string `protobuf:"bytes,1,opt,name=reason,proto3" json:"reason,omitempty"`
+	Reason string `protobuf:"bytes,1,opt,name=reason,proto3" json:"reason,omitempty"`
+	// The instance_uuid of the node on which the missing messages were published. Empty: not known, or several nodes.
+	SourceNodeId string `protobuf:"bytes,2,opt,name=source_node_id,json=sourceNodeId,proto3" json:"source_node_id,omitempty"`
+	// The missing messages were published between these times. 0: not known.
+	FromMs        int64 `protobuf:"varint,3,opt,name=from_ms,json=fromMs,proto3" json:"from_ms,omitempty"`
+	UntilMs       int64 `protobuf:"varint,4,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1955,6 +1970,27 @@ func (x *Gap) GetReason() string {
 		return x.Reason
 	}
 	return ""
+}
+
+func (x *Gap) GetSourceNodeId() string {
+	if x != nil {
+		return x.SourceNodeId
+	}
+	return ""
+}
+
+func (x *Gap) GetFromMs() int64 {
+	if x != nil {
+		return x.FromMs
+	}
+	return 0
+}
+
+func (x *Gap) GetUntilMs() int64 {
+	if x != nil {
+		return x.UntilMs
+	}
+	return 0
 }
 
 type ReplayComplete struct {
@@ -2546,7 +2582,7 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\tnode_name\x18\x02 \x01(\tR\bnodeName\x127\n" +
 	"\aoutcome\x18\x03 \x01(\x0e2\x1d.nexusd.client.ReceiptOutcomeR\aoutcome\x12 \n" +
 	"\vsubscribers\x18\x04 \x01(\x05R\vsubscribers\x12\x18\n" +
-	"\adropped\x18\x05 \x01(\x05R\adropped\"\x84\x03\n" +
+	"\adropped\x18\x05 \x01(\x05R\adropped\"\x9c\x03\n" +
 	"\x0fPublishResponse\x12\x18\n" +
 	"\asuccess\x18\x01 \x01(\bR\asuccess\x12\x1d\n" +
 	"\n" +
@@ -2558,7 +2594,9 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\breceipts\x18\a \x03(\v2\x1a.nexusd.client.NodeReceiptR\breceipts\x12/\n" +
 	"\x13subscribers_waiting\x18\b \x01(\x05R\x12subscribersWaiting\x12\x1d\n" +
 	"\n" +
-	"error_code\x18\t \x01(\x05R\terrorCode\"\xf9\x04\n" +
+	"error_code\x18\t \x01(\x05R\terrorCode\x12\x16\n" +
+	"\x06copies\x18\n" +
+	" \x01(\x05R\x06copies\"\xf9\x04\n" +
 	"\x10SubscribeRequest\x12\x16\n" +
 	"\x06topics\x18\x01 \x03(\tR\x06topics\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12)\n" +
@@ -2675,9 +2713,12 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\bmessages\x18\x01 \x03(\v2\x16.nexusd.client.MessageR\bmessages\"J\n" +
 	"\tHeartbeat\x12!\n" +
 	"\ftimestamp_ms\x18\x01 \x01(\x03R\vtimestampMs\x12\x1a\n" +
-	"\bposition\x18\x02 \x01(\tR\bposition\"\x1d\n" +
+	"\bposition\x18\x02 \x01(\tR\bposition\"w\n" +
 	"\x03Gap\x12\x16\n" +
-	"\x06reason\x18\x01 \x01(\tR\x06reason\"v\n" +
+	"\x06reason\x18\x01 \x01(\tR\x06reason\x12$\n" +
+	"\x0esource_node_id\x18\x02 \x01(\tR\fsourceNodeId\x12\x17\n" +
+	"\afrom_ms\x18\x03 \x01(\x03R\x06fromMs\x12\x19\n" +
+	"\buntil_ms\x18\x04 \x01(\x03R\auntilMs\"v\n" +
 	"\x0eReplayComplete\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12%\n" +
 	"\x0ereplayed_count\x18\x02 \x01(\x05R\rreplayedCount\x12'\n" +

@@ -72,6 +72,7 @@ export namespace nexusd {
             receipts?: (nexusd.sidecar.INodeReceipt[]|null);
             subscribersWaiting?: (number|null);
             errorCode?: (number|null);
+            copies?: (number|null);
         }
 
         class PublishResponse implements IPublishResponse {
@@ -85,6 +86,7 @@ export namespace nexusd {
             public receipts: nexusd.sidecar.INodeReceipt[];
             public subscribersWaiting: number;
             public errorCode: number;
+            public copies: number;
             public static encode(message: nexusd.sidecar.IPublishResponse, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.PublishResponse;
         }
@@ -400,11 +402,17 @@ export namespace nexusd {
 
         interface IGap {
             reason?: (string|null);
+            sourceNodeId?: (string|null);
+            fromMs?: (Long|null);
+            untilMs?: (Long|null);
         }
 
         class Gap implements IGap {
             constructor(properties?: nexusd.sidecar.IGap);
             public reason: string;
+            public sourceNodeId: string;
+            public fromMs: Long;
+            public untilMs: Long;
             public static encode(message: nexusd.sidecar.IGap, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.Gap;
         }

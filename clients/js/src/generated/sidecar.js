@@ -295,6 +295,7 @@ $root.nexusd = (function() {
             PublishResponse.prototype.receipts = $util.emptyArray;
             PublishResponse.prototype.subscribersWaiting = 0;
             PublishResponse.prototype.errorCode = 0;
+            PublishResponse.prototype.copies = 0;
 
             PublishResponse.encode = function encode(message, writer, q) {
                 if (!writer)
@@ -322,6 +323,8 @@ $root.nexusd = (function() {
                     writer.uint32(64).int32(message.subscribersWaiting);
                 if (message.errorCode != null && Object.hasOwnProperty.call(message, "errorCode"))
                     writer.uint32(72).int32(message.errorCode);
+                if (message.copies != null && Object.hasOwnProperty.call(message, "copies"))
+                    writer.uint32(80).int32(message.copies);
                 return writer;
             };
 
@@ -384,6 +387,10 @@ $root.nexusd = (function() {
                         }
                     case 9: {
                             message.errorCode = reader.int32();
+                            break;
+                        }
+                    case 10: {
+                            message.copies = reader.int32();
                             break;
                         }
                     default:
@@ -2056,6 +2063,9 @@ $root.nexusd = (function() {
             }
 
             Gap.prototype.reason = "";
+            Gap.prototype.sourceNodeId = "";
+            Gap.prototype.fromMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+            Gap.prototype.untilMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             Gap.encode = function encode(message, writer, q) {
                 if (!writer)
@@ -2066,6 +2076,12 @@ $root.nexusd = (function() {
                     throw Error("max depth exceeded");
                 if (message.reason != null && Object.hasOwnProperty.call(message, "reason"))
                     writer.uint32(10).string(message.reason);
+                if (message.sourceNodeId != null && Object.hasOwnProperty.call(message, "sourceNodeId"))
+                    writer.uint32(18).string(message.sourceNodeId);
+                if (message.fromMs != null && Object.hasOwnProperty.call(message, "fromMs"))
+                    writer.uint32(24).int64(message.fromMs);
+                if (message.untilMs != null && Object.hasOwnProperty.call(message, "untilMs"))
+                    writer.uint32(32).int64(message.untilMs);
                 return writer;
             };
 
@@ -2094,6 +2110,18 @@ $root.nexusd = (function() {
                     switch (tag >>> 3) {
                     case 1: {
                             message.reason = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.sourceNodeId = reader.string();
+                            break;
+                        }
+                    case 3: {
+                            message.fromMs = reader.int64();
+                            break;
+                        }
+                    case 4: {
+                            message.untilMs = reader.int64();
                             break;
                         }
                     default:

@@ -12,6 +12,7 @@ from ._errors import (
     OutboxFullError,
     RefusedError,
     ResponderFailedError,
+    TemporaryRefusalError,
     UnavailableError,
     UnconfirmedError,
 )
@@ -50,6 +51,7 @@ __all__ = [
     "Statistics",
     "SubscribeOptions",
     "Subscription",
+    "TemporaryRefusalError",
     "Tls",
     "UnavailableError",
     "UnconfirmedError",

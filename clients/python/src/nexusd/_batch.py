@@ -4,7 +4,7 @@ import bisect
 import threading
 from collections.abc import Sequence
 
-from ._errors import DeniedError, NexusdError, RefusedError, fresh
+from ._errors import DeniedError, NexusdError, RefusedError, TemporaryRefusalError, fresh
 from ._message import Receipt, receipt_of
 from ._waiting import Signal, Steps, Wait
 from .generated import sidecar_pb2 as pb
@@ -18,7 +18,8 @@ MAX_BYTES = 1024 * 1024
 # With a much shorter time, batches would stay too small to keep up with a daemon that answers slowly.
 _OPEN_SHARE = 0.1
 
-_PERMISSION_DENIED = 7
+# By the codes of PERMISSION_DENIED and UNAVAILABLE.
+_REFUSALS: dict[int, type[RefusedError]] = {7: DeniedError, 14: TemporaryRefusalError}
 
 
 class Batch:
@@ -78,4 +79,4 @@ class Batch:
         response = self._outcome[index - bisect.bisect_left(self._withdrawn, index)]
         if response.success:
             return response
-        return (DeniedError if response.error_code == _PERMISSION_DENIED else RefusedError)(response.error_message)
+        return _REFUSALS.get(response.error_code, RefusedError)(response.error_message)

@@ -19,6 +19,10 @@ class UnavailableError(NexusdError):
     """No daemon took the call in time. A message was not sent."""
 
 
+class TemporaryRefusalError(RefusedError, UnavailableError):
+    """The daemon cannot take the message now, such as a job with too few copies. Repeating the call is safe."""
+
+
 class UnconfirmedError(NexusdError):
     """The message was sent, and no answer came. It may or may not be published."""
 

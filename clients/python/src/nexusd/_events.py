@@ -1,6 +1,7 @@
 """What happens to a subscription besides messages."""
 
 from dataclasses import dataclass
+from datetime import datetime
 
 from ._errors import NexusdError
 
@@ -11,6 +12,11 @@ class Gap:
 
     missed: int | None
     reason: str = ""
+    source_node: str = ""
+    """The node on which they were published; empty if it is unknown, or there are several."""
+    since: datetime | None = None
+    """They were published between `since` and `until`; None if a time is unknown."""
+    until: datetime | None = None
 
 
 @dataclass(frozen=True)

@@ -2,6 +2,7 @@
 
 import contextlib
 import logging
+from datetime import datetime, timezone
 from time import monotonic
 
 from grpc import StatusCode
@@ -24,6 +25,10 @@ _LONGEST_CALL_S = 60.0
 
 # The time in which the stream of a subscription that was removed or revoked ends with its own status.
 _OWN_END_S = 0.25
+
+
+def _time(milliseconds: int) -> datetime | None:
+    return datetime.fromtimestamp(milliseconds / 1000, timezone.utc) if milliseconds else None
 
 
 class Feed:
@@ -161,7 +166,9 @@ class Feed:
             case "heartbeat" if event.heartbeat.position:
                 self._position.move_to(event.heartbeat.position)
             case "gap":
-                self._inbox.add_event(Gap(None, event.gap.reason))
+                gap = event.gap
+                since, until = _time(gap.from_ms), _time(gap.until_ms)
+                self._inbox.add_event(Gap(None, gap.reason, gap.source_node_id, since, until))
             case "backpressure_warning":
                 warning = event.backpressure_warning
                 self._statistics.dropped += warning.messages_dropped + warning.messages_expired

@@ -65,6 +65,11 @@ class Status(NamedTuple):
     def is_draining(self) -> bool:
         return self.code is StatusCode.UNAVAILABLE and "draining" in self.text
 
+    @property
+    def lacks_copies(self) -> bool:
+        """Whether a daemon that is in order has refused a job, which no node keeps."""
+        return self.code is StatusCode.UNAVAILABLE and "jobs.min-copies" in self.text
+
     def error(self) -> NexusdError:
         if self.code in (StatusCode.UNAUTHENTICATED, StatusCode.PERMISSION_DENIED):
             return DeniedError(str(self))

@@ -43,6 +43,8 @@ class Receipt:
     """The receivers whose full queue lost a message."""
     nodes: tuple[NodeReceipt, ...] = ()
     """The outcome on each node with receivers; only with `await_delivery`."""
+    copies: int = 0
+    """The nodes that had the job when it was confirmed, 1 or 2; 0 for other messages, and before daemon 0.3."""
 
 
 _NODE_OUTCOMES = {
@@ -60,7 +62,12 @@ def receipt_of(answer: pb.PublishResponse) -> Receipt:
         for node in answer.receipts
     ]
     return Receipt(
-        answer.message_id, answer.subscriber_count, answer.subscribers_waiting, answer.subscribers_dropped, tuple(nodes)
+        answer.message_id,
+        answer.subscriber_count,
+        answer.subscribers_waiting,
+        answer.subscribers_dropped,
+        tuple(nodes),
+        answer.copies,
     )
 
 

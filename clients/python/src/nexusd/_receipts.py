@@ -5,7 +5,7 @@ from time import monotonic
 from grpc import StatusCode
 
 from ._connector import Connector
-from ._errors import ClosedError, NexusdError, UnavailableError, UnconfirmedError, fresh
+from ._errors import ClosedError, NexusdError, TemporaryRefusalError, UnavailableError, UnconfirmedError, fresh
 from ._link import CALL_ERRORS, Status
 from ._message import Receipt, receipt_of
 from ._waiting import Latch, Steps, start_thread
@@ -44,6 +44,9 @@ class AwaitedPublish:
                     return
                 except CALL_ERRORS as error:
                     status = Status.of(error)
+                    if status.lacks_copies:
+                        self._outcome = TemporaryRefusalError(status.text)
+                        return
                     if status.code is StatusCode.UNAVAILABLE:
                         self._connector.retire(link, status)
                     if not status.is_draining:

@@ -72,10 +72,16 @@ class BackpressureWarning(_message.Message):
     def __init__(self, messages_dropped: _Optional[int] = ..., queue_depth: _Optional[int] = ..., queue_limit: _Optional[int] = ..., reason: _Optional[str] = ..., messages_expired: _Optional[int] = ..., oldest_message_age_ms: _Optional[int] = ...) -> None: ...
 
 class Gap(_message.Message):
-    __slots__ = ["reason"]
+    __slots__ = ["from_ms", "reason", "source_node_id", "until_ms"]
+    FROM_MS_FIELD_NUMBER: _ClassVar[int]
     REASON_FIELD_NUMBER: _ClassVar[int]
+    SOURCE_NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    UNTIL_MS_FIELD_NUMBER: _ClassVar[int]
+    from_ms: int
     reason: str
-    def __init__(self, reason: _Optional[str] = ...) -> None: ...
+    source_node_id: str
+    until_ms: int
+    def __init__(self, reason: _Optional[str] = ..., source_node_id: _Optional[str] = ..., from_ms: _Optional[int] = ..., until_ms: _Optional[int] = ...) -> None: ...
 
 class GetPeersRequest(_message.Message):
     __slots__ = ["include_state"]
@@ -261,7 +267,8 @@ class PublishRequest(_message.Message):
     def __init__(self, topic: _Optional[str] = ..., payload: _Optional[bytes] = ..., content_type: _Optional[str] = ..., retain: bool = ..., correlation_id: _Optional[str] = ..., ttl_ms: _Optional[int] = ..., headers: _Optional[_Mapping[str, str]] = ..., wait_for: _Optional[_Union[WaitFor, str]] = ..., wait_timeout_ms: _Optional[int] = ...) -> None: ...
 
 class PublishResponse(_message.Message):
-    __slots__ = ["error_code", "error_message", "message_id", "receipts", "subscriber_count", "subscribers_blocked", "subscribers_dropped", "subscribers_waiting", "success"]
+    __slots__ = ["copies", "error_code", "error_message", "message_id", "receipts", "subscriber_count", "subscribers_blocked", "subscribers_dropped", "subscribers_waiting", "success"]
+    COPIES_FIELD_NUMBER: _ClassVar[int]
     ERROR_CODE_FIELD_NUMBER: _ClassVar[int]
     ERROR_MESSAGE_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
@@ -271,6 +278,7 @@ class PublishResponse(_message.Message):
     SUBSCRIBERS_WAITING_FIELD_NUMBER: _ClassVar[int]
     SUBSCRIBER_COUNT_FIELD_NUMBER: _ClassVar[int]
     SUCCESS_FIELD_NUMBER: _ClassVar[int]
+    copies: int
     error_code: int
     error_message: str
     message_id: str
@@ -280,7 +288,7 @@ class PublishResponse(_message.Message):
     subscribers_dropped: int
     subscribers_waiting: int
     success: bool
-    def __init__(self, success: bool = ..., message_id: _Optional[str] = ..., subscriber_count: _Optional[int] = ..., error_message: _Optional[str] = ..., subscribers_dropped: _Optional[int] = ..., subscribers_blocked: _Optional[int] = ..., receipts: _Optional[_Iterable[_Union[NodeReceipt, _Mapping]]] = ..., subscribers_waiting: _Optional[int] = ..., error_code: _Optional[int] = ...) -> None: ...
+    def __init__(self, success: bool = ..., message_id: _Optional[str] = ..., subscriber_count: _Optional[int] = ..., error_message: _Optional[str] = ..., subscribers_dropped: _Optional[int] = ..., subscribers_blocked: _Optional[int] = ..., receipts: _Optional[_Iterable[_Union[NodeReceipt, _Mapping]]] = ..., subscribers_waiting: _Optional[int] = ..., error_code: _Optional[int] = ..., copies: _Optional[int] = ...) -> None: ...
 
 class ReplayComplete(_message.Message):
     __slots__ = ["latest_sequence", "replayed_count", "topic"]

@@ -58,6 +58,9 @@ public final class CliException extends RuntimeException {
         if (e instanceof GrpcStatusException failure) {
             return of(failure.status(), failure.getMessage(), target);
         }
+        if (e instanceof NexusdException failure && failure.isTemporary()) {
+            return new CliException(UNREACHABLE, "refused for now by " + target + ": " + failure.getMessage());
+        }
         if (e instanceof NexusdException failure) {
             return switch (failure.reason()) {
                 case FAILED -> new CliException(FAILED, target + " has failed: " + failure.getMessage());

@@ -162,7 +162,11 @@ final class BatchPublisher implements Link.CallHandler {
                 },
                 (status, text) -> {
                     calls--;
-                    settle(List.of(OutgoingBatch.of(publish)), status, text);
+                    if (Failures.lacksCopies(status, text)) {
+                        receipts.fail(publish, NexusdException.postponed(text));
+                    } else {
+                        settle(List.of(OutgoingBatch.of(publish)), status, text);
+                    }
                     wake();
                 });
     }

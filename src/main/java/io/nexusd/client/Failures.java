@@ -1,6 +1,7 @@
 package io.nexusd.client;
 
 import io.nexusd.client.NexusdException.Reason;
+import io.nexusd.transport.grpc.StatusTexts;
 import io.vertx.grpc.common.GrpcStatus;
 
 /** The translation of gRPC statuses. */
@@ -18,6 +19,21 @@ final class Failures {
 
     static NexusdException of(GrpcStatus status, String text) {
         return new NexusdException(reasonOf(status), text.isEmpty() ? "the call ended with " + status : text);
+    }
+
+    /** The failure of a publish whose response has no success. */
+    static NexusdException ofRefusal(int errorCode, String text) {
+        if (errorCode == GrpcStatus.PERMISSION_DENIED.code) {
+            return NexusdException.forbidden(text);
+        }
+        return errorCode == GrpcStatus.UNAVAILABLE.code
+                ? NexusdException.postponed(text)
+                : new NexusdException(Reason.REJECTED, text);
+    }
+
+    /** Whether a daemon that is in order has refused a job, which no node keeps. */
+    static boolean lacksCopies(GrpcStatus status, String text) {
+        return status == GrpcStatus.UNAVAILABLE && text.contains(StatusTexts.MIN_COPIES);
     }
 
     /** Whether a subscription that ends with this status may succeed later without a change. */

@@ -93,9 +93,10 @@ final class HandlerReceiver implements Handover.Receiver {
     private void log(SubscriptionEvent event) {
         if (event instanceof SubscriptionEvent.Gap gap) {
             LOG.warn(
-                    "messages were missed filters={} count={}",
+                    "messages were missed filters={} count={}{}",
                     gap.filters(),
-                    gap.missed() < 0 ? "unknown" : gap.missed());
+                    gap.missed() < 0 ? "unknown" : gap.missed(),
+                    gap.details().isEmpty() ? "" : " " + gap.details());
         } else if (event instanceof SubscriptionEvent.Dropped dropped) {
             LOG.warn(
                     "the daemon has dropped messages filters={} dropped={} expired={}",

@@ -214,8 +214,9 @@ final class Link {
         if (calls.remove(handler) == null) {
             return;
         }
-        String why = status == GrpcStatus.UNAVAILABLE && !refusal.isEmpty() ? refusal : text;
-        if (status == GrpcStatus.UNAVAILABLE && !closed) {
+        boolean isLost = status == GrpcStatus.UNAVAILABLE && !Failures.lacksCopies(status, text);
+        String why = isLost && !refusal.isEmpty() ? refusal : text;
+        if (isLost && !closed) {
             owner.onRefused(this, why);
         }
         handler.onEnd(status, why);

@@ -6,7 +6,7 @@ public class NexusdException extends RuntimeException {
 
     /** The reasons, each with another remedy. */
     public enum Reason {
-        /** The daemon has refused the request, for example for an invalid topic. Repeating it helps only if a backlog of jobs was full. */
+        /** The daemon has refused the request, for example for an invalid topic. Repeating it helps only if a backlog of jobs was full, or {@link #isTemporary} holds. */
         REJECTED,
         /** The daemon has failed to process the request. */
         FAILED,
@@ -34,6 +34,7 @@ public class NexusdException extends RuntimeException {
 
     private final Reason reason;
     private boolean isForbidden;
+    private boolean isPostponed;
 
     /** Creates a failure. */
     public NexusdException(Reason reason, String message) {
@@ -59,6 +60,18 @@ public class NexusdException extends RuntimeException {
         return isForbidden
                 || reason == Reason.DENIED
                 || (getCause() instanceof NexusdException cause && cause.isDenied());
+    }
+
+    /** The failure of a publish that the daemon cannot take now. Its reason is REJECTED, like that of all refusals. */
+    static NexusdException postponed(String message) {
+        NexusdException failure = new NexusdException(Reason.REJECTED, message);
+        failure.isPostponed = true;
+        return failure;
+    }
+
+    /** Whether the daemon has refused a publish for the moment, such as a job with too few copies. Repeating it is safe. */
+    public boolean isTemporary() {
+        return isPostponed || (getCause() instanceof NexusdException cause && cause.isTemporary());
     }
 
     public Reason reason() {

@@ -31,7 +31,25 @@ public record Receipt(String messageId, int receivers, int dropped, int waiting,
     public record Node(String id, String name, Outcome outcome, int subscribers, int dropped) {}
 
     public Receipt {
-        nodes = List.copyOf(nodes);
+        nodes = TaggedList.copyOf(nodes);
+    }
+
+    /** Returns this receipt with a number of {@link #copies}. */
+    public Receipt withCopies(int copies) {
+        return copies == copies()
+                ? this
+                : new Receipt(messageId, receivers, dropped, waiting, new TaggedList<>(nodes, copies));
+    }
+
+    /** The number of nodes that had the job when it was confirmed, 1 or 2. It is 0 for other messages, and from a daemon before version 0.3. */
+    public int copies() {
+        return TaggedList.tagOf(nodes, Integer.class, 0);
+    }
+
+    @Override
+    public String toString() {
+        return "Receipt[messageId=" + messageId + ", receivers=" + receivers + ", dropped=" + dropped + ", waiting="
+                + waiting + ", nodes=" + nodes + (copies() == 0 ? "" : ", copies=" + copies()) + "]";
     }
 
     /** Whether the message has reached every receiver; known only with {@link Message#awaitDelivery}. */

@@ -6,7 +6,6 @@ import io.nexusd.codec.ProtoFieldReader;
 import io.nexusd.codec.Utf8StringCache;
 import io.nexusd.proto.sidecar.PublishBatchResponse;
 import io.nexusd.proto.sidecar.PublishResponse;
-import io.vertx.grpc.common.GrpcStatus;
 import java.util.List;
 
 /** Decodes the responses to publishes and completes their futures. Lives on the event loop of its client. */
@@ -54,6 +53,7 @@ final class ReceiptDecoder {
         String id = "";
         int receivers = 0;
         int dropped = 0;
+        int copies = 0;
         boolean simple = true;
         boolean success = false;
         while (response.next()) {
@@ -63,6 +63,7 @@ final class ReceiptDecoder {
                     id = Utf8StringCache.decode(array, response.start(), response.end());
                 case PublishResponse.SUBSCRIBER_COUNT_FIELD_NUMBER -> receivers = (int) response.value();
                 case PublishResponse.SUBSCRIBERS_DROPPED_FIELD_NUMBER -> dropped = (int) response.value();
+                case PublishResponse.COPIES_FIELD_NUMBER -> copies = (int) response.value();
                 default -> simple = false;
             }
             boolean isText = response.number() == PublishResponse.MESSAGE_ID_FIELD_NUMBER;
@@ -70,7 +71,7 @@ final class ReceiptDecoder {
                     && response.wireType() == (isText ? ProtoFieldReader.LENGTH_DELIMITED : ProtoFieldReader.VARINT);
         }
         if (simple && success && response.isWellFormed()) {
-            confirm(publish, new Receipt(id, receivers, dropped, 0, List.of()));
+            confirm(publish, new Receipt(id, receivers, dropped, 0, List.of()).withCopies(copies));
         } else {
             completeGenerated(publish, new MessageSlice(array, from, to).parsed(PublishResponse.parser()));
         }
@@ -83,9 +84,7 @@ final class ReceiptDecoder {
 
     private void completeGenerated(PendingPublish publish, PublishResponse parsed) {
         if (!parsed.getSuccess()) {
-            String text = parsed.getErrorMessage();
-            boolean isForbidden = parsed.getErrorCode() == GrpcStatus.PERMISSION_DENIED.code;
-            fail(publish, isForbidden ? NexusdException.forbidden(text) : new NexusdException(Reason.REJECTED, text));
+            fail(publish, Failures.ofRefusal(parsed.getErrorCode(), parsed.getErrorMessage()));
             return;
         }
         List<Receipt.Node> nodes = parsed.getReceiptsList().stream()
@@ -104,11 +103,12 @@ final class ReceiptDecoder {
         confirm(
                 publish,
                 new Receipt(
-                        parsed.getMessageId(),
-                        parsed.getSubscriberCount(),
-                        parsed.getSubscribersDropped(),
-                        parsed.getSubscribersWaiting(),
-                        nodes));
+                                parsed.getMessageId(),
+                                parsed.getSubscriberCount(),
+                                parsed.getSubscribersDropped(),
+                                parsed.getSubscribersWaiting(),
+                                nodes)
+                        .withCopies(parsed.getCopies()));
     }
 
     private void confirm(PendingPublish publish, Receipt receipt) {

@@ -1,6 +1,8 @@
 package io.nexusd.client;
 
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** An event of a subscription, other than a message. It is reported in order with the messages, on the thread of the handler. */
 public sealed interface SubscriptionEvent {
@@ -14,8 +16,60 @@ public sealed interface SubscriptionEvent {
         /** The mesh no longer has the messages, and cannot count them. */
         public static final long UNKNOWN = -1;
 
+        private record Extent(String reason, String sourceNode, long fromMs, long untilMs) {
+            static final Extent NOT_STATED = new Extent("", "", 0, 0);
+        }
+
         public Gap {
-            filters = List.copyOf(filters);
+            filters = TaggedList.copyOf(filters);
+        }
+
+        /** Returns this gap with what the daemon knows about it. Times are milliseconds since 1970; 0 and empty texts are unknown. */
+        public Gap withExtent(String reason, String sourceNode, long fromMs, long untilMs) {
+            return new Gap(new TaggedList<>(filters, new Extent(reason, sourceNode, fromMs, untilMs)), missed);
+        }
+
+        /** One of {@code evicted}, {@code node_lost}, {@code older_node} and {@code unknown_position}; empty if the daemon states none. */
+        public String reason() {
+            return extent().reason();
+        }
+
+        /** The {@link ReceivedMessage#sourceNode} of the missing messages; empty if it is unknown, or there are several. */
+        public String sourceNode() {
+            return extent().sourceNode();
+        }
+
+        /** No missing message was published before this time. */
+        public Optional<Instant> from() {
+            return time(extent().fromMs());
+        }
+
+        /** No missing message was published after this time. */
+        public Optional<Instant> until() {
+            return time(extent().untilMs());
+        }
+
+        /** What is known beside the number, such as {@code reason=evicted source=...}; empty if nothing is. */
+        public String details() {
+            return ((reason().isEmpty() ? "" : " reason=" + reason())
+                            + (sourceNode().isEmpty() ? "" : " source=" + sourceNode())
+                            + from().map(time -> " from=" + time).orElse("")
+                            + until().map(time -> " until=" + time).orElse(""))
+                    .strip();
+        }
+
+        @Override
+        public String toString() {
+            return "Gap[filters=" + filters + ", missed=" + missed + (details().isEmpty() ? "" : ", " + details())
+                    + "]";
+        }
+
+        private Extent extent() {
+            return TaggedList.tagOf(filters, Extent.class, Extent.NOT_STATED);
+        }
+
+        private static Optional<Instant> time(long ms) {
+            return ms == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(ms));
         }
     }
 

@@ -5,6 +5,7 @@ import io.nexusd.client.ReceivedMessage.Kind;
 import io.nexusd.codec.MessageSlice;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.proto.sidecar.BackpressureWarning;
+import io.nexusd.proto.sidecar.Gap;
 import io.nexusd.proto.sidecar.MessageEvent;
 import io.nexusd.proto.sidecar.SubscriptionInfo;
 import io.nexusd.proto.sidecar.UnsubscribeRequest;
@@ -331,7 +332,9 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
         } else if (!event.getHeartbeat().getPosition().isEmpty()) {
             inMesh.moveTo(event.getHeartbeat().getPosition());
         } else if (event.hasGap()) {
-            read.add(new SubscriptionEvent.Gap(options.filters(), SubscriptionEvent.Gap.UNKNOWN));
+            Gap gap = event.getGap();
+            read.add(new SubscriptionEvent.Gap(options.filters(), SubscriptionEvent.Gap.UNKNOWN)
+                    .withExtent(gap.getReason(), gap.getSourceNodeId(), gap.getFromMs(), gap.getUntilMs()));
         } else if (event.hasBackpressureWarning()) {
             BackpressureWarning warning = event.getBackpressureWarning();
             counters.dropped(warning.getMessagesDropped() + warning.getMessagesExpired());

@@ -24,6 +24,7 @@ class ReceiptFuzzTest extends ProtobufTarget<PublishBatchResponse> {
                         one.getSubscriberCount(),
                         one.getSubscribersDropped(),
                         one.getSubscribersWaiting(),
+                        one.getCopies(),
                         one.getReceiptsCount()))
                 .toList();
     }
@@ -45,14 +46,18 @@ class ReceiptFuzzTest extends ProtobufTarget<PublishBatchResponse> {
                         one.receivers(),
                         one.dropped(),
                         one.waiting(),
+                        one.copies(),
                         one.nodes().size()))
                 .toList();
     }
 
     @Override
     protected List<byte[]> seeds() {
-        PublishResponse.Builder usual =
-                PublishResponse.newBuilder().setSuccess(true).setMessageId("id").setSubscriberCount(2);
+        PublishResponse.Builder usual = PublishResponse.newBuilder()
+                .setSuccess(true)
+                .setMessageId("id")
+                .setSubscriberCount(2)
+                .setCopies(2);
         return List.of(
                 super.seeds().get(0),
                 PublishBatchResponse.newBuilder().addResponses(usual).build().toByteArray());

@@ -271,7 +271,9 @@ final class RecordReader {
             deadLetters.ifPresent(EngineDeadLetters::close);
             pending.isTooLarge |= cause instanceof RefusedException && pending.readBy.keepsConfirmed();
             block(pending, "the dead letter was not stored: " + cause.getMessage());
-        } else if (cause instanceof NexusdException refusal && refusal.reason() == NexusdException.Reason.REJECTED) {
+        } else if (cause instanceof NexusdException refusal
+                && refusal.reason() == NexusdException.Reason.REJECTED
+                && !refusal.isTemporary()) {
             refused(pending, refusal.getMessage());
         } else {
             block(pending, String.valueOf(cause.getMessage()));

@@ -8,6 +8,8 @@ import io.nexusd.client.Receipt;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -113,12 +115,18 @@ final class Publish extends Subcommand {
             showNodes(receipt);
             return;
         }
-        // The fourth column is added only if needed, since scripts rely on the first three.
-        Table row = receipt.waiting() == 0
-                ? new Table("id", "receivers", "dropped")
-                        .row(receipt.messageId(), receipt.receivers(), receipt.dropped())
-                : new Table("id", "receivers", "dropped", "waiting")
-                        .row(receipt.messageId(), receipt.receivers(), receipt.dropped(), receipt.waiting());
+        // Further columns are added only if needed, since scripts rely on the first three.
+        List<String> columns = new ArrayList<>(List.of("id", "receivers", "dropped"));
+        List<Object> cells = new ArrayList<>(List.of(receipt.messageId(), receipt.receivers(), receipt.dropped()));
+        if (receipt.waiting() > 0) {
+            columns.add("waiting");
+            cells.add(receipt.waiting());
+        }
+        if (receipt.copies() > 0) {
+            columns.add("copies");
+            cells.add(receipt.copies());
+        }
+        Table row = new Table(columns.toArray(String[]::new)).row(cells.toArray());
         if (first || output().isJson()) {
             output().table(row);
         } else {
@@ -130,14 +138,20 @@ final class Publish extends Subcommand {
     }
 
     private void showNodes(Receipt receipt) {
-        Table table = new Table("id", "node", "outcome", "subscribers", "dropped");
+        boolean isJob = receipt.copies() > 0;
+        Table table = isJob
+                ? new Table("id", "node", "outcome", "subscribers", "dropped", "copies")
+                : new Table("id", "node", "outcome", "subscribers", "dropped");
         for (Receipt.Node node : receipt.nodes()) {
-            table.row(
-                    receipt.messageId(),
-                    node.name().isEmpty() ? node.id() : node.name(),
-                    Cell.state(OUTCOMES.get(node.outcome())),
-                    node.subscribers(),
-                    node.dropped());
+            Object[] cells = {
+                receipt.messageId(),
+                node.name().isEmpty() ? node.id() : node.name(),
+                Cell.state(OUTCOMES.get(node.outcome())),
+                node.subscribers(),
+                node.dropped(),
+                receipt.copies()
+            };
+            table.row(isJob ? cells : Arrays.copyOf(cells, cells.length - 1));
         }
         output().table(table);
         output().flush();

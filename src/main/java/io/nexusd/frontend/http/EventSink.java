@@ -165,11 +165,7 @@ final class EventSink implements SubscriberSink {
             anywhere.set(info.position());
             send(List.of(started(info.at(Optional.empty(), info.node()))), NOTICE_BYTES);
         } else {
-            send(
-                    List.of(new StreamEvent.Other(
-                            notice instanceof Notice.Heartbeat ? id() : "",
-                            notice instanceof Notice.Gap gap ? gap.asWarning() : notice)),
-                    NOTICE_BYTES);
+            send(List.of(new StreamEvent.Other(notice instanceof Notice.Heartbeat ? id() : "", notice)), NOTICE_BYTES);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.nexusd.frontend.http;
 
+import io.nexusd.core.session.Notice;
 import io.nexusd.core.session.QueuedMessage.Kind;
 import io.nexusd.frontend.NoticeMessages;
 import io.nexusd.model.BoundedMap;
@@ -142,7 +143,17 @@ final class JsonMessages {
 
     /** Returns an event without a message, as the SidecarService names it. */
     static Named encode(StreamEvent.Other event) {
-        MessageEvent encoded = NoticeMessages.event(event.notice());
+        if (event.notice() instanceof Notice.Gap gap) {
+            // Subscribers listen for the warning, which came first.
+            Named warning = named(gap.asWarning());
+            warning.fields().put("gap", named(gap).fields());
+            return warning;
+        }
+        return named(event.notice());
+    }
+
+    private static Named named(Notice notice) {
+        MessageEvent encoded = NoticeMessages.event(notice);
         return encoded.getAllFields().entrySet().stream()
                 .findFirst()
                 .map(field -> new Named(

@@ -153,7 +153,7 @@ final class ProtoJson {
         return new GrpcStatusException(GrpcStatus.INVALID_ARGUMENT, text);
     }
 
-    /** Returns a message with all of its fields, except for empty texts, absent messages and the error code of a success. */
+    /** Returns a message with all of its fields, except for empty texts, absent messages, the error code of a success and the copies of what is no job. */
     static JsonObject write(Message message) {
         JsonObject json = new JsonObject();
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
@@ -177,8 +177,9 @@ final class ProtoJson {
     }
 
     private static boolean isStated(Message message, FieldDescriptor field) {
-        boolean isOptional =
-                field.getJavaType() == JavaType.MESSAGE || field.getName().equals("error_code");
+        boolean isOptional = field.getJavaType() == JavaType.MESSAGE
+                || field.getName().equals("error_code")
+                || field.getName().equals("copies");
         return isOptional ? message.hasField(field) : !"".equals(message.getField(field));
     }
 

@@ -8,5 +8,8 @@ public final class StatusTexts {
     /** The node no longer accepts calls. */
     public static final String DRAINING = "this node is draining; connect to another one or try again";
 
+    /** A part of each refusal of a job with too few copies. By it, clients tell that UNAVAILABLE from a lost connection. */
+    public static final String MIN_COPIES = "jobs.min-copies";
+
     private StatusTexts() {}
 }

@@ -75,6 +75,7 @@ final class JavaApplication {
                     return request.reply("reply");
                 });
             case "request" -> print("reply", request());
+            case "job" -> print("outcome", job());
             case "publish" -> publish();
             case "close" -> close();
             case "drain" -> client.drain();
@@ -90,6 +91,15 @@ final class JavaApplication {
                 .inFlight(number("window", 0), Duration.ofMillis(number("limit", 30_000)))
                 .giveUpAfter(number("deliveries", 0), options.getOrDefault("dead", ""))
                 .onEvent(event -> {
+                    if (event instanceof SubscriptionEvent.Gap gap
+                            && gap.from().isPresent()
+                            && gap.until().isPresent()) {
+                        print(
+                                "gap",
+                                gap.reason() + " " + gap.sourceNode() + " "
+                                        + gap.from().get().toEpochMilli() + " "
+                                        + gap.until().get().toEpochMilli());
+                    }
                     if (event instanceof SubscriptionEvent.Resumed) {
                         print("resumed", event);
                     } else if (!(event instanceof SubscriptionEvent.Interrupted)) {
@@ -139,6 +149,18 @@ final class JavaApplication {
             return "RESPONDER_FAILED " + e.getMessage();
         } catch (NexusdException e) {
             return (e.isDenied() && e.reason() == NexusdException.Reason.REJECTED ? "DENIED" : e.reason()) + " "
+                    + e.getMessage();
+        }
+    }
+
+    private String job() {
+        Message job = Message.of(options.get("topic"), "0 sleep 0");
+        try {
+            return "copies "
+                    + client.publish(options.containsKey("awaits") ? job.awaitDelivery(Duration.ofMinutes(1)) : job)
+                            .copies();
+        } catch (NexusdException e) {
+            return (e.isTemporary() && e.reason() == NexusdException.Reason.REJECTED ? "TEMPORARY" : e.reason()) + " "
                     + e.getMessage();
         }
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
+import io.nexusd.testkit.CliRun;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -81,6 +82,68 @@ class SingleDaemonIT {
             numbers.awaitResumes();
             numbers.assertComplete();
         }
+    }
+
+    @Test
+    void shouldShowTheCopiesOfAJobAndRefuseOneWithTooFewForNow() {
+        try (ScriptedDaemon scripted = new ScriptedDaemon()) {
+            int refusals = 0;
+            for (Application application : applications) {
+                for (String how : List.of("job", "job awaits=1")) {
+                    Role confirmed = application.start(how + " topic=copied at=" + scripted.address());
+                    Role refused = application.start(how + " topic=lonely at=" + scripted.address());
+                    assertThat(confirmed.events("outcome"))
+                            .as(confirmed + " " + how)
+                            .containsExactly("copies 2");
+                    assertThat(refused.events("outcome"))
+                            .as(refused + " " + how)
+                            .singleElement()
+                            .asString()
+                            .startsWith("TEMPORARY ")
+                            .endsWith(ScriptedDaemon.REFUSAL);
+                    assertThat(scripted.refusals()).isEqualTo(++refusals);
+                    List.of(confirmed, refused).forEach(Role::close);
+                }
+            }
+        }
+    }
+
+    @Test
+    void shouldPassOnTheReasonTheOriginAndTheTimesOfAGap() {
+        try (ScriptedDaemon scripted = new ScriptedDaemon()) {
+            for (Application application : applications) {
+                Role listener = application.start("listen topic=gap at=" + scripted.address());
+                application.start("job topic=gap at=" + scripted.address()).close();
+                listener.awaitEvents("gap", 1);
+                assertThat(listener.events("gap"))
+                        .as(listener.toString())
+                        .containsExactly("node_lost origin 1700000000123 1700000009456");
+                listener.close();
+            }
+        }
+    }
+
+    @Test
+    void shouldShowCopiesRefusalsAndGapsOnTheCommandLine() {
+        try (ScriptedDaemon scripted = new ScriptedDaemon()) {
+            CliRun listener =
+                    cli(scripted, "SUB", "gap", "--ready", "--count", "1").awaitReady();
+            assertThat(cli(scripted, "--json", "PUB", "gap", "x")
+                            .ends(0)
+                            .objects()
+                            .get(0)
+                            .getInteger("copies"))
+                    .isEqualTo(2);
+            assertThat(cli(scripted, "PUB", "lonely", "x").ends(3).err())
+                    .contains("refused for now", ScriptedDaemon.REFUSAL);
+            assertThat(listener.ends(0).err())
+                    .contains(
+                            "(reason=node_lost source=origin from=2023-11-14T22:13:20.123Z until=2023-11-14T22:13:29.456Z)");
+        }
+    }
+
+    private static CliRun cli(ScriptedDaemon scripted, String... arguments) {
+        return CliRun.start("127.0.0.1", scripted.port(), "", arguments);
     }
 
     @Test

@@ -90,6 +90,8 @@ class ProtoJsonTest {
                          "subscribers_blocked": 0, "subscribers_waiting": 0,
                          "receipts": [{"node_name": "n1", "outcome": "timed_out", "subscribers": 0, "dropped": 0}]}
                         """));
+        assertThat(ProtoJson.write(response.toBuilder().setCopies(2).build()).getInteger("copies"))
+                .isEqualTo(2);
         assertThat(ProtoJson.write(
                         GetTopicsResponse.newBuilder().putTopics("a/#", 2).build()))
                 .isEqualTo(new JsonObject("{\"topics\": {\"a/#\": 2}, \"omitted\": 0}"));

@@ -1,0 +1,150 @@
+package io.nexusd.client.scenario;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import io.nexusd.proto.sidecar.Gap;
+import io.nexusd.proto.sidecar.Message;
+import io.nexusd.proto.sidecar.MessageEvent;
+import io.nexusd.proto.sidecar.PublishBatch;
+import io.nexusd.proto.sidecar.PublishBatchResponse;
+import io.nexusd.proto.sidecar.PublishRequest;
+import io.nexusd.proto.sidecar.PublishResponse;
+import io.nexusd.proto.sidecar.SubscriptionInfo;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.parsetools.RecordParser;
+import io.vertx.grpc.common.GrpcStatus;
+import java.io.UncheckedIOException;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Gives answers for which a real mesh needs a fault. It confirms jobs with two copies, and refuses those on {@code lonely}. A subscription gets
+ * {@link #GAP} and a message when a job is published on {@code gap}.
+ */
+final class ScriptedDaemon implements AutoCloseable {
+    /** Also has the word by which clients recognize a drain. */
+    static final String REFUSAL = "jobs.min-copies is 2, and the only other node is draining; try again";
+
+    static final Gap GAP = Gap.newBuilder()
+            .setReason("node_lost")
+            .setSourceNodeId("origin")
+            .setFromMs(1_700_000_000_123L)
+            .setUntilMs(1_700_000_009_456L)
+            .build();
+
+    private static final int PREFIX_BYTES = 5;
+
+    private final Vertx vertx = Vertx.vertx();
+    private final AtomicInteger refusals = new AtomicInteger();
+    private final int port = vertx.createHttpServer()
+            .requestHandler(this::serve)
+            .listen(0, "127.0.0.1")
+            .await()
+            .actualPort();
+
+    /** The stream of the last subscription. */
+    private HttpServerResponse subscriber;
+
+    String address() {
+        return "127.0.0.1:" + port;
+    }
+
+    int port() {
+        return port;
+    }
+
+    int refusals() {
+        return refusals.get();
+    }
+
+    @Override
+    public void close() {
+        vertx.close().await();
+    }
+
+    private void serve(HttpServerRequest call) {
+        call.response().putHeader("content-type", "application/grpc");
+        RecordParser frames = RecordParser.newFixed(PREFIX_BYTES, call);
+        boolean[] hasPrefix = {false};
+        frames.handler(part -> {
+            int length = hasPrefix[0] ? 0 : part.getInt(1);
+            if (length == 0) {
+                answer(call, hasPrefix[0] ? part.getBytes() : new byte[0]);
+            }
+            hasPrefix[0] = length > 0;
+            frames.fixedSizeMode(hasPrefix[0] ? length : PREFIX_BYTES);
+        });
+    }
+
+    private void answer(HttpServerRequest call, byte[] request) {
+        HttpServerResponse out = call.response();
+        try {
+            switch (call.path().substring(call.path().lastIndexOf('/') + 1)) {
+                case "Publish" -> {
+                    PublishResponse response = publish(PublishRequest.parseFrom(request));
+                    if (response.getSuccess()) {
+                        write(out, response);
+                    }
+                    end(out, response.getErrorCode(), response.getErrorMessage());
+                }
+                case "PublishBatchStream" -> {
+                    PublishBatchResponse.Builder responses = PublishBatchResponse.newBuilder();
+                    PublishBatch.parseFrom(request)
+                            .getRequestsList()
+                            .forEach(one -> responses.addResponses(publish(one)));
+                    write(out, responses.build());
+                }
+                case "Subscribe" -> {
+                    subscriber = out;
+                    write(
+                            out,
+                            MessageEvent.newBuilder()
+                                    .setSubscriptionInfo(
+                                            SubscriptionInfo.newBuilder().setSubscriptionId("sub"))
+                                    .build());
+                }
+                default -> end(out, GrpcStatus.UNIMPLEMENTED.code, "not scripted");
+            }
+        } catch (InvalidProtocolBufferException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private PublishResponse publish(PublishRequest request) {
+        if (request.getTopic().equals("lonely")) {
+            refusals.incrementAndGet();
+            return PublishResponse.newBuilder()
+                    .setErrorCode(GrpcStatus.UNAVAILABLE.code)
+                    .setErrorMessage(REFUSAL)
+                    .build();
+        }
+        if (request.getTopic().equals("gap")) {
+            write(subscriber, MessageEvent.newBuilder().setGap(GAP).build());
+            write(
+                    subscriber,
+                    MessageEvent.newBuilder()
+                            .setMessage(Message.newBuilder().setMessageId("id").setTopic("gap"))
+                            .build());
+        }
+        return PublishResponse.newBuilder()
+                .setSuccess(true)
+                .setMessageId("id")
+                .setCopies(2)
+                .build();
+    }
+
+    private static void write(HttpServerResponse out, MessageLite message) {
+        out.write(Buffer.buffer()
+                .appendByte((byte) 0)
+                .appendInt(message.getSerializedSize())
+                .appendBytes(message.toByteArray()));
+    }
+
+    private static void end(HttpServerResponse out, int status, String text) {
+        out.putTrailer("grpc-status", String.valueOf(status))
+                .putTrailer("grpc-message", text)
+                .end();
+    }
+}
