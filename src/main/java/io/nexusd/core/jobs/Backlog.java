@@ -1,8 +1,8 @@
 package io.nexusd.core.jobs;
 
+import io.nexusd.core.cluster.MeshClock;
+import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.Job.State;
-import io.nexusd.core.peers.MeshClock;
-import io.nexusd.core.peers.NotePeers;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.note.JobNote.JobCopy;

@@ -1,7 +1,7 @@
 package io.nexusd.core.jobs;
 
+import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.Job.State;
-import io.nexusd.core.peers.NotePeers;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.note.JobNote;

@@ -1,8 +1,8 @@
 package io.nexusd.core.jobs;
 
 import io.nexusd.bus.Jobs.GroupTotals;
+import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.GroupTable.Group;
-import io.nexusd.core.peers.NotePeers;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.note.JobNote.Action;

@@ -1,6 +1,6 @@
 package io.nexusd.core.jobs;
 
-import io.nexusd.core.peers.MeshClock;
+import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.routing.TopicTrie;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;

@@ -1,7 +1,7 @@
 package io.nexusd.core.jobs;
 
+import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.jobs.GroupTable.Group;
-import io.nexusd.core.peers.MeshClock;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Settings.BacklogPolicy;
 import io.nexusd.model.note.JobNote.JobCopy;

@@ -1,6 +1,6 @@
 package io.nexusd.core.jobs;
 
-import io.nexusd.core.peers.MeshClock;
+import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings.BacklogPolicy;
 import io.nexusd.model.note.JobNote;

@@ -1,6 +1,6 @@
 package io.nexusd.core.replay;
 
-import io.nexusd.core.peers.Parts;
+import io.nexusd.core.cluster.Parts;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Position;
 import io.nexusd.model.Topic;

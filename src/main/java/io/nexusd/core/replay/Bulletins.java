@@ -1,6 +1,6 @@
 package io.nexusd.core.replay;
 
-import io.nexusd.core.peers.NotePeers;
+import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.nexusd.core.replay;
 
 import io.nexusd.bus.Recovery.LookUp;
-import io.nexusd.core.peers.NotePeers;
-import io.nexusd.core.peers.Waves;
+import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.cluster.Waves;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.note.ReplayNote.Bookmark;
 import io.nexusd.model.note.ReplayNote.Claim;

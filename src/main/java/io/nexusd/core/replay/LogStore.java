@@ -1,7 +1,7 @@
 package io.nexusd.core.replay;
 
-import io.nexusd.core.peers.MeshClock;
-import io.nexusd.core.peers.NotePeers;
+import io.nexusd.core.cluster.MeshClock;
+import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.store.OriginLog;
 import io.nexusd.core.store.Store;
 import io.nexusd.model.NodeId;

@@ -2,8 +2,8 @@ package io.nexusd.core.replay;
 
 import io.nexusd.bus.Recovery.Interrupted;
 import io.nexusd.bus.Recovery.Surveyed;
-import io.nexusd.core.peers.MeshClock;
-import io.nexusd.core.peers.NotePeers;
+import io.nexusd.core.cluster.MeshClock;
+import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;

@@ -1,7 +1,7 @@
 package io.nexusd.core.roaming;
 
 import io.nexusd.bus.Roaming.Census;
-import io.nexusd.core.peers.NotePeers;
+import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.Capability;
 import io.nexusd.model.MqttClients;
 import io.nexusd.model.MqttClients.Selection;

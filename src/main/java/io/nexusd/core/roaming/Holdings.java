@@ -3,7 +3,7 @@ package io.nexusd.core.roaming;
 import io.nexusd.bus.Roaming.Cause;
 import io.nexusd.bus.Roaming.Release;
 import io.nexusd.bus.Roaming.Released;
-import io.nexusd.core.peers.NotePeers;
+import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;

@@ -1,8 +1,8 @@
 package io.nexusd.core.roaming;
 
 import io.nexusd.bus.Roaming.DueWill;
-import io.nexusd.core.peers.NotePeers;
-import io.nexusd.core.peers.Parts;
+import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.cluster.Parts;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.RemovalReason;

@@ -1,6 +1,6 @@
 package io.nexusd.core.roaming;
 
-import io.nexusd.core.peers.NotePeers;
+import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;

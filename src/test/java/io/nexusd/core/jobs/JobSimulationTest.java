@@ -1,10 +1,10 @@
 package io.nexusd.core.jobs;
 
-import static io.nexusd.core.peers.SimulatedMesh.SECOND;
+import static io.nexusd.core.cluster.SimulatedMesh.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.core.peers.SimulatedMesh;
-import io.nexusd.core.peers.SimulatedNode;
+import io.nexusd.core.cluster.SimulatedMesh;
+import io.nexusd.core.cluster.SimulatedNode;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -27,7 +27,7 @@ class JobSimulationTest {
     private int published;
 
     @ParameterizedTest(name = "seed {0}")
-    @MethodSource("io.nexusd.core.peers.SimulatedMesh#seeds")
+    @MethodSource("io.nexusd.core.cluster.SimulatedMesh#seeds")
     void shouldDoEachJobExactlyOnceWhileNodesDrain(long seed) {
         begin(seed);
         for (int i = 0; i < 8; i++) {
@@ -44,7 +44,7 @@ class JobSimulationTest {
     }
 
     @ParameterizedTest(name = "seed {0}")
-    @MethodSource("io.nexusd.core.peers.SimulatedMesh#seeds")
+    @MethodSource("io.nexusd.core.cluster.SimulatedMesh#seeds")
     void shouldDoEachJobAtLeastOnceWhileOneNodeAtATimeFails(long seed) {
         begin(seed);
         for (int i = 0; i < 8; i++) {

@@ -1,11 +1,11 @@
 package io.nexusd.core.jobs;
 
-import static io.nexusd.core.peers.SimulatedMesh.SECOND;
+import static io.nexusd.core.cluster.SimulatedMesh.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Jobs;
-import io.nexusd.core.peers.SimulatedMesh;
-import io.nexusd.core.peers.SimulatedNode;
+import io.nexusd.core.cluster.SimulatedMesh;
+import io.nexusd.core.cluster.SimulatedNode;
 import io.nexusd.core.replay.ReplayLimits;
 import io.nexusd.core.replay.ReplayNode;
 import io.nexusd.core.store.Store;

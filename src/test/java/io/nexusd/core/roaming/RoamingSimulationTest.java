@@ -3,8 +3,8 @@ package io.nexusd.core.roaming;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Roaming;
-import io.nexusd.core.peers.SimulatedMesh;
-import io.nexusd.core.peers.SimulatedNode;
+import io.nexusd.core.cluster.SimulatedMesh;
+import io.nexusd.core.cluster.SimulatedNode;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;

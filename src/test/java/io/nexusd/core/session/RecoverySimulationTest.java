@@ -1,11 +1,11 @@
 package io.nexusd.core.session;
 
-import static io.nexusd.core.peers.SimulatedMesh.SECOND;
+import static io.nexusd.core.cluster.SimulatedMesh.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.nexusd.core.peers.SimulatedMesh;
-import io.nexusd.core.peers.SimulatedNode;
+import io.nexusd.core.cluster.SimulatedMesh;
+import io.nexusd.core.cluster.SimulatedNode;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Topic;
 import io.nexusd.telemetry.Meters;
@@ -42,7 +42,7 @@ class RecoverySimulationTest {
     private IntFunction<String> topicOfPublisher = any -> "t/" + mesh.random.nextInt(3);
 
     @ParameterizedTest(name = "seed {0}")
-    @MethodSource("io.nexusd.core.peers.SimulatedMesh#seeds")
+    @MethodSource("io.nexusd.core.cluster.SimulatedMesh#seeds")
     void shouldDeliverOnceAndInOrderWithoutAGapWithinThePromise(long seed) {
         begin(seed);
         for (int i = 0; i < 10; i++) {
@@ -58,7 +58,7 @@ class RecoverySimulationTest {
     }
 
     @ParameterizedTest(name = "seed {0}")
-    @MethodSource("io.nexusd.core.peers.SimulatedMesh#seeds")
+    @MethodSource("io.nexusd.core.cluster.SimulatedMesh#seeds")
     void shouldReportEveryLossAndRepeatNothingBeyondThePromise(long seed) {
         logBytes = seed % 3 == 0 ? 10_000 : logBytes;
         begin(seed);
@@ -97,7 +97,7 @@ class RecoverySimulationTest {
 
     /** The returning node routes by the interest from before its freeze, and its greeting cannot name the topic yet. */
     @ParameterizedTest(name = "seed {0}")
-    @MethodSource("io.nexusd.core.peers.SimulatedMesh#seeds")
+    @MethodSource("io.nexusd.core.cluster.SimulatedMesh#seeds")
     void shouldDeliverANewTopicOfAReturningNodeToASubscriberThatBeganMeanwhile(long seed) {
         begin(seed);
         for (int round = 0; round < 15; round++) {

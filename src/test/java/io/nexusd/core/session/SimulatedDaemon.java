@@ -2,9 +2,9 @@ package io.nexusd.core.session;
 
 import io.nexusd.bus.Interests;
 import io.nexusd.bus.Recovery;
+import io.nexusd.core.cluster.SimulatedMesh;
+import io.nexusd.core.cluster.SimulatedNode;
 import io.nexusd.core.compat.ReplayQuery;
-import io.nexusd.core.peers.SimulatedMesh;
-import io.nexusd.core.peers.SimulatedNode;
 import io.nexusd.core.replay.ReplayLimits;
 import io.nexusd.core.replay.ReplayNode;
 import io.nexusd.core.store.History;

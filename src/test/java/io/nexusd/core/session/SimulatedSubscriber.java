@@ -1,6 +1,6 @@
 package io.nexusd.core.session;
 
-import io.nexusd.core.peers.SimulatedMesh;
+import io.nexusd.core.cluster.SimulatedMesh;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Position;
 import io.vertx.core.Future;

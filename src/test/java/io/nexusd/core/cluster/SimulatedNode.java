@@ -1,4 +1,4 @@
-package io.nexusd.core.peers;
+package io.nexusd.core.cluster;
 
 import io.nexusd.model.Capability;
 import io.nexusd.model.Endpoint;

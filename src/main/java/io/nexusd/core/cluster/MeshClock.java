@@ -1,4 +1,4 @@
-package io.nexusd.core.peers;
+package io.nexusd.core.cluster;
 
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,4 +1,4 @@
-package io.nexusd.core.peers;
+package io.nexusd.core.cluster;
 
 import io.nexusd.bus.Gossip;
 import io.nexusd.codec.NoteCodec;
