@@ -1,0 +1,156 @@
+package io.nexusd.sim;
+
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.nexusd.bus.Bus;
+import io.nexusd.config.ConfigLoader;
+import io.nexusd.config.EffectiveConfig;
+import io.nexusd.config.LoadResult;
+import io.nexusd.core.memory.MemoryBudget;
+import io.nexusd.launch.Node;
+import io.nexusd.sim.Timeline.Kind;
+import io.nexusd.sim.world.Host;
+import io.nexusd.sim.world.World;
+import io.vertx.core.Future;
+import java.lang.reflect.Field;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+
+/** One process of a node, from its start to its end. */
+final class Daemon {
+    private static final long BUDGET_CHECK_NS = 100 * World.MS;
+
+    /** A directory without a configuration file. */
+    private static final Path NOWHERE = Path.of("target", "simulation", "nowhere");
+
+    final String ip;
+    final Host host;
+    final long startNs;
+    private final Simulation sim;
+    private final Future<Node> started;
+    private Timeline.Span draining;
+
+    /** The beginning of its drain, or its kill. */
+    long stopNs = Timeline.OPEN;
+
+    long endNs = Timeline.OPEN;
+
+    /** Null while it runs. */
+    Kind end;
+
+    /** Null unless it has held more than its budget. */
+    String overdraft;
+
+    Daemon(Simulation sim, String name, String ip, Map<String, String> settings) {
+        this.sim = sim;
+        this.ip = ip;
+        startNs = sim.world.nowNs();
+        host = new Host(sim.world, name, ip, sim.memoryBytes);
+        sim.timeline.mark(Kind.START, ip);
+        started = host.call(() -> Node.start(load(settings), host.transport()));
+        started.onSuccess(node -> watch(part(node, Bus.class).memory()));
+    }
+
+    private static EffectiveConfig load(Map<String, String> settings) {
+        Map<String, String> environment = new HashMap<>();
+        settings.forEach((key, value) ->
+                environment.put("NEXUSD_" + key.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_"), value));
+        LoadResult result = ConfigLoader.parse(new String[0], environment, NOWHERE);
+        if (result instanceof LoadResult.Loaded loaded
+                && loaded.warnings().stream()
+                        .noneMatch(warning -> warning.toString().contains("unknown"))) {
+            return loaded.config();
+        }
+        throw new IllegalArgumentException(
+                result instanceof LoadResult.Loaded loaded ? loaded.warnings().toString() : result.toString());
+    }
+
+    private void watch(MemoryBudget budget) {
+        if (budget.held() > budget.limit() && overdraft == null) {
+            overdraft = budget.held() + " of " + budget.limit() + " bytes at " + sim.now() + ": " + budget.byHolder();
+        }
+        if (host.isAlive()) {
+            sim.world.after(BUDGET_CHECK_NS, () -> watch(budget));
+        }
+    }
+
+    boolean isStarted() {
+        if (started.failed()) {
+            throw new AssertionError(host.name() + " cannot start", started.cause());
+        }
+        return started.succeeded();
+    }
+
+    Node node() {
+        return started.result();
+    }
+
+    /** As for a real process, a signal during the start takes effect after it. */
+    void drain() {
+        if (draining == null && end == null) {
+            stopNs = sim.world.nowNs();
+            draining = sim.timeline.begin(Kind.DRAIN, ip);
+            started.onSuccess(node -> host.execute(() -> node.stop().onComplete(stopped -> exit(Kind.DRAIN))));
+        }
+    }
+
+    void exit(Kind how) {
+        if (end != null) {
+            return;
+        }
+        end = how;
+        endNs = sim.world.nowNs();
+        stopNs = Math.min(stopNs, endNs);
+        if (draining != null) {
+            draining.end(endNs);
+        }
+        if (how == Kind.DRAIN) {
+            sim.note(host.name() + " has exited");
+        } else {
+            sim.timeline.mark(how, ip);
+        }
+        if (how == Kind.VANISH) {
+            host.vanish();
+        } else {
+            host.exit();
+        }
+    }
+
+    long backlogBytes() {
+        return Math.min(node().settings().jobs().backlogBytes(), sim.memoryBytes / 3);
+    }
+
+    boolean wasKilled() {
+        return end == Kind.KILL || end == Kind.VANISH;
+    }
+
+    double metric(String name, String... labels) {
+        double sum = 0;
+        for (Meter meter : part(node(), MeterRegistry.class).getMeters()) {
+            String own = meter.getId().getName().replace('.', '_');
+            boolean matches = name.startsWith(own) && (name.equals(own) || name.equals(own + "_total"));
+            for (int i = 0; matches && i < labels.length; i += 2) {
+                matches = labels[i + 1].equals(meter.getId().getTag(labels[i]));
+            }
+            sum += matches ? host.call(() -> meter.measure().iterator().next().getValue()) : 0;
+        }
+        return sum;
+    }
+
+    /** Reads a field of the node, which costs no virtual time and works while it is paused. */
+    private static <T> T part(Node node, Class<T> type) {
+        try {
+            Field field = Arrays.stream(Node.class.getDeclaredFields())
+                    .filter(any -> type.isAssignableFrom(any.getType()))
+                    .findFirst()
+                    .orElseThrow();
+            field.setAccessible(true);
+            return type.cast(field.get(node));
+        } catch (IllegalAccessException e) {
+            throw new LinkageError(e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.nexusd.sim;
+
+import io.nexusd.sim.RandomRun.Step;
+import io.nexusd.sim.load.InSimLoader;
+import io.nexusd.sim.world.World;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Runs random simulations, and prints those that break a promise. */
+@Command(
+        name = "nexusd-simulate",
+        mixinStandardHelpOptions = true,
+        description = "Runs random simulations of whole nodes.")
+public final class Explore implements Callable<Integer> {
+    @Option(names = "--seed", description = "The first seed; by default a random one.")
+    private long seed = new SplittableRandom().nextLong(1_000_000_000_000L);
+
+    @Option(names = "--seeds", description = "The number of seeds; by default 1 without --seconds.")
+    private int seeds;
+
+    @Option(names = "--seconds", description = "The time after which no further seed begins.")
+    private int seconds;
+
+    @Option(
+            names = "--steps",
+            split = ",",
+            description = "The faults to draw from; by default all: ${COMPLETION-CANDIDATES}.")
+    private Set<Step> steps = EnumSet.allOf(Step.class);
+
+    public static void main(String[] arguments) {
+        System.exit(new CommandLine(new Explore())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .execute(arguments));
+    }
+
+    @Override
+    public Integer call() {
+        long startNs = System.nanoTime();
+        int most = seeds > 0 ? seeds : seconds > 0 ? Integer.MAX_VALUE : 1;
+        int runs = 0;
+        int failures = 0;
+        for (; runs < most && (seconds == 0 || System.nanoTime() - startNs < seconds * 1_000_000_000L); runs++) {
+            try {
+                Object fingerprint = InSimLoader.call(
+                        Seed.class,
+                        "run",
+                        seed + runs,
+                        steps.stream().map(Step::name).toList(),
+                        most == 1);
+                if (most == 1) {
+                    System.out.println("fingerprint " + fingerprint);
+                }
+            } catch (Throwable failure) {
+                failures++;
+                System.out.println("FAILED seed " + (seed + runs) + ": " + failure.getMessage() + "\n");
+            }
+        }
+        System.out.printf(
+                "%d of %d seeds from %d failed, in %d s%n",
+                failures, runs, seed, (System.nanoTime() - startNs) / 1_000_000_000);
+        return failures == 0 ? 0 : 1;
+    }
+
+    /** The part that runs in the loader of the simulation. */
+    static final class Seed {
+        long run(long seed, List<String> steps, boolean keepsEvents) {
+            RandomRun run = new RandomRun(
+                    seed, Set.copyOf(steps.stream().map(Step::valueOf).toList()));
+            List<String> violations = run.run();
+            if (!violations.isEmpty()) {
+                throw new AssertionError(String.join("\n", violations));
+            }
+            if (keepsEvents) {
+                System.out.println(World.report("Seed.run"));
+            }
+            return run.sim.fingerprint();
+        }
+    }
+}

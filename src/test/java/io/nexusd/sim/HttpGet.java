@@ -1,0 +1,48 @@
+package io.nexusd.sim;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpVersion;
+import io.nexusd.sim.world.Host;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+
+/** The response to a request of the script. */
+record HttpGet(int status, String body) {
+    private static final int MAX_BYTES = 16 << 20;
+
+    /** Sends the request from a new process, and waits for the response. */
+    @SuppressWarnings("FutureReturnValueIgnored") // A failed write ends in the timeout.
+    static HttpGet of(Simulation sim, String ip, int port, String path) {
+        CompletableFuture<HttpGet> result = new CompletableFuture<>();
+        Host host = new Host(sim.world, "curl", "10.2.0.1", 0);
+        Channel channel = Dial.await(
+                sim,
+                host,
+                ip,
+                port,
+                new HttpClientCodec(),
+                new HttpObjectAggregator(MAX_BYTES),
+                new SimpleChannelInboundHandler<FullHttpResponse>() {
+                    @Override
+                    protected void channelRead0(ChannelHandlerContext context, FullHttpResponse response) {
+                        result.complete(new HttpGet(
+                                response.status().code(), response.content().toString(StandardCharsets.UTF_8)));
+                    }
+                });
+        FullHttpRequest request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, path);
+        request.headers().set(HttpHeaderNames.HOST, ip + ":" + port);
+        channel.writeAndFlush(request);
+        sim.await("the response to " + path + " of " + ip, result::isDone);
+        host.exit();
+        return result.join();
+    }
+}

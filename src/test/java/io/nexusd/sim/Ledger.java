@@ -1,0 +1,79 @@
+package io.nexusd.sim;
+
+import io.nexusd.client.ReceivedMessage;
+import io.nexusd.model.Topic;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** What the applications have published and got. */
+final class Ledger {
+    /** A group of workers, which is owed what is published from a time on. */
+    static final class Group {
+        final String name;
+        final String filter;
+        final Map<Publication, List<Timeline.Period>> done = new LinkedHashMap<>();
+        long sinceNs;
+
+        Group(String name, String filter, long sinceNs) {
+            this.name = name;
+            this.filter = filter;
+            this.sinceNs = sinceNs;
+        }
+
+        boolean isOwed(Publication job) {
+            return job.sentNs >= sinceNs && Topic.matches(filter, job.topic);
+        }
+    }
+
+    final List<Publisher> publishers = new ArrayList<>();
+    final List<Subscriber> subscribers = new ArrayList<>();
+    final Map<String, Group> groups = new LinkedHashMap<>();
+    private final Map<String, Publication> byText = new LinkedHashMap<>();
+    private final Set<Publication> deadLetters = new HashSet<>();
+
+    void add(Publication publication) {
+        byText.put(publication.text(), publication);
+    }
+
+    Group addGroup(String name, String filter, long sinceNs) {
+        return groups.computeIfAbsent(name + "/" + filter, key -> new Group(name, filter, sinceNs));
+    }
+
+    /** Returns the publish of a message; null for one that no {@link Publisher} has sent. */
+    Publication onArrival(ReceivedMessage message) {
+        Publication publication = byText.get(message.text().strip());
+        if (message.headers().containsKey("nexusd-dead-letter-topic")) {
+            deadLetters.add(publication);
+        }
+        return publication;
+    }
+
+    Stream<Publication> all() {
+        return byText.values().stream();
+    }
+
+    /** What was published for a subscriber and has not arrived, confirmed or not. */
+    Stream<Publication> absent(Subscriber subscriber) {
+        return all().filter(message -> !subscriber.received.contains(message) && subscriber.isOwed(message));
+    }
+
+    Stream<Publication> undone(Group group) {
+        return all().filter(job ->
+                job.isConfirmed() && !group.done.containsKey(job) && !deadLetters.contains(job) && group.isOwed(job));
+    }
+
+    Stream<Publication> missing() {
+        return Stream.concat(
+                subscribers.stream().flatMap(this::absent).filter(Publication::isConfirmed),
+                groups.values().stream().flatMap(this::undone));
+    }
+
+    boolean isComplete() {
+        return missing().findAny().isEmpty();
+    }
+}

@@ -1,0 +1,273 @@
+package io.nexusd.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.client.Subscribe;
+import io.nexusd.sim.Timeline.Kind;
+import io.nexusd.sim.load.Simulated;
+import io.nexusd.sim.world.Host;
+import io.nexusd.sim.world.Journal;
+import io.nexusd.sim.world.Network.Rule;
+import io.nexusd.sim.world.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * A mesh of real daemons and real clients on a virtual clock and network. Time passes only in {@link #run}, {@link #await} and the methods
+ * that say that they wait. The test class needs {@link Simulated}.
+ */
+public final class Simulation {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration POLL = Duration.ofMillis(10);
+
+    final World world;
+    final Timeline timeline;
+    final Ledger ledger = new Ledger();
+    final Map<String, String> settings = new TreeMap<>();
+    final Map<String, Daemon> daemons = new LinkedHashMap<>();
+    long memoryBytes = Host.POD_BYTES;
+    private final List<SimNode> nodes = new ArrayList<>();
+    private final List<Fault> faults = new ArrayList<>();
+    private int applications;
+
+    /** Creates machines without daemons. Each has all of them in {@code peers.static}; everything else has its default. */
+    public Simulation(long seed, int size) {
+        world = new World(seed);
+        timeline = new Timeline(world);
+        for (int i = 0; i < size; i++) {
+            nodes.add(new SimNode(this, "n" + i, "10.0." + i / 250 + "." + (i % 250 + 1)));
+        }
+        set("peers.static", SimNode.addresses(nodes, SimNode.MESH_PORT));
+    }
+
+    /** Sets a key for all daemons that start later. */
+    public Simulation set(String key, Object value) {
+        settings.put(key, value.toString());
+        return this;
+    }
+
+    /** Sets the memory budget of all machines; the default is that of a pod of 512 MiB. */
+    public Simulation memory(long bytes) {
+        memoryBytes = bytes;
+        return this;
+    }
+
+    /** Adds a group to {@code jobs.groups}. From now on, what is published on its topics must be done. */
+    public Simulation declare(String group, String filter) {
+        settings.merge("jobs.groups", group + "/" + filter, (others, added) -> others + "," + added);
+        ledger.addGroup(group, filter, world.nowNs());
+        return this;
+    }
+
+    public SimNode node(int index) {
+        return nodes.get(index);
+    }
+
+    public List<SimNode> nodes() {
+        return nodes;
+    }
+
+    /** Starts the daemons of these nodes, or of all, and waits until the mesh is whole. */
+    public Simulation up(int... indexes) {
+        (indexes.length == 0 ? nodes : select(indexes)).forEach(SimNode::start);
+        return awaitMesh();
+    }
+
+    public List<SimNode> select(int... indexes) {
+        return Arrays.stream(indexes).mapToObj(nodes::get).toList();
+    }
+
+    /** Waits until each daemon is ready and has exactly the others as live members. */
+    public Simulation awaitMesh() {
+        await("a whole mesh", () -> {
+            List<SimNode> up = nodes.stream().filter(SimNode::isUp).toList();
+            return up.stream()
+                    .allMatch(node -> node.isStarted()
+                            && node.members() == up.size() - 1
+                            && node.metric("nexusd_mesh_peers") == up.size() - 1);
+        });
+        await("ready nodes", () -> nodes.stream().filter(SimNode::isUp).allMatch(SimNode::isReady));
+        return this;
+    }
+
+    /** Starts an application that uses the first of these nodes that it reaches. */
+    public Application application(int... indexes) {
+        return new Application(this, newHost("app"), select(indexes));
+    }
+
+    public Publisher publisher(int... indexes) {
+        return new Publisher(this, new Application(this, newHost("pub"), select(indexes)));
+    }
+
+    /** Subscribes, and waits until the subscription has begun. It is owed what is published from then on. */
+    public Subscriber subscriber(String filter, int... indexes) {
+        return new Subscriber(this, new Application(this, newHost("sub"), select(indexes)), filter);
+    }
+
+    /** Starts a worker that does 8 jobs at a time, and waits until it has subscribed. */
+    public Worker worker(String group, String filter, int... indexes) {
+        return worker(group, filter, options -> options, indexes);
+    }
+
+    public Worker worker(String group, String filter, UnaryOperator<Subscribe> options, int... indexes) {
+        return new Worker(this, new Application(this, newHost("work"), select(indexes)), group, filter, options);
+    }
+
+    /** Opens a connection to the MQTT port of a node, for which {@code mqtt.port} must be 1883. */
+    public MqttDevice mqtt(int index) {
+        return new MqttDevice(this, newHost("mqtt"), node(index));
+    }
+
+    Host newHost(String role) {
+        int number = applications++;
+        return new Host(world, role + number, "10.1." + number / 250 + "." + (number % 250 + 1), Host.POD_BYTES);
+    }
+
+    /** Drops all packets between two sides. */
+    public Fault cut(List<SimNode> one, List<SimNode> other) {
+        return fault(Kind.CUT, "cut", one, other, (from, to) -> List.of(Rule.cut(from, to), Rule.cut(to, from)));
+    }
+
+    /** Drops all packets between a node and the other nodes. Applications still reach it. */
+    public Fault isolate(int index) {
+        return cut(
+                select(index),
+                nodes.stream().filter(node -> node != node(index)).toList());
+    }
+
+    /** Drops the packets of one direction. */
+    public Fault cutOneWay(List<SimNode> senders, List<SimNode> receivers) {
+        return fault(Kind.CUT, "one-way cut", senders, receivers, (from, to) -> List.of(Rule.cut(from, to)));
+    }
+
+    /** Drops new connections of one direction, as a firewall does. */
+    public Fault blockDials(List<SimNode> dialers, List<SimNode> listeners) {
+        return fault(Kind.CUT, "blocked dials", dialers, listeners, (from, to) -> List.of(Rule.noDials(from, to)));
+    }
+
+    /** Delays the packets of both directions. */
+    public Fault slow(List<SimNode> one, List<SimNode> other, Duration oneWay) {
+        long ns = oneWay.toNanos();
+        return fault(
+                Kind.SLOW,
+                "delay of " + oneWay.toMillis() + " ms",
+                one,
+                other,
+                (from, to) -> List.of(Rule.delay(from, to, ns), Rule.delay(to, from, ns)));
+    }
+
+    /** Resets the connections between two nodes, and loses what is on its way. */
+    public void resetConnections(SimNode one, SimNode other) {
+        note("reset connections " + one + " " + other);
+        timeline.begin(Kind.SLOW, Set.of(one.ip()), Set.of(other.ip())).end(world.nowNs());
+        one.daemon().host.resetConnections(other.ip());
+    }
+
+    private Fault fault(
+            Kind kind,
+            String name,
+            List<SimNode> one,
+            List<SimNode> other,
+            BiFunction<String, String, List<Rule>> rulesOfPair) {
+        List<Rule> rules = new ArrayList<>();
+        one.forEach(from -> other.forEach(to -> rules.addAll(rulesOfPair.apply(from.ip(), to.ip()))));
+        rules.forEach(world.network()::add);
+        return fault(
+                name + " " + one + " " + other,
+                timeline.begin(kind, SimNode.ips(one), SimNode.ips(other)),
+                () -> rules.forEach(world.network()::remove));
+    }
+
+    Fault fault(String name, Timeline.Span span, Runnable repair) {
+        Fault fault = new Fault(this, name, span, repair);
+        faults.add(fault);
+        return fault;
+    }
+
+    /** Ends all cuts, delays and pauses. */
+    public void heal() {
+        faults.forEach(Fault::end);
+        faults.clear();
+    }
+
+    public void run(Duration time) {
+        world.runUntil(() -> false, time.toNanos());
+    }
+
+    /** Lets time pass until a condition holds; returns whether it does within the limit. */
+    public boolean runUntil(BooleanSupplier condition, Duration limit) {
+        long endNs = world.nowNs() + limit.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (world.nowNs() >= endNs) {
+                return false;
+            }
+            run(POLL);
+        }
+        return true;
+    }
+
+    /** Lets time pass until a condition holds, and fails after two minutes. */
+    public void await(String what, BooleanSupplier condition) {
+        await(what, PATIENCE, condition);
+    }
+
+    public void await(String what, Duration limit, BooleanSupplier condition) {
+        if (!runUntil(condition, limit)) {
+            throw new AssertionError("waited " + limit.toMillis() + " ms for " + what);
+        }
+    }
+
+    /** Runs an action later. It must not wait. */
+    public void after(Duration delay, Runnable action) {
+        world.after(delay.toNanos(), action);
+    }
+
+    public Duration now() {
+        return Duration.ofNanos(world.nowNs());
+    }
+
+    /** Adds a line to the events. */
+    public void note(String text) {
+        world.journal().add(Journal.SCRIPT, text);
+    }
+
+    /** Equal for two runs only if they had the same events and traffic. */
+    public long fingerprint() {
+        return world.fingerprint();
+    }
+
+    /** Heals all faults, stops the publishers, waits for what is on its way, and returns the broken promises. */
+    public List<String> violations() {
+        heal();
+        ledger.publishers.forEach(Publisher::stop);
+        await("the end of the drains", () -> nodes.stream().noneMatch(SimNode::isDraining));
+        awaitMesh();
+        await("an answer to each publish", () -> ledger.publishers.stream().allMatch(Publisher::isAnswered));
+        runUntil(ledger::isComplete, Checker.LAST_NOTICE);
+        // Duplicates and false gaps can come after everything else.
+        run(timeline.hasSilentEnd() ? Checker.LAST_NOTICE : Checker.SETTLE);
+        return new Checker(this).violations();
+    }
+
+    /** Fails if there are {@link #violations}. */
+    public void check() {
+        assertThat(violations()).as("broken promises").isEmpty();
+    }
+
+    /** As {@link #check}, and accepts no loss, whatever its cause. */
+    public void checkNothingLost() {
+        check();
+        assertThat(ledger.missing())
+                .as("confirmed, but neither received nor done")
+                .isEmpty();
+    }
+}

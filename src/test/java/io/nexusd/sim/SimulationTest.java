@@ -1,0 +1,49 @@
+package io.nexusd.sim;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.sim.load.Simulated;
+import java.util.EnumSet;
+import org.junit.jupiter.api.Test;
+
+/** The simulation itself. */
+@Simulated
+class SimulationTest {
+    @Test
+    void shouldRepeatASeedExactly() {
+        long first = fingerprint(3);
+
+        assertThat(fingerprint(4)).isNotEqualTo(first);
+        assertThat(fingerprint(3)).isEqualTo(first);
+    }
+
+    private static long fingerprint(long seed) {
+        RandomRun run = new RandomRun(seed, EnumSet.allOf(RandomRun.Step.class));
+        run.run();
+        return run.sim.fingerprint();
+    }
+
+    @Test
+    void shouldServeEachKindOfClientThroughARestartAndACut() {
+        Simulation sim =
+                new Simulation(1, 3).set("mqtt.port", 1883).declare("w", "j/#").up();
+        Subscriber subscriber = sim.subscriber("m/#", 1, 2);
+        Worker worker = sim.worker("w", "j/#", 2, 1);
+        MqttDevice device = sim.mqtt(0);
+        device.connect("device");
+        device.subscribe("m/#");
+        Publisher publisher = sim.publisher(0).every(ofMillis(200), "m/a").every(ofMillis(200), "j/a");
+
+        sim.run(ofSeconds(2));
+        sim.node(1).stop().start();
+        sim.awaitMesh().isolate(0).last(ofSeconds(8));
+
+        sim.checkNothingLost();
+        assertThat(publisher.confirmed()).hasSizeGreaterThan(100).hasSameSizeAs(publisher.publications());
+        assertThat(device.texts())
+                .isEqualTo(subscriber.messages().stream().map(Publication::text).toList());
+        assertThat(worker.done()).hasSameSizeAs(subscriber.messages());
+    }
+}

@@ -1,0 +1,122 @@
+package io.nexusd.sim;
+
+import io.nexusd.sim.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** What was done to the machines and when, for the checker. */
+final class Timeline {
+    static final long OPEN = Long.MAX_VALUE / 2;
+
+    enum Kind {
+        START,
+        DRAIN,
+        KILL,
+        VANISH,
+        PAUSE,
+        CUT,
+        SLOW,
+        /** A worker was stopped, or has rejected a job. */
+        WORKER
+    }
+
+    /** A fault of the machines {@code one}, or between them and {@code other}. */
+    static final class Span {
+        final Kind kind;
+        final Set<String> one;
+        final Set<String> other;
+        final long fromNs;
+        long toNs = OPEN;
+
+        Span(Kind kind, Set<String> one, Set<String> other, long fromNs) {
+            this.kind = kind;
+            this.one = one;
+            this.other = other;
+            this.fromNs = fromNs;
+        }
+
+        void end(long nowNs) {
+            toNs = nowNs;
+        }
+
+        boolean isOpen() {
+            return toNs == OPEN;
+        }
+
+        boolean silences() {
+            return kind == Kind.CUT || kind == Kind.PAUSE;
+        }
+
+        boolean touches(String ip) {
+            return one.contains(ip) || other.contains(ip);
+        }
+
+        boolean separates(String a, String b) {
+            return kind == Kind.PAUSE
+                    ? touches(a) || touches(b)
+                    : kind == Kind.CUT
+                            && ((one.contains(a) && other.contains(b)) || (one.contains(b) && other.contains(a)));
+        }
+    }
+
+    /** A stretch of time. */
+    record Period(long fromNs, long toNs) {
+        boolean overlaps(long otherFromNs, long otherToNs) {
+            return fromNs <= otherToNs && otherFromNs <= toNs;
+        }
+
+        boolean contains(long ns) {
+            return overlaps(ns, ns);
+        }
+    }
+
+    /** In the order of their beginning. */
+    private final List<Span> spans = new ArrayList<>();
+
+    private final World world;
+
+    Timeline(World world) {
+        this.world = world;
+    }
+
+    Span begin(Kind kind, Set<String> one, Set<String> other) {
+        Span span = new Span(kind, one, other, world.nowNs());
+        spans.add(span);
+        return span;
+    }
+
+    Span begin(Kind kind, String ip) {
+        return begin(kind, Set.of(ip), Set.of());
+    }
+
+    void mark(Kind kind, String ip) {
+        begin(kind, ip).end(world.nowNs());
+    }
+
+    boolean hasSilentEnd() {
+        return spans.stream()
+                .anyMatch(
+                        span -> span.kind == Kind.VANISH && world.nowNs() - span.toNs < Checker.LAST_NOTICE.toNanos());
+    }
+
+    /** Whether a fault of a kind was in force at some time between two moments. */
+    boolean any(Predicate<Span> filter, long fromNs, long toNs) {
+        return spans.stream().anyMatch(span -> span.fromNs <= toNs && fromNs <= span.toNs && filter.test(span));
+    }
+
+    /** The periods of some faults, each prolonged by the time to recover from it, and joined where they then overlap. */
+    List<Period> periods(Predicate<Span> filter, long recoveryNs) {
+        List<Period> periods = new ArrayList<>();
+        for (Span span : spans.stream().filter(filter).toList()) {
+            Period next = new Period(span.fromNs, span.toNs + recoveryNs);
+            if (!periods.isEmpty() && periods.get(periods.size() - 1).contains(next.fromNs)) {
+                Period last = periods.remove(periods.size() - 1);
+                next = new Period(last.fromNs, Math.max(last.toNs, next.toNs));
+            }
+            periods.add(next);
+        }
+        return periods;
+    }
+}

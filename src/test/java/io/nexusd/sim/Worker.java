@@ -1,0 +1,80 @@
+package io.nexusd.sim;
+
+import io.nexusd.client.ReceivedMessage;
+import io.nexusd.client.Subscribe;
+import io.nexusd.sim.Timeline.Kind;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/** A member of a group that acknowledges its jobs, and records them for the checker. */
+public final class Worker {
+    private static final int CONCURRENCY = 8;
+
+    private final Simulation sim;
+    private final Application application;
+    private final Ledger.Group group;
+    private final List<Publication> started = new ArrayList<>();
+    private final List<Publication> done = new ArrayList<>();
+    private Duration jobTime = Duration.ofMillis(1);
+    private Predicate<Publication> fails = job -> false;
+
+    Worker(Simulation sim, Application application, String name, String filter, UnaryOperator<Subscribe> changes) {
+        this.sim = sim;
+        this.application = application;
+        group = sim.ledger.addGroup(name, filter, Timeline.OPEN);
+        Subscribe options = changes.apply(Subscribe.to(filter)
+                .group(name)
+                .manual()
+                .concurrency(CONCURRENCY)
+                .awaitInterest(Subscriber.INTEREST_WAIT)
+                .onEvent(event -> sim.world.journal().add(application.host.name(), event.toString())));
+        application.await(client -> client.subscribeAsync(options, this::onJob));
+        group.sinceNs = Math.min(group.sinceNs, sim.world.nowNs());
+        sim.note(application.host.name() + " works for " + name + " at " + application.host.lastSender());
+    }
+
+    /** Sets the time of later jobs; the default is a millisecond. */
+    public Worker takes(Duration time) {
+        jobTime = time;
+        return this;
+    }
+
+    /** Rejects the jobs for which a test holds at their end. */
+    public Worker rejects(Predicate<Publication> test) {
+        fails = test;
+        return this;
+    }
+
+    private void onJob(ReceivedMessage message) {
+        Publication job = sim.ledger.onArrival(message);
+        long startNs = sim.world.nowNs();
+        started.add(job);
+        application.host.after(jobTime.toNanos(), () -> {
+            if (fails.test(job)) {
+                sim.timeline.mark(Kind.WORKER, application.host.name());
+                message.reject();
+            } else {
+                done.add(job);
+                group.done
+                        .computeIfAbsent(job, first -> new ArrayList<>())
+                        .add(new Timeline.Period(startNs, sim.world.nowNs()));
+                message.acknowledge();
+            }
+        });
+    }
+
+    public List<Publication> started() {
+        return started;
+    }
+
+    public List<Publication> done() {
+        return done;
+    }
+
+    public Application application() {
+        return application;
+    }
+}

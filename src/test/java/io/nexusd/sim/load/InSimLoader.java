@@ -1,0 +1,67 @@
+package io.nexusd.sim.load;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.util.Arrays;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.InvocationInterceptor;
+import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
+
+/** Calls the copy of a test method that the {@link SimLoader} has loaded, and adds the events of its simulation to a failure. */
+public final class InSimLoader implements InvocationInterceptor {
+    @Override
+    public void interceptTestMethod(
+            Invocation<Void> original, ReflectiveInvocationContext<Method> test, ExtensionContext context)
+            throws Throwable {
+        original.skip();
+        call(
+                test.getTargetClass(),
+                test.getExecutable().getName(),
+                test.getArguments().toArray());
+    }
+
+    @Override
+    public void interceptTestTemplateMethod(
+            Invocation<Void> original, ReflectiveInvocationContext<Method> test, ExtensionContext context)
+            throws Throwable {
+        interceptTestMethod(original, test, context);
+    }
+
+    /** Calls a method, whose name is unique in its class, on a new instance of the copy of that class. */
+    public static Object call(Class<?> type, String name, Object... arguments) throws Throwable {
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        thread.setContextClassLoader(SimLoader.INSTANCE);
+        Class<?> world = SimLoader.INSTANCE.loadClass("io.nexusd.sim.world.World");
+        try {
+            Class<?> copy = SimLoader.INSTANCE.loadClass(type.getName());
+            Constructor<?> constructor = copy.getDeclaredConstructor();
+            constructor.setAccessible(true);
+            Method method = Arrays.stream(copy.getDeclaredMethods())
+                    .filter(candidate -> candidate.getName().equals(name))
+                    .findFirst()
+                    .orElseThrow();
+            method.setAccessible(true);
+            return method.invoke(constructor.newInstance(), copies(method.getParameterTypes(), arguments));
+        } catch (InvocationTargetException e) {
+            Object events = world.getMethod("report", String.class).invoke(null, type.getSimpleName() + "." + name);
+            throw new AssertionError(e.getCause() + "\n" + events, e.getCause());
+        } finally {
+            world.getMethod("end").invoke(null);
+            thread.setContextClassLoader(before);
+        }
+    }
+
+    private static Object[] copies(Class<?>[] types, Object[] arguments) throws ReflectiveOperationException {
+        Object[] copies = arguments.clone();
+        for (int i = 0; i < copies.length; i++) {
+            if (copies[i] instanceof Enum<?> constant) {
+                Method valueOf = types[i].getMethod("valueOf", String.class);
+                valueOf.setAccessible(true);
+                copies[i] = valueOf.invoke(null, constant.name());
+            }
+        }
+        return copies;
+    }
+}

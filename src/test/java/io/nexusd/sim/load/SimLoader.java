@@ -1,0 +1,47 @@
+package io.nexusd.sim.load;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+
+/**
+ * Loads a second copy of this project, Vert.x and Netty, in which clocks, random numbers and threads are those of the simulation. All other
+ * classes are shared with the JVM.
+ */
+public final class SimLoader extends ClassLoader {
+    public static final SimLoader INSTANCE = new SimLoader();
+
+    private static final List<String> COPIED = List.of("io.nexusd.", "io.vertx.", "io.netty.");
+    private static final List<String> SHARED = List.of("io.nexusd.sim.load.", "io.nexusd.proto.");
+
+    /** The replacements call what they replace. */
+    private static final String UNCHANGED = "io.nexusd.sim.world.";
+
+    private SimLoader() {
+        super("simulation", SimLoader.class.getClassLoader());
+    }
+
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+        if (COPIED.stream().noneMatch(name::startsWith) || SHARED.stream().anyMatch(name::startsWith)) {
+            return super.loadClass(name, resolve);
+        }
+        synchronized (getClassLoadingLock(name)) {
+            Class<?> loaded = findLoadedClass(name);
+            return loaded == null ? findClass(name) : loaded;
+        }
+    }
+
+    @Override
+    protected Class<?> findClass(String name) throws ClassNotFoundException {
+        try (InputStream in = getParent().getResourceAsStream(name.replace('.', '/') + ".class")) {
+            if (in == null) {
+                throw new ClassNotFoundException(name);
+            }
+            byte[] code = name.startsWith(UNCHANGED) ? in.readAllBytes() : Rewriter.rewrite(in.readAllBytes());
+            return defineClass(name, code, 0, code.length);
+        } catch (IOException e) {
+            throw new ClassNotFoundException(name, e);
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package io.nexusd.sim.world;
+
+import io.nexusd.sim.load.SimLoader;
+import java.util.PriorityQueue;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+
+/** The virtual time and the events of one simulation. Everything in it runs on the thread that created it, in an order that the seed decides. */
+public final class World {
+    public static final long MS = 1_000_000;
+
+    /** The time that a task takes, so that code which polls the clock makes progress. */
+    private static final long TASK_NS = 2_000;
+
+    /** Null between simulations. */
+    static World current;
+
+    private record Event(long atNs, long number, Runnable action) implements Comparable<Event> {
+        @Override
+        public int compareTo(Event other) {
+            return atNs == other.atNs ? Long.compare(number, other.number) : Long.compare(atNs, other.atNs);
+        }
+    }
+
+    final Thread owner = Thread.currentThread();
+    final Hashes hashes = new Hashes();
+
+    /** For the simulated programs. Separate from the timing, so that a further draw changes little else. */
+    final SplittableRandom chance;
+
+    final SplittableRandom timing;
+
+    private final long seed;
+    private final PriorityQueue<Event> events = new PriorityQueue<>();
+    private final Journal journal = new Journal(this);
+    private final Network network = new Network(this);
+    private long nowNs;
+    private long scheduled;
+
+    /** The loop whose task runs; null for the script. */
+    Loop running;
+
+    /** Begins a simulation, which ends the previous one. */
+    public World(long seed) {
+        if (World.class.getClassLoader() != SimLoader.INSTANCE) {
+            throw new IllegalStateException("a simulation needs the annotation @Simulated on its test class");
+        }
+        this.seed = seed;
+        timing = new SplittableRandom(seed);
+        chance = timing.split();
+        makeCurrent(this);
+    }
+
+    private static void makeCurrent(World world) {
+        current = world;
+    }
+
+    /** Releases the memory of the simulation. */
+    public static void end() {
+        makeCurrent(null);
+    }
+
+    /** Writes the events of the simulation to a file, and returns the last ones. */
+    public static String report(String name) {
+        return current == null ? "" : "seed " + current.seed + ", " + current.journal.report(name + "-" + current.seed);
+    }
+
+    public long nowNs() {
+        return nowNs;
+    }
+
+    public Journal journal() {
+        return journal;
+    }
+
+    public Network network() {
+        return network;
+    }
+
+    /** Runs an action after a delay, outside of any process. */
+    public void after(long delayNs, Runnable action) {
+        events.add(new Event(nowNs + Math.max(0, delayNs), scheduled++, action));
+    }
+
+    /** Runs events until a condition holds or a time has passed; returns whether it holds. The condition is tested once a millisecond. */
+    public boolean runUntil(BooleanSupplier condition, long limitNs) {
+        long endNs = nowNs + limitNs;
+        long testNs = nowNs;
+        while (!events.isEmpty() && events.peek().atNs <= endNs) {
+            if (events.peek().atNs >= testNs) {
+                if (condition.getAsBoolean()) {
+                    return true;
+                }
+                testNs = events.peek().atNs + MS;
+            }
+            Event next = events.remove();
+            nowNs = Math.max(nowNs, next.atNs);
+            next.action.run();
+        }
+        if (condition.getAsBoolean()) {
+            return true;
+        }
+        nowNs = Math.max(nowNs, endNs);
+        return false;
+    }
+
+    /** A number that differs between two runs unless their events and traffic were the same. */
+    public long fingerprint() {
+        return (31 * nowNs + scheduled) * 31 + network.checksum.getValue();
+    }
+
+    void onTask() {
+        nowNs += TASK_NS;
+    }
+}
