@@ -74,10 +74,14 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
     /** Numbers of lost elements. */
     public record Losses(long dropped, long expired) {}
 
-    private final CompactDeque<E> queue = new CompactDeque<>();
+    private final SiftedDeque<E> queue = new SiftedDeque<>();
     private final WaitingElements<E> waiting = new WaitingElements<>();
     private final LossCounter<E> losses = new LossCounter<>();
     private final Ledger<E> ledger;
+
+    /** Null if no element is worth less than another. */
+    private Predicate<E> isDiscardable;
+
     private int limit;
     private long byteLimit;
     /** Those of the queue and in flight. */
@@ -104,6 +108,11 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
         losses.recoverWith(newRecovery);
     }
 
+    /** Names the elements that give way first under every policy, and that never displace one of the others. */
+    public void discardFirst(Predicate<E> condition) {
+        isDiscardable = condition;
+    }
+
     /**
      * Adds an element, or applies the policy when there is no room.
      *
@@ -116,7 +125,11 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
             return Offered.QUEUED;
         }
         if (policy == BackpressurePolicy.DROP_NEWEST) {
-            losses.countDropped(element);
+            if (isDiscardable(element) || !waiting.isEmpty() || !discardFor(element)) {
+                losses.countDropped(element);
+            } else {
+                add(element);
+            }
             return Offered.DROPPED;
         }
         boolean mayWait = policy == BackpressurePolicy.BLOCK && producer != null;
@@ -142,10 +155,10 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
     /** Removes and returns the next element that has not expired, and admits waiting ones; null when the queue is empty. */
     public E poll(long nowNs) {
         while (true) {
-            if (queue.view().isEmpty()) {
+            if (queue.isEmpty()) {
                 admit(nowNs);
             }
-            E first = queue.view().poll();
+            E first = queue.poll();
             if (first == null) {
                 return null;
             }
@@ -162,14 +175,14 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
     /** Returns the next element that has not expired, and admits waiting ones to an empty queue; null when there is none. */
     public E peek(long nowNs) {
         while (true) {
-            if (queue.view().isEmpty()) {
+            if (queue.isEmpty()) {
                 admit(nowNs);
             }
-            E first = queue.view().peek();
+            E first = queue.peek();
             if (first == null || !isExpired(first, nowNs)) {
                 return first;
             }
-            queue.view().poll();
+            queue.poll();
             uncount(first);
             losses.countExpired(first);
         }
@@ -177,7 +190,7 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
 
     /** Removes the element that {@link #peek} has returned. It is in flight, and counts, until it is settled. */
     public E take() {
-        E first = queue.view().remove();
+        E first = queue.poll();
         inFlight++;
         progress++;
         return first;
@@ -248,7 +261,7 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
             return;
         }
         // Not with an iterator, whose removals each move a part of the queue.
-        queue.view().removeIf(element -> {
+        queue.removeIf(element -> {
             boolean expired = isExpired(element, nowNs);
             if (expired) {
                 uncount(element);
@@ -262,7 +275,7 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
     /** Removes the elements that match, waiting ones included, and returns them in order. */
     public List<E> removeIf(Predicate<E> condition) {
         List<E> removed = new ArrayList<>();
-        queue.view().removeIf(element -> {
+        queue.removeIf(element -> {
             boolean matches = condition.test(element);
             if (matches) {
                 removed.add(element);
@@ -279,10 +292,8 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
      * longer.
      */
     public List<E> drain() {
-        List<E> elements = new ArrayList<>(queue.view());
+        List<E> elements = queue.drain();
         elements.forEach(ledger::onRemoved);
-        queue.view().clear();
-        queue.compact();
         bytes = 0;
         expiring = 0;
         inFlight = 0;
@@ -298,18 +309,25 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
 
     /** Drops the oldest elements that are above the limits. */
     public void dropExcess() {
-        while (!queue.view().isEmpty() && (held() > limit || (bytes > byteLimit && held() > 1))) {
+        while (!queue.isEmpty() && (held() > limit || (bytes > byteLimit && held() > 1))) {
             dropOldest();
         }
     }
 
+    /** Drops discardable elements, the oldest first, until a condition is met or none is left; returns their number. */
+    public int discard(BooleanSupplier isEnough) {
+        int dropped = 0;
+        while (!isEnough.getAsBoolean() && discardOldest()) {
+            dropped++;
+        }
+        return dropped;
+    }
+
     /** Drops elements by a policy until a condition is met or none is left; returns their number. */
     public int shed(BackpressurePolicy policy, BooleanSupplier isEnough) {
-        int dropped = 0;
-        for (; !queue.view().isEmpty() && !isEnough.getAsBoolean(); dropped++) {
-            E element = policy == BackpressurePolicy.DROP_NEWEST
-                    ? queue.view().removeLast()
-                    : queue.view().remove();
+        int dropped = discard(isEnough);
+        for (; !queue.isEmpty() && !isEnough.getAsBoolean(); dropped++) {
+            E element = policy == BackpressurePolicy.DROP_NEWEST ? queue.pollLast() : queue.poll();
             uncount(element);
             losses.countDropped(element);
         }
@@ -374,7 +392,7 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
 
     /** The element that has been in the queue for the longest time, null when the queue is empty. */
     public E oldest() {
-        return queue.view().peek();
+        return queue.peek();
     }
 
     /** The number of elements in the queue, in flight and waiting for room. */
@@ -396,7 +414,7 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
     }
 
     private int held() {
-        return queue.view().size() + inFlight;
+        return queue.size() + inFlight;
     }
 
     private boolean hasRoomFor(E element) {
@@ -413,7 +431,8 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
     /** Adds an element at the cost of the oldest; where all others are in flight, the element itself is dropped. */
     private boolean addByEviction(E element) {
         boolean evicts = !hasRoomFor(element);
-        while (!hasRoomFor(element) && !queue.view().isEmpty()) {
+        boolean mayDisplace = !discardFor(element) && !isDiscardable(element);
+        while (mayDisplace && !hasRoomFor(element) && !queue.isEmpty()) {
             dropOldest();
         }
         if (hasRoomFor(element)) {
@@ -438,9 +457,35 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
     }
 
     private void dropOldest() {
-        E oldest = queue.view().poll();
-        uncount(oldest);
-        losses.countDropped(oldest);
+        if (!discardOldest()) {
+            drop(queue.poll());
+        }
+    }
+
+    private boolean isDiscardable(E element) {
+        return isDiscardable != null && isDiscardable.test(element);
+    }
+
+    /** Returns whether there is room for the element afterwards. */
+    private boolean discardFor(E element) {
+        boolean hasRoom = hasRoomFor(element);
+        while (!hasRoom && discardOldest()) {
+            hasRoom = hasRoomFor(element);
+        }
+        return hasRoom;
+    }
+
+    private boolean discardOldest() {
+        E oldest = isDiscardable == null ? null : queue.pollOldest(isDiscardable);
+        if (oldest != null) {
+            drop(oldest);
+        }
+        return oldest != null;
+    }
+
+    private void drop(E element) {
+        uncount(element);
+        losses.countDropped(element);
     }
 
     private static boolean isExpired(BoundedQueue.Element element, long nowNs) {

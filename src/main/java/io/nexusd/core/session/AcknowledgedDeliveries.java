@@ -304,6 +304,22 @@ final class AcknowledgedDeliveries {
         return repetition != null;
     }
 
+    /** Ends a delivery as processed and returns its message; null if it is not outstanding. */
+    QueuedMessage complete(long deliveryId) {
+        QueuedMessage message = inFlight.remove(deliveryId);
+        if (message != null) {
+            processed(message);
+        }
+        return message;
+    }
+
+    /** Takes a message that the subscriber has got through another subscription; returns the id of its delivery. */
+    long adopt(QueuedMessage message, long nowNs) {
+        meters.targets(1);
+        QueuedMessage own = new QueuedMessage(message.envelope(), 0, message.kind(), message.fromPeer(), nowNs);
+        return inFlight.deliver(own, nowNs).deliveryId();
+    }
+
     private void processed(QueuedMessage message) {
         acknowledged++;
         meters.delivered(message.deliveryType(), 1);

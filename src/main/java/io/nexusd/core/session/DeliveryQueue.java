@@ -102,6 +102,16 @@ final class DeliveryQueue implements BackpressureMonitor.Receiver {
         isAdmitted = check;
     }
 
+    /** Names the messages that are dropped before any other. */
+    void discardFirst(Predicate<QueuedMessage> isDiscardable) {
+        queue.discardFirst(isDiscardable);
+    }
+
+    /** As {@link #shedTo}, but drops only discardable messages. */
+    int discardTo(long bytes) {
+        return queue.discard(() -> weight() <= bytes);
+    }
+
     /** Removes the messages up to a number of their origins, for a subscriber that takes them together with older ones. */
     List<QueuedMessage> takeThrough(long number) {
         queue.noteProgress();

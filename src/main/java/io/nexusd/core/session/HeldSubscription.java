@@ -10,6 +10,7 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * A subscription whose sink outlasts the connections of its application, as its frontend controls it. Lives on the event loop of the
@@ -89,6 +90,23 @@ public final class HeldSubscription {
         }
     }
 
+    /**
+     * Ends a delivery of this member of a group as processed, and makes it an outstanding delivery of a subscription without a group.
+     *
+     * @return its id there; empty if it is not outstanding
+     */
+    public OptionalLong passTo(HeldSubscription heir, long deliveryId) {
+        QueuedMessage message = registry.has(session) && registry.has(heir.session)
+                ? session.acknowledged().complete(deliveryId)
+                : null;
+        if (message == null) {
+            return OptionalLong.empty();
+        }
+        long id = heir.session.acknowledged().adopt(message, System.nanoTime());
+        heir.session.charge();
+        return OptionalLong.of(id);
+    }
+
     /** The application has connected again. The next flush begins with the messages that it has not acknowledged. */
     public void restart(Caller caller) {
         session.setCaller(caller);
@@ -126,6 +144,7 @@ public final class HeldSubscription {
         boolean isResuming = session.state() instanceof SessionState.Resuming;
         // During a catch-up, the position lies before the queue, and the next node reads its messages from the logs.
         if (!isResuming && !session.catchUp().holdsLive()) {
+            session.queue().discardTo(0);
             session.queue().pollTo(messages, Integer.MAX_VALUE, nowNs);
         }
         Optional<Position> position = isResuming || !session.catchUp().hasPosition()

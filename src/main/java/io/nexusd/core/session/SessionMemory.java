@@ -77,7 +77,7 @@ final class SessionMemory {
      * @param isStalled whether to give up messages that await their acknowledgement too
      */
     int shedTo(long bytes, Settings.BackpressurePolicy policy, boolean isStalled) {
-        int dropped = 0;
+        int dropped = queue.discardTo(queue.weight() - (weight() - bytes));
         if (policy == Settings.BackpressurePolicy.DROP_NEWEST) {
             dropped += queue.shedTo(queue.weight() - (weight() - bytes), policy);
         }

@@ -153,6 +153,7 @@ public final class Sessions {
             Caller caller, SubscribeOptions options, SubscriberSink sink, HeldSubscription.Remainder moved) {
         String id = ids.next(settings.get().cluster().id(), options.clientId(), options.filters(), options.group());
         Session session = lifecycle.createHeld(caller, id, options);
+        session.queue().discardFirst(sink::mayDiscard);
         moved.messages()
                 .forEach(message -> session.backlog().add(message.envelope(), message.kind(), message.sequence()));
         if (moved.position().isEmpty()) {

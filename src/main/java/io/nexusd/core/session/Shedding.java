@@ -115,7 +115,13 @@ final class Shedding {
                 largest = Math.max(largest, session.heldBytes());
             }
         }
-        long dropped = level(holders, largest, target, false, nowNs);
+        long dropped = 0;
+        for (Session session : holders) {
+            if (memory.bytes() > target && session.isStalled(nowNs)) {
+                dropped += session.queue().discardTo(0);
+            }
+        }
+        dropped += level(holders, largest, target, false, nowNs);
         if (memory.bytes() > memory.allowance()) {
             dropped += level(holders, largest, target, true, nowNs);
         }

@@ -49,6 +49,11 @@ public interface SubscriberSink {
         return true;
     }
 
+    /** Whether the protocol allows that this message is lost. Where room is short, such messages give way to all others. */
+    default boolean mayDiscard(QueuedMessage message) {
+        return false;
+    }
+
     /** Whether the sink may have messages that it {@link #refuses}. */
     default boolean mayRefuse() {
         return false;

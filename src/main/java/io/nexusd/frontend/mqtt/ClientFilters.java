@@ -127,14 +127,29 @@ final class ClientFilters {
     boolean remove(String text) {
         Feed member = members.remove(text);
         if (member != null) {
-            member.flush();
-            member.subscription().end(true);
+            leaveGroup(member, true);
         }
         if (shared.remove(text) != null) {
             session.node().meters().sharedFilters--;
             return true;
         }
         return !SharedFilter.isShared(text) && own.remove(MqttTopics.toMesh(text));
+    }
+
+    /** A message of QoS 2 that was sent stays with this session, because no other member may get it (MQTT-4.8.2-5). */
+    private void leaveGroup(Feed member, boolean isWanted) {
+        member.flush();
+        for (PacketIds.Packet packet : List.copyOf(session.packets().all())) {
+            if (packet.qos == 2 && packet.state == PacketIds.State.SENT && member.equals(packet.feed)) {
+                if (feed == null) {
+                    openFeed(HeldSubscription.Remainder.NONE);
+                }
+                member.subscription()
+                        .passTo(feed.subscription(), packet.deliveryId)
+                        .ifPresent(id -> session.packets().reassign(packet, feed, id));
+            }
+        }
+        member.subscription().end(isWanted);
     }
 
     /** Passes the changes to the router, and adds the retained messages of some filters. */
@@ -227,11 +242,12 @@ final class ClientFilters {
                 .sum();
     }
 
-    /** The client has left. Other members of its groups get what it has not acknowledged. */
+    /** The client has left. Other members of its groups get what it has not acknowledged with QoS 1. */
     void onDisconnected() {
-        flush();
-        members.values().forEach(member -> member.subscription().end(false));
+        members.values().forEach(member -> leaveGroup(member, false));
         members.clear();
+        session.packets().interrupt(Feed::isShared);
+        flush();
         setAbsent(true);
     }
 

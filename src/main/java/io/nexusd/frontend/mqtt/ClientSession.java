@@ -98,7 +98,6 @@ final class ClientSession {
         if (lastWill == null) {
             insureWill(null, 0);
         }
-        packets.interrupt(Feed::isShared);
         filters.onDisconnected();
         long nowNs = System.nanoTime();
         await(nowNs, nowNs + expiryNs, lastWill, nowNs + willDelayNs);

@@ -89,6 +89,11 @@ final class Feed implements SubscriberSink {
         return match != null && match.qos() > 0;
     }
 
+    @Override
+    public boolean mayDiscard(QueuedMessage message) {
+        return !awaitsAcknowledgement(message);
+    }
+
     /** How a message is sent; null if the client does not want it. A repeated one is sent as before, whatever the filters are now. */
     private FilterSet.Match match(QueuedMessage message) {
         PacketIds.Packet begun = isShared

@@ -95,25 +95,34 @@ final class PacketIds {
         return !interrupted.isEmpty() && interruptedByMessage.containsKey(messageId);
     }
 
+    /** Continues an exchange as the latest delivery of another subscription. */
+    void reassign(Packet packet, Feed feed, long deliveryId) {
+        packet.feed = feed;
+        packet.deliveryId = deliveryId;
+        byId.put(packet.id, byId.remove(packet.id));
+    }
+
     /**
-     * Returns the interrupted exchange of the next message that the core delivers, or null if the message is new. The earlier ones will not
-     * come again, because the client can no longer take them.
+     * Returns the interrupted exchange of the next message that the core delivers, or null if the message is new. Then the interrupted
+     * ones will not come again, because the client can no longer take them.
      *
      * @param release gets each of those that the client may still count as received
      */
     Packet resume(String messageId, Consumer<Packet> release) {
-        while (!interrupted.isEmpty()) {
-            Packet packet = interrupted.remove();
-            interruptedByMessage.computeIfPresent(packet.messageId, (id, count) -> count == 1 ? null : count - 1);
-            if (packet.messageId.equals(messageId)) {
-                packet.state = State.SENT;
-                return packet;
-            }
-            if (abandon(packet)) {
-                release.accept(packet);
-            }
+        Packet begun = interrupted(messageId);
+        if (begun != null) {
+            forget(begun);
+            begun.state = State.SENT;
         }
-        return null;
+        while (begun == null && !interrupted.isEmpty()) {
+            abandon(interrupted.element().messageId, release);
+        }
+        return begun;
+    }
+
+    private void forget(Packet packet) {
+        interrupted.remove(packet);
+        interruptedByMessage.computeIfPresent(packet.messageId, (id, count) -> count == 1 ? null : count - 1);
     }
 
     /**
@@ -122,14 +131,11 @@ final class PacketIds {
      * @param release gets it if the client may still count it as received
      */
     void abandon(String messageId, Consumer<Packet> release) {
-        for (Packet packet : interrupted) {
-            if (packet.messageId.equals(messageId)) {
-                interrupted.remove(packet);
-                interruptedByMessage.computeIfPresent(messageId, (id, count) -> count == 1 ? null : count - 1);
-                if (abandon(packet)) {
-                    release.accept(packet);
-                }
-                return;
+        Packet packet = interrupted(messageId);
+        if (packet != null) {
+            forget(packet);
+            if (abandon(packet)) {
+                release.accept(packet);
             }
         }
     }

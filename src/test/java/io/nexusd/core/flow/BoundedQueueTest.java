@@ -296,4 +296,42 @@ class BoundedQueueTest {
         }
         return ids;
     }
+
+    @ParameterizedTest
+    @EnumSource(BackpressurePolicy.class)
+    void shouldDropNoOtherElementWhileItHasADiscardableOne(BackpressurePolicy policy) {
+        BoundedQueue<Item> queue = new BoundedQueue<>(4, 1_000_000);
+        queue.discardFirst(item -> item.id().startsWith("-"));
+
+        offerAll(queue, policy, "a", "-1", "b", "-2", "-3", "c", "-4", "d", "-5");
+        queue.endWaiting(policy);
+
+        assertThat(pollAll(queue, 0)).containsExactly("a", "b", "c", "d");
+        assertThat(queue.takeLosses()).isEqualTo(new Losses(5, 0));
+    }
+
+    @ParameterizedTest
+    @EnumSource(BackpressurePolicy.class)
+    void shouldShedDiscardableElementsFirstAndKeepTheOrder(BackpressurePolicy policy) {
+        BoundedQueue<Item> queue = new BoundedQueue<>(10, 1_000_000);
+        queue.discardFirst(item -> item.id().startsWith("-"));
+        offerAll(queue, policy, "a", "-1", "b", "-2", "c", "-3", "d");
+
+        assertThat(queue.shed(policy, () -> queue.size() <= 5)).isEqualTo(2);
+        assertThat(queue.removeIf(item -> item.id().equals("a"))).hasSize(1);
+        assertThat(queue.oldest().id()).isEqualTo("b");
+        assertThat(queue.drain()).extracting(Item::id).containsExactly("b", "c", "-3", "d");
+    }
+
+    @Test
+    void shouldExamineAKeptElementOnlyOnce() {
+        BoundedQueue<Item> queue = new BoundedQueue<>(3, 1_000_000);
+        List<String> examined = new ArrayList<>();
+        queue.discardFirst(item -> examined.add(item.id()) && item.id().startsWith("-"));
+
+        offerAll(queue, BackpressurePolicy.DROP_OLDEST, "a", "b", "-1", "-2", "-3", "-4");
+
+        assertThat(examined).containsOnlyOnce("a", "b");
+        assertThat(pollAll(queue, 0)).containsExactly("a", "b", "-4");
+    }
 }

@@ -256,4 +256,57 @@ class MqttStatementsIT {
                         .hasSizeBetween(1, 2));
         assertThat(mesh.nodes.node(2).metric("nexusd_mqtt_takeovers_total")).isGreaterThanOrEqualTo(takeovers + 20);
     }
+
+    /** MQTT-4.8.2-4 and MQTT-4.8.2-5. The member leaves by reconnecting to a node, or by unsubscribing first. */
+    @ParameterizedTest
+    @CsvSource({"0, false", "1, false", "0, true"})
+    void shouldCompleteASharedMessageOfQos2WithTheMemberThatGotIt(int node, boolean unsubscribes) throws IOException {
+        String topic = "once/" + node + unsubscribes;
+        String filter = "$share/g/" + topic;
+        try (RawClient first = subscribed(connected(mesh.port(0), resume5(topic, "")), filter, 2)) {
+            publish(0x34, topic, "", "31");
+            assertThat(first.read()).isEqualTo("34" + text(topic) + "00010031");
+            try (Device other = new Device("", mesh.port(2)).connect().subscribe(filter, 2)) {
+                if (unsubscribes) {
+                    assertThat(first.send(packet(0xa2, "000200" + text(filter))).read())
+                            .isEqualTo("b000020000");
+                }
+                try (RawClient second = connected(mesh.port(node), resume5(topic, ""))) {
+                    assertThat(second.read()).isEqualTo("3c" + text(topic) + "00010031");
+                    assertThat(second.send(packet(0x50, "0001")).read()).startsWith("620001");
+                    second.send(packet(0x70, "0001") + packet(0xa2, "000300" + text(filter)));
+                    assertThat(second.read()).startsWith("b00003");
+                }
+                publish(0x34, topic, "", "32");
+                assertThat(other.take(1)).containsExactly("2");
+            }
+        }
+    }
+
+    /** The client takes one message at a time, and does not acknowledge the first until its queue has overflowed. */
+    @Test
+    void shouldDropMessagesOfQos0BeforeAnyThatMustBeKept() throws IOException {
+        try (RawClient slow = subscribed(connected(mesh.port(0), resume5("mixed", "210001")), "mixed", 1);
+                RawClient publisher = client()) {
+            for (int id = 1; id <= 3; id++) {
+                publisher.send(packet(0x32, text("mixed") + "000" + id + "003" + id)
+                        + packet(0x30, text("mixed") + "0030").repeat(6000));
+                assertThat(publisher.read()).startsWith("40000" + id);
+            }
+            assertThat(publisher.send(packet(0x32, text("mixed") + "00040034")).read())
+                    .startsWith("400004");
+
+            StringBuilder kept = new StringBuilder();
+            while (!kept.toString().endsWith("4")) {
+                String next = slow.read();
+                if (next.startsWith("32")) {
+                    kept.append(next.charAt(next.length() - 1));
+                    slow.send(packet(0x40, next.substring(next.length() - 8, next.length() - 4)));
+                }
+            }
+            assertThat(kept).hasToString("1234");
+            assertThat(mesh.nodes.node(0).metric("nexusd_messages_dropped_total", "queue_full"))
+                    .isPositive();
+        }
+    }
 }
