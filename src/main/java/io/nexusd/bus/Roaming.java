@@ -103,6 +103,8 @@ public final class Roaming {
         GRANTED,
         /** Another principal has a session under the id. */
         FOREIGN,
+        /** The claim has waited, and a later connection has got the id meanwhile. */
+        SUPERSEDED,
         /** A node that may have the session has not answered in time, or this one drains. */
         UNDECIDED
     }

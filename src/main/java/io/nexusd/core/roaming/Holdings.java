@@ -11,6 +11,7 @@ import io.nexusd.model.note.RoamingNote.Parcel;
 import io.nexusd.model.note.RoamingNote.Testament;
 import io.nexusd.model.note.RoamingNote.Title;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -48,6 +49,8 @@ final class Holdings implements Transfers.Listener {
     private final Map<String, Title> adopted = new BoundedMap<>(REMEMBERED_ARRIVALS);
     /** The sessions of a draining node that wait for an heir. */
     private final Deque<Parcel> orphans = new ArrayDeque<>();
+
+    private final List<Title> arrivals = new ArrayList<>();
 
     Holdings(NotePeers peers, RoamingNode.Frontend frontend) {
         this.peers = peers;
@@ -100,6 +103,13 @@ final class Holdings implements Transfers.Listener {
         return !own.owner().equals(other.owner()) && !unprotected.contains(own.key());
     }
 
+    /** The sessions that have arrived or returned since the last call. */
+    List<Title> takeArrivals() {
+        List<Title> taken = List.copyOf(arrivals);
+        arrivals.clear();
+        return taken;
+    }
+
     Optional<Testament> takeWill(String key) {
         return Optional.ofNullable(wills.remove(key));
     }
@@ -110,6 +120,7 @@ final class Holdings implements Transfers.Listener {
         if (known == null || known.stamp() < parcel.title().stamp()) {
             hold(parcel.title());
             frontend.onArrived(parcel);
+            arrivals.add(parcel.title());
         } else if (!parcel.title().equals(adopted.get(parcel.title().key()))) {
             frontend.onOutdated(parcel);
         }

@@ -9,7 +9,6 @@ import io.nexusd.bus.Roaming.Protection;
 import io.nexusd.bus.Roaming.Release;
 import io.nexusd.bus.Roaming.Released;
 import io.nexusd.core.cluster.NotePeers;
-import io.nexusd.core.cluster.Parts;
 import io.nexusd.core.cluster.Waves;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
@@ -37,15 +36,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * The part of a node in keeping one session for each client id. A node that lacks the session of a connecting client asks every member, and
  * the holder passes it on before it answers. Of two searches for one id, the earlier one ends first and then yields, so neither waits for
- * ever. After each input the caller invokes {@link #advance}. Does no I/O. Not thread-safe.
+ * ever. A title never yields to an earlier one, so the latest remains. After each input the caller invokes {@link #advance}. Does no I/O. Not thread-safe.
  */
 public final class RoamingNode {
-    private static final int TITLES_PER_NOTE = 2048;
     private static final int MAX_UNANSWERED = 65_536;
     /** A node of this age has met the members of its mesh, so one that appears later was cut off. */
     private static final long YOUNG_NS = 30_000_000_000L;
@@ -54,6 +51,9 @@ public final class RoamingNode {
 
     /** A member that has been out of reach for less may return with its sessions. Within the time limit of a search. */
     private static final long SILENCE_NS = 8_000_000_000L;
+
+    /** The clocks of two nodes may differ by this much. A claim that is less behind a title may be the later one, and starts again. */
+    private static final long SKEW_NS = 1_000_000_000L;
 
     /** The owner of the state of the sessions. Its methods must not call back into this class. */
     public interface Frontend {
@@ -77,16 +77,29 @@ public final class RoamingNode {
     private static final class Search {
         private final Claim claim;
         private final Title title;
+        private final long firstStamp;
         private final long untilNs;
         private final Set<NodeId> asked = new HashSet<>();
         private final Set<NodeId> awaited = new HashSet<>();
         private boolean isForeign;
+
+        /** The highest stamp under which the same principal is known to have got the id. */
+        private long rival;
+
         private int repeats;
 
-        Search(Claim claim, long stamp, long untilNs) {
+        Search(Claim claim, long firstStamp, long stamp, long untilNs) {
+            this.firstStamp = firstStamp;
             this.claim = claim;
             this.untilNs = untilNs;
             title = new Title(claim.key(), claim.owner(), stamp);
+        }
+
+        /** Notes another title under the same key, which may be null. */
+        void note(Title other) {
+            if (other != null && other.owner().equals(title.owner())) {
+                rival = Math.max(rival, other.stamp());
+            }
         }
     }
 
@@ -95,6 +108,7 @@ public final class RoamingNode {
     private final NotePeers peers;
     private final Frontend frontend;
     private final Holdings holdings;
+    private final RivalTitles rivals;
     private final WillCopies copies;
     private final InheritedWills wills;
     /** When members were first found out of reach. */
@@ -111,6 +125,7 @@ public final class RoamingNode {
         this.peers = peers;
         this.frontend = frontend;
         holdings = new Holdings(peers, frontend);
+        rivals = new RivalTitles(peers, holdings);
         copies = new WillCopies(peers);
         wills = new InheritedWills(peers, frontend);
         startedNs = peers.clock().nowNs();
@@ -118,7 +133,7 @@ public final class RoamingNode {
 
     public void onClaim(Claim claim) {
         long stamp = peers.clock().next();
-        searches.put(stamp, new Search(claim, stamp, peers.clock().nowNs() + 2 * NotePeers.PATIENCE_NS));
+        searches.put(stamp, new Search(claim, stamp, stamp, peers.clock().nowNs() + 2 * NotePeers.PATIENCE_NS));
     }
 
     public void onReleased(Released released) {
@@ -167,10 +182,7 @@ public final class RoamingNode {
         } else if (note instanceof Executed executed) {
             wills.onExecuted(executed);
         } else if (note instanceof Titles titles) {
-            titles.titles().forEach(this::onTitle);
-            if (peers.isOnDemand(from) || peers.isSparse()) {
-                contradict(from, titles);
-            }
+            onTitles(from, titles);
         }
     }
 
@@ -190,23 +202,30 @@ public final class RoamingNode {
         }
     }
 
-    /** Ends a session whose client has connected elsewhere while this node was out of reach. */
-    private void onTitle(Title other) {
-        Title own = holdings.get(other.key());
-        wills.onClaimed(other);
-        if (own != null && !holdings.excludes(own, other) && own.stamp() < other.stamp()) {
-            holdings.release(own, Optional.empty(), Cause.OUTDATED);
+    private void onTitles(NodeId from, Titles stated) {
+        Map<String, Title> byKey = new HashMap<>();
+        for (Title title : stated.titles()) {
+            peers.clock().observe(title.stamp());
+            wills.onClaimed(title);
+            byKey.put(title.key(), title);
         }
+        rivals.onTitles(from, stated);
+        searches.values().forEach(search -> search.note(byKey.get(search.title.key())));
     }
 
-    /** Sends the later titles of this node to a member that has earlier ones, since no greeting does that. */
-    private void contradict(NodeId member, Titles stated) {
-        List<Title> later = stated.titles().stream()
-                .flatMap(other -> Stream.ofNullable(holdings.get(other.key()))
-                        .filter(own -> own.owner().equals(other.owner()) && own.stamp() > other.stamp()))
-                .toList();
-        if (!later.isEmpty()) {
-            peers.send(member, new Titles(later));
+    /** Gives a new stamp to the searches that seem just earlier than a title. */
+    private void restartOvertaken() {
+        List<Search> overtaken = new ArrayList<>(0);
+        for (Search search : searches.values()) {
+            search.note(holdings.get(search.title.key()));
+            if (search.rival > search.title.stamp() && search.rival - search.firstStamp <= SKEW_NS) {
+                overtaken.add(search);
+            }
+        }
+        for (Search search : overtaken) {
+            long stamp = peers.clock().next();
+            searches.remove(search.title.stamp());
+            searches.put(stamp, new Search(search.claim, search.firstStamp, stamp, search.untilNs));
         }
     }
 
@@ -226,8 +245,7 @@ public final class RoamingNode {
         noteSilence();
         if (titlesDueNs.isPresent() && titlesDueNs.getAsLong() - peers.clock().nowNs() <= 0) {
             titlesDueNs = OptionalLong.empty();
-            Parts.of(holdings.titles(), title -> 1, TITLES_PER_NOTE)
-                    .forEach(part -> peers.waves().spread(new Titles(part)));
+            RivalTitles.notes(holdings.titles()).forEach(peers.waves()::spread);
         }
     }
 
@@ -245,9 +263,8 @@ public final class RoamingNode {
         holdings.transfers().onReset(peer);
         copies.onReset(peer);
         searches.values().forEach(search -> search.asked.remove(peer));
-        List<Title> titles = holdings.titles();
-        if (!titles.isEmpty() && peers.has(peer, Capability.ROAMING)) {
-            Parts.of(titles, title -> 1, TITLES_PER_NOTE).forEach(part -> peers.send(peer, new Titles(part)));
+        if (peers.has(peer, Capability.ROAMING)) {
+            RivalTitles.notes(holdings.titles()).forEach(note -> peers.send(peer, note));
         }
     }
 
@@ -277,6 +294,22 @@ public final class RoamingNode {
     /** Does what the last inputs allow; returns whether something waits for a timeout. */
     public boolean advance() {
         isMoving = holdings.advance();
+        noteArrivals();
+        boolean isWaiting = advanceSearches();
+        rivals.advance();
+        return isWaiting;
+    }
+
+    private void noteArrivals() {
+        List<Title> arrivals = holdings.takeArrivals();
+        if (!arrivals.isEmpty()) {
+            Set<String> sought = new HashSet<>();
+            searches.values().forEach(search -> sought.add(search.title.key()));
+            arrivals.stream().filter(title -> !sought.contains(title.key())).forEach(rivals::onUnasked);
+        }
+    }
+
+    private boolean advanceSearches() {
         if (peers.isDraining(peers.self())) {
             wills.executeAll();
         }
@@ -284,6 +317,7 @@ public final class RoamingNode {
         if (searches.isEmpty() && unanswered.isEmpty()) {
             return isMoving || isCopying;
         }
+        restartOvertaken();
         Set<NodeId> reachable = new LinkedHashSet<>(searches.isEmpty() ? List.of() : peers.reachable());
         reachable.removeIf(node -> !peers.has(node, Capability.ROAMING));
         Set<NodeId> expected = new LinkedHashSet<>(reachable);
@@ -315,7 +349,9 @@ public final class RoamingNode {
         Title title = search.title;
         Title held = holdings.get(title.key());
         Outcome outcome = Outcome.GRANTED;
-        if (held != null) {
+        if (search.rival > title.stamp()) {
+            outcome = Outcome.SUPERSEDED;
+        } else if (held != null) {
             outcome = holdings.excludes(held, title) ? Outcome.FOREIGN : Outcome.GRANTED;
         } else if (search.isForeign) {
             outcome = Outcome.FOREIGN;
@@ -331,6 +367,7 @@ public final class RoamingNode {
         }
         if (outcome == Outcome.GRANTED) {
             holdings.hold(title);
+            rivals.onGranted(title);
             wills.onClaimed(title);
             if (held == null && !search.claim.isAssigned()) {
                 // They end their session under this id when they run again.
@@ -371,6 +408,17 @@ public final class RoamingNode {
         boolean ends = asked.seek().isClean() || (held != null && !held.owner().equals(wanted.owner()));
         if (holdings.isLeaving(wanted.key()) || (own != null && precedes(own, wanted, asked.by()))) {
             return false;
+        }
+        boolean isLater = held != null && held.owner().equals(wanted.owner()) && held.stamp() > wanted.stamp();
+        if (isLater && (!peers.isMember(asked.by()) || peers.has(asked.by(), Capability.FLEET))) {
+            // The answer of a wave can overtake the title, so it makes its author ask again.
+            peers.send(asked.by(), new Titles(List.of(held)));
+            peers.waves()
+                    .answer(
+                            asked.by(),
+                            asked.seek(),
+                            new Sought(wanted.stamp(), false, peers.self().value(), Optional.empty()));
+            return true;
         }
         if (held != null && !isForeign && !ends && !peers.isMember(asked.by())) {
             // A wave can precede the news of its author, which must not conclude that there is no session.

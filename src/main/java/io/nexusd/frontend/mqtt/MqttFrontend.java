@@ -176,7 +176,17 @@ public final class MqttFrontend {
             connection.close(Reason.UNAVAILABLE, DRAINING);
         } else if (!connection.isClosed() && isWithinQuota(connection, caller)) {
             connection.setCaller(caller);
-            sessions.claim(connection);
+            if (request.isAssigned()) {
+                sessions.claim(connection);
+            } else {
+                // A CONNECT may have waited so long that its client has connected elsewhere, and it would end that
+                // connection.
+                connection.wire().afterNextRead(() -> {
+                    if (!connection.isClosed()) {
+                        sessions.claim(connection);
+                    }
+                });
+            }
         }
     }
 

@@ -133,6 +133,7 @@ final class SessionTable {
                                         "client-id"));
                 connection.dismiss(Reason.NOT_AUTHORIZED, text);
             }
+            case SUPERSEDED -> connection.dismiss(Reason.BUSY, "a later connection has the same client id");
             case UNDECIDED ->
                 connection.fail(Reason.BUSY, "the node that may have the session does not answer; try again");
         }

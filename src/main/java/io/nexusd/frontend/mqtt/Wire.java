@@ -146,6 +146,15 @@ final class Wire extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** Reads once in spite of a pause, and runs an action when an end of the connection that has arrived already is known. */
+    void afterNextRead(Runnable action) {
+        // A timer that a task sets fires only after the event loop has polled its sockets again.
+        node.later(() -> {
+            channel.read();
+            node.vertx().setTimer(1, timer -> action.run());
+        });
+    }
+
     /** The client has ended its WebSocket. */
     void onEndOfInput() {
         channel.writeAndFlush(tunnel.end());

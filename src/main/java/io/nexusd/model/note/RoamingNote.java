@@ -40,7 +40,8 @@ public sealed interface RoamingNote extends Note {
      * The answer to the {@link Seek} with this stamp.
      *
      * @param isForeign whether the sender has a session of another principal under the id
-     * @param movedTo the node to which the sender has just passed the session, or empty
+     * @param movedTo the node to which the sender has just passed the session, or empty. It is the sender itself if that has a later
+     *     title, which it states in {@link Titles}
      * @param will that of the connection that the sender has ended. The asking node publishes it, so that it precedes the new messages
      */
     record Sought(long stamp, boolean isForeign, String movedTo, Optional<Testament> will) implements RoamingNote {}

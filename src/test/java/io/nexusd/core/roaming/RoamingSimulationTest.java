@@ -41,6 +41,7 @@ class RoamingSimulationTest {
         final List<String> published = new ArrayList<>();
         final List<String> spent = new ArrayList<>();
         int claims;
+        boolean retries;
 
         Node(SimulatedMesh mesh) {
             super(mesh);
@@ -49,6 +50,11 @@ class RoamingSimulationTest {
         void connect(String key, String owner) {
             mesh.log("connect " + key + " at " + this);
             roaming.onClaim(new Roaming.Claim(++claims, key, owner, false, false));
+        }
+
+        void connect(String key, boolean isClean) {
+            mesh.log("connect " + key + (isClean ? " clean" : "") + " at " + this);
+            roaming.onClaim(new Roaming.Claim(++claims, key, "owner", isClean, false));
         }
 
         void insure(String key, long delayMs) {
@@ -82,6 +88,10 @@ class RoamingSimulationTest {
         public void onDecided(Roaming.Decided decided) {
             later(() -> {
                 outcomes.add(decided.outcome());
+                mesh.log(decided.outcome() + " " + decided.title().key() + " at " + this);
+                if (retries && decided.outcome() == Roaming.Outcome.UNDECIDED) {
+                    connect(decided.title().key(), decided.title().owner());
+                }
                 if (decided.outcome() == Roaming.Outcome.GRANTED) {
                     Parcel known = sessions.get(decided.title().key());
                     sessions.put(
@@ -223,6 +233,49 @@ class RoamingSimulationTest {
         KEYS.forEach(key -> assertThat(sessionsOf(mesh, key))
                 .as("%s after %s", key, mesh.events)
                 .hasSize(1));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void shouldLeaveOneOfSimultaneousConnectionsWhileNodesPauseAndLinksBreak(long seed) {
+        SimulatedMesh mesh = start(seed);
+        running(mesh).forEach(node -> node.retries = true);
+        for (int round = 0; round < 4; round++) {
+            mesh.run(6 * SECOND, () -> {
+                Optional<Node> one = mesh.any(running(mesh).filter(Node::isReady));
+                int dice = mesh.random.nextInt(200);
+                if (dice < 30) {
+                    one.ifPresent(node -> node.connect(KEYS.get(dice % KEYS.size()), mesh.random.nextBoolean()));
+                } else if (dice == 30) {
+                    one.ifPresent(node -> mesh.freeze(node, mesh.random.nextLong(9 * SECOND)));
+                } else if (dice == 31) {
+                    one.ifPresent(node -> mesh.any(running(mesh).filter(other -> !other.equals(node)))
+                            .ifPresent(other -> mesh.cut(node, other, mesh.random.nextLong(9 * SECOND))));
+                }
+            });
+            mesh.run(30 * SECOND, () -> {});
+
+            KEYS.forEach(key -> assertThat(sessionsOf(mesh, key))
+                    .as("%s after %s", key, mesh.events)
+                    .hasSize(1));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void shouldNotLetAClaimFromBeforeAPauseEndALaterConnection(long seed) {
+        SimulatedMesh mesh = start(seed);
+        Node paused = (Node) mesh.nodes.get(1);
+        Node later = (Node) mesh.nodes.get(2);
+        paused.connect("a", mesh.random.nextBoolean());
+        mesh.freeze(paused, (4 + mesh.random.nextInt(12)) * SECOND);
+        mesh.run(3 * SECOND, () -> {});
+        later.connect("a", mesh.random.nextBoolean());
+        mesh.run(30 * SECOND, () -> {});
+
+        assertThat(running(mesh).filter(node -> node.sessions.containsKey("a")))
+                .as("%s", mesh.events)
+                .containsExactly(later);
     }
 
     private static List<String> published(SimulatedMesh mesh) {

@@ -18,6 +18,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -220,6 +221,44 @@ class MqttFleetIT {
                                 .build(),
                         HttpResponse.BodyHandlers.discarding())
                 .statusCode();
+    }
+
+    @Test
+    void shouldLeaveOneOfSimultaneousConnectionsWithAnId() throws IOException {
+        for (int round = 0; round < 20; round++) {
+            List<RawClient> twins = new ArrayList<>();
+            for (int i = 0; i < 6; i++) {
+                twins.add(new RawClient(mesh.port((round + i) % 3)));
+            }
+            for (int i = 0; i < twins.size(); i++) {
+                twins.get(i).send(connect3("twin", (round >> i & 1) == 0));
+            }
+            for (RawClient twin : twins) {
+                assertThat(twin.read()).matches("200[01]00");
+            }
+
+            List<String> answers = new ArrayList<>();
+            for (RawClient twin : twins) {
+                try (twin) {
+                    answers.add(twin.send("c000").read());
+                }
+            }
+            assertThat(answers).containsOnly("", "d0").containsOnlyOnce("d0");
+        }
+    }
+
+    @Test
+    void shouldIgnoreAConnectThatItsClientGaveUpWhileTheNodeWasFrozen() throws IOException {
+        try (RawClient device = connected(mesh.port(0), connect3("impatient", true))) {
+            mesh.nodes.node(1).freeze();
+            new RawClient(mesh.port(1)).send(connect3("impatient", true)).close();
+            mesh.nodes.node(1).thaw();
+
+            // Its claim follows that of the other one to the same node.
+            connected(mesh.port(1), connect3("patient", true)).close();
+            connected(mesh.port(1), connect3("patient", true)).close();
+            assertThat(device.send("c000").read()).isEqualTo("d0");
+        }
     }
 
     /** Last, because it freezes a node until the others have removed it. */
