@@ -44,7 +44,7 @@ final class Channels {
     /** Notified when the link to a node breaks. */
     @FunctionalInterface
     interface BrokenLinkHandler {
-        void onBroken(NodeId id, String reason);
+        void onBroken(NodeId id, LinkEnd end);
     }
 
     private final Bus bus;
@@ -303,9 +303,9 @@ final class Channels {
         Settings.Mesh mesh = settings.get().mesh();
         Outbox outbox =
                 new Outbox(mesh.outboundQueueLimit(), mesh.outboundQueueBytes(), nextSequences.getOrDefault(id, 1L));
-        return new PeerChannel(id, id.value(), bus, meters, settlements, outbox, budget, demand, reason -> {
+        return new PeerChannel(id, id.value(), bus, meters, settlements, outbox, budget, demand, end -> {
             links.remove(id);
-            onBroken.onBroken(id, reason);
+            onBroken.onBroken(id, end);
         });
     }
 }

@@ -30,7 +30,6 @@ import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
-import io.vertx.grpc.common.GrpcStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -113,7 +112,14 @@ public final class DialerVerticle extends VerticleBase {
                 link -> memberLinks.onLinked(link));
         memberLinks = new MemberLinks(vertx, bus, plan, channels, scheduler, () -> settings);
         channels.setDemand(memberLinks);
-        supervisor = new LinkSupervisor(bus, meters, self, connector, channels, () -> settings, this::onLinkBroken);
+        supervisor = new LinkSupervisor(
+                bus,
+                meters,
+                self,
+                connector,
+                channels,
+                () -> settings,
+                (id, reason) -> onLinkBroken(id, LinkEnd.failure(reason)));
         configured = new ConfiguredPeers(vertx, bus, settings, book, resolver, initialRound, this::onConfigured);
         subscribe();
         answerQueries();
@@ -334,19 +340,19 @@ public final class DialerVerticle extends VerticleBase {
         }
     }
 
-    private void onLinkBroken(NodeId id, String reason) {
+    private void onLinkBroken(NodeId id, LinkEnd end) {
         plan.onBroken(id);
         memberLinks.dialSoon();
         if (stopping) {
-            LOG.debug("link down peer={} reason={}", id, reason);
+            LOG.debug("link down peer={} reason={}", id, end.reason());
             return;
         }
-        LOG.info("link down, will redial peer={} name={} reason={}", id, scheduler.nameOf(id), reason);
+        LOG.info("link down, will redial peer={} name={} reason={}", id, scheduler.nameOf(id), end.reason());
         bus.publish(Links.LINK_DOWN, new Links.LinkDown(id));
         book.linkLost(id, MonotonicClock.nowMs());
         // The peer has removed this node from its configuration. It is dialed again only if this node's configuration
         // names it.
-        if (reason.startsWith(GrpcStatus.ABORTED.name()) && !book.isNamed(id)) {
+        if (end.isDismissal() && !book.isNamed(id)) {
             book.forget(id);
             configured.removedBy(id);
         }

@@ -137,6 +137,6 @@ interface Link {
         void onHeartbeat(HeartbeatReceived heartbeat);
 
         /** The link broke. Called once. */
-        void onBroken(String reason);
+        void onBroken(LinkEnd end);
     }
 }

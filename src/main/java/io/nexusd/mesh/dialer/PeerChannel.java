@@ -34,7 +34,7 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
     /** Notified when the link breaks. */
     @FunctionalInterface
     interface BrokenLinkHandler {
-        void onBroken(String reason);
+        void onBroken(LinkEnd end);
     }
 
     /** Opens links when something waits for them. */
@@ -298,11 +298,11 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
     }
 
     @Override
-    public void onBroken(String reason) {
+    public void onBroken(LinkEnd end) {
         link = null;
         throttle.giveUp();
         logLosses();
-        onBroken.onBroken(reason);
+        onBroken.onBroken(end);
     }
 
     private void countSettled(int messages, int refused) {

@@ -59,7 +59,7 @@ final class V1Link implements Link {
     private long messageMonoMs;
     private long beaconMonoMs;
     private boolean polling;
-    private String broken;
+    private LinkEnd broken;
     private boolean closed;
 
     private V1Link(
@@ -306,7 +306,7 @@ final class V1Link implements Link {
                 listener.onResendRequired();
             }
         } else {
-            breakLink(text.isEmpty() ? "ended with " + status.name() : status.name() + ": " + text);
+            breakLink(LinkEnd.of(status, text));
         }
     }
 
@@ -334,11 +334,15 @@ final class V1Link implements Link {
     }
 
     private void breakLink(String reason) {
+        breakLink(LinkEnd.failure(reason));
+    }
+
+    private void breakLink(LinkEnd end) {
         if (!closed && broken == null) {
-            broken = reason;
+            broken = end;
             client.close();
             if (listener != null) {
-                listener.onBroken(reason);
+                listener.onBroken(end);
             }
         }
     }

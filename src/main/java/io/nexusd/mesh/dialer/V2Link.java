@@ -60,7 +60,7 @@ final class V2Link implements Link {
     private LinkHello hello;
     private Listener listener;
     private long messageMonoMs;
-    private String broken;
+    private LinkEnd broken;
     private boolean closed;
     private boolean isIdle;
     private int waitingGossipBytes;
@@ -334,17 +334,17 @@ final class V2Link implements Link {
     }
 
     private void onEnd(GrpcStatus status, String text) {
-        String reason = text.isEmpty() ? "ended with " + status.name() : status.name() + ": " + text;
-        helloReceived.tryFail(new GrpcStatusException(status, reason));
+        LinkEnd end = LinkEnd.of(status, text);
+        helloReceived.tryFail(new GrpcStatusException(status, end.reason()));
         membersRequests.forEach(request -> request.tryFail("the link broke"));
         membersRequests.clear();
         if (isIdle) {
             client.close();
         } else if (!closed && broken == null) {
-            broken = reason;
+            broken = end;
             client.close();
             if (listener != null) {
-                listener.onBroken(reason);
+                listener.onBroken(end);
             }
         }
     }

@@ -354,7 +354,7 @@ class ChannelsTest {
         void broke() {
             if (!broken && !closed) {
                 broken = true;
-                listener.onBroken("broken");
+                listener.onBroken(LinkEnd.failure("broken"));
             }
         }
 
