@@ -23,10 +23,26 @@ public final class MqttRace {
     private static final int AHEAD = 20_000;
 
     private static final int WARM_UP_ROUNDS = Integer.getInteger("nexusd.warm-up-rounds", 6);
-    private static final int ROUNDS = 7;
+    private static final int ROUNDS = Integer.getInteger("nexusd.rounds", 7);
+    private static final int DEVICES = 1000;
     private static final long TURN_NS = 1_000_000_000L;
 
     private record Turn(double perSecond, double cpuTicksEach) {}
+
+    /**
+     * Who publishes and who subscribes. Publishers and topics take turns.
+     *
+     * @param filter that of a subscriber, with {@code %d} for its number
+     * @param copies the deliveries of each message
+     */
+    private record Shape(String name, int publishers, int topics, int subscribers, String filter, int copies) {}
+
+    private static final List<Shape> SHAPES = List.of(
+            new Shape("1,000 devices to one, a topic each", DEVICES, DEVICES, 1, "bench/+", 1),
+            new Shape("one to 1,000 devices, a topic each", 1, DEVICES, DEVICES, "bench/%d", 1),
+            new Shape("one to one, 1,000 topics", 1, DEVICES, 1, "bench/+", 1),
+            new Shape("one to one, one topic", 1, 1, 1, "bench/0", 1),
+            new Shape("one to 100, one topic", 1, 1, 100, "bench/0", 100));
 
     private MqttRace() {}
 
@@ -56,11 +72,11 @@ public final class MqttRace {
             System.out.println(
                     "| | NexusD, deliveries/s | Mosquitto, deliveries/s | ratio | server CPU per delivery, ratio |");
             System.out.println("|---|---:|---:|---|---|");
-            for (int subscribers : List.of(1, 100)) {
+            for (Shape shape : SHAPES) {
                 for (MqttQos qos : List.of(MqttQos.AT_MOST_ONCE, MqttQos.AT_LEAST_ONCE)) {
-                    try (Load first = new Load(ownPort, own.pid(), subscribers, qos);
-                            Load second = new Load(otherPort, other.pid(), subscribers, qos)) {
-                        compare("one to " + subscribers + ", QoS " + qos.getCode(), first, second);
+                    try (Load first = new Load(ownPort, own.pid(), shape, qos);
+                            Load second = new Load(otherPort, other.pid(), shape, qos)) {
+                        compare(shape.name() + ", QoS " + qos.getCode(), first, second);
                     }
                 }
             }
@@ -89,22 +105,26 @@ public final class MqttRace {
                         round -> round.get(0).cpuTicksEach() / round.get(1).cpuTicksEach()));
     }
 
-    /** One publisher and its subscribers at one server. */
+    /** The publishers and subscribers at one server. */
     private static final class Load implements AutoCloseable {
         private final List<Mqtt3AsyncClient> clients = new ArrayList<>();
         private final Semaphore ahead = new Semaphore(AHEAD);
         private final Semaphore unconfirmed = new Semaphore(UNCONFIRMED);
-        private final Mqtt3Publish message;
+        private final List<Mqtt3Publish> messages = new ArrayList<>();
+        private final Shape shape;
         private final long pid;
 
-        Load(int port, long pid, int subscribers, MqttQos qos) {
+        Load(int port, long pid, Shape shape, MqttQos qos) {
             this.pid = pid;
-            message = Mqtt3Publish.builder()
-                    .topic("bench/topic")
-                    .payload(new byte[256])
-                    .qos(qos)
-                    .build();
-            for (int i = 0; i <= subscribers; i++) {
+            this.shape = shape;
+            for (int i = 0; i < shape.topics(); i++) {
+                messages.add(Mqtt3Publish.builder()
+                        .topic("bench/" + i)
+                        .payload(new byte[256])
+                        .qos(qos)
+                        .build());
+            }
+            for (int i = 0; i < shape.publishers() + shape.subscribers(); i++) {
                 Mqtt3AsyncClient client = MqttClient.builder()
                         .useMqttVersion3()
                         .serverHost("127.0.0.1")
@@ -113,9 +133,10 @@ public final class MqttRace {
                 client.connect().join();
                 clients.add(client);
             }
-            for (Mqtt3AsyncClient client : clients.subList(1, clients.size())) {
-                client.subscribeWith()
-                        .topicFilter("bench/topic")
+            for (int i = 0; i < shape.subscribers(); i++) {
+                clients.get(shape.publishers() + i)
+                        .subscribeWith()
+                        .topicFilter(shape.filter().replace("%d", String.valueOf(i)))
                         .qos(qos)
                         .callback(received -> ahead.release())
                         .send()
@@ -124,14 +145,16 @@ public final class MqttRace {
         }
 
         Turn turn() throws InterruptedException {
-            int subscribers = clients.size() - 1;
             long ticks = CpuTicks.of(pid);
             long startNs = System.nanoTime();
             long deliveries = 0;
-            for (; System.nanoTime() - startNs < TURN_NS; deliveries += subscribers) {
-                acquire(ahead, subscribers);
+            for (int i = 0; System.nanoTime() - startNs < TURN_NS; i++) {
+                deliveries += shape.copies();
+                acquire(ahead, shape.copies());
                 acquire(unconfirmed, 1);
-                var unused = clients.get(0).publish(message).whenComplete((sent, failure) -> unconfirmed.release());
+                var unused = clients.get(i % shape.publishers())
+                        .publish(messages.get(i % shape.topics()))
+                        .whenComplete((sent, failure) -> unconfirmed.release());
             }
             acquire(ahead, AHEAD);
             ahead.release(AHEAD);
