@@ -9,11 +9,6 @@ import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -48,9 +43,6 @@ public final class Bus {
     /** Read by the admin view on another event loop. */
     private final AtomicLong handlerFailures = new AtomicLong();
 
-    /** The owners of subscriptions that answer a query, by its name. */
-    private final Map<String, Set<SessionOwner>> ownersByQuery = new ConcurrentHashMap<>();
-
     private final Spans spans = new Spans();
     private final MemoryBudget memory;
 
@@ -70,11 +62,6 @@ public final class Bus {
         eventBus.publish(address.name(), record, options);
     }
 
-    /** As {@link #publish(Address, Object)}, to one owner of subscriptions only. */
-    public <T> void publish(Address<T> address, SessionOwner owner, T record) {
-        eventBus.publish(owner.address(address.name()), record, options);
-    }
-
     /** Sends a message without content. */
     public void publish(Address<Void> address) {
         eventBus.publish(address.name(), null, options);
@@ -83,11 +70,6 @@ public final class Bus {
     /** Receives on the calling verticle's event loop until that verticle is undeployed. */
     public <T> void on(Address<T> address, Consumer<T> handler) {
         receive(address.name(), handler);
-    }
-
-    /** As {@link #on(Address, Consumer)}, for records that are sent to this owner of subscriptions. */
-    public <T> void on(Address<T> address, SessionOwner owner, Consumer<T> handler) {
-        receive(owner.address(address.name()), handler);
     }
 
     private <T> void receive(String address, Consumer<T> handler) {
@@ -114,25 +96,6 @@ public final class Bus {
         return request(query.name(), query.isPatient(), record);
     }
 
-    /** As {@link #request(Query, Object)}, to one owner of subscriptions. */
-    public <Q, R> Future<R> request(Query<Q, R> query, SessionOwner owner, Q record) {
-        return request(owner.address(query.name()), query.isPatient(), record);
-    }
-
-    /**
-     * Sends a request without content to every owner of subscriptions that answers the query. The future fails when one of them does, and
-     * when none answers.
-     */
-    public <R> Future<List<R>> requestAll(Query<Void, R> query) {
-        String name = query.name();
-        boolean isPatient = query.isPatient();
-        List<Future<R>> replies = ownersByQuery.getOrDefault(name, Set.of(SessionOwner.GRPC)).stream()
-                .map(owner -> this.<Void, R>request(owner.address(name), isPatient, null))
-                .toList();
-        return Future.all(replies)
-                .map(all -> replies.stream().map(Future::result).toList());
-    }
-
     private <Q, R> Future<R> request(String address, boolean isPatient, Q record) {
         DeliveryOptions timed = isPatient ? patientOptions : options;
         return eventBus.<R>request(address, record, timed).map(reply -> reply.body());
@@ -146,14 +109,6 @@ public final class Bus {
     /** Answers the query on the calling verticle's event loop. A query has one answering verticle. */
     public <Q, R> void answer(Query<Q, R> query, Function<Q, Future<R>> handler) {
         reply(query.name(), handler);
-    }
-
-    /** As {@link #answer(Query, Function)}, for requests to this owner of subscriptions. */
-    public <Q, R> void answer(Query<Q, R> query, SessionOwner owner, Function<Q, Future<R>> handler) {
-        ownersByQuery
-                .computeIfAbsent(query.name(), name -> new ConcurrentSkipListSet<>())
-                .add(owner);
-        reply(owner.address(query.name()), handler);
     }
 
     private <Q, R> void reply(String address, Function<Q, Future<R>> handler) {

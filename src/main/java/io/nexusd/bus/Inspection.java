@@ -20,7 +20,7 @@ import java.util.function.Predicate;
  * The delivery of messages never waits for them. See {@link Tap} for messages as they are routed.
  */
 public final class Inspection {
-    /** Requests the subscriptions of this node's applications. Each owner of subscriptions answers for its own. */
+    /** Requests the subscriptions of this node's applications. */
     @Flow(from = FRONTEND_ADMIN, to = FRONTEND_GRPC)
     public static final Query<Void, Subscriptions> SUBSCRIPTIONS = new Query<>("inspection.subscriptions");
 
@@ -72,12 +72,6 @@ public final class Inspection {
     public record Subscriptions(List<SubscriptionStatus> subscriptions) {
         public Subscriptions {
             subscriptions = List.copyOf(subscriptions);
-        }
-
-        /** The subscriptions of all owners. */
-        public static Subscriptions of(List<Subscriptions> all) {
-            return new Subscriptions(
-                    all.stream().flatMap(one -> one.subscriptions().stream()).toList());
         }
     }
 

@@ -13,7 +13,7 @@ import java.util.Map;
 
 /** The jobs that the workers of this node have. A worker is a member of a group that acknowledges messages. */
 public final class Jobs {
-    /** Jobs for workers, to the owners of their subscriptions. Credit bounds them. */
+    /** Jobs for workers. Credit bounds them. */
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
     public static final Address<Leased> LEASED = new Address<>("jobs.leased");
 

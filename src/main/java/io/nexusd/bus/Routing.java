@@ -47,8 +47,8 @@ public final class Routing {
     public static final Query<PeerMessages, Received> PEER_MESSAGES = Query.patient("routing.peer-messages");
 
     /**
-     * Delivers messages to local subscriptions, in the order in which they were routed. Each owner of subscriptions gets the messages for
-     * its own, see {@link SessionOwner}. The reply means that the messages are in the queues of the subscribers or are counted as dropped.
+     * Delivers messages to local subscriptions, in the order in which they were routed.
+     * The reply means that the messages are in the queues of the subscribers or are counted as dropped.
      * For messages of a peer it also means that the streams have accepted as much as they can now, so that a peer is not read faster than
      * its messages are delivered. The reply is delayed while a subscriber is behind but making progress, and under the policy {@code
      * block}. The windows of publishers and links bound the requests in flight.
@@ -57,8 +57,7 @@ public final class Routing {
     public static final Query<Deliver, Delivered> DELIVER = Query.patient("routing.deliver");
 
     /**
-     * A retained message was fetched from another node after these subscriptions had been opened. In order with DELIVER, and also sent to
-     * the owners of the subscriptions.
+     * A retained message was fetched from another node after these subscriptions had been opened. In order with DELIVER.
      */
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
     public static final Address<RetainedFound> RETAINED_FOUND = new Address<>("routing.retained-found");

@@ -13,16 +13,26 @@ public final class Tap {
     public static final Address<Switched> SWITCHED = new Address<>("tap.switched");
 
     /**
-     * Passes tapped messages to a frontend whose clients watch them. The reply permits the router to send more; beyond a few requests in
+     * Passes tapped messages to the AdminService, whose clients watch them. The reply permits the router to send more; beyond a few requests in
      * flight, further messages are only counted. Sent while the tap is on; a request in flight may still come after it was switched off.
      */
     @Flow(from = CORE_ROUTING, to = FRONTEND_ADMIN)
     public static final Query<TappedMessages, Void> TAPPED = new Query<>("tap.tapped");
 
+    /** As {@link #TAPPED}, for the web console. */
+    @Flow(from = CORE_ROUTING, to = FRONTEND_ADMIN)
+    public static final Query<TappedMessages, Void> TAPPED_FOR_CONSOLE = new Query<>("tap.tapped-for-console");
+
     private Tap() {}
 
+    /** The frontends whose clients can watch messages. Each runs on an event loop of its own. */
+    public enum Frontend {
+        ADMIN_SERVICE,
+        CONSOLE
+    }
+
     /** Whether the tap is on for a frontend. */
-    public record Switched(SessionOwner frontend, boolean on) {}
+    public record Switched(Frontend frontend, boolean on) {}
 
     /** Tapped messages in the order of routing, and the number of messages before them that were only counted. */
     public record TappedMessages(List<TappedMessage> messages, long missed) {

@@ -54,7 +54,7 @@ final class BusCalls {
     private static final Set<String> ADDRESSES =
             Set.of(Type.getDescriptor(Address.class), Type.getDescriptor(Query.class));
     private static final Map<String, End> ENDS =
-            Map.of("publish", End.FROM, "request", End.FROM, "requestAll", End.FROM, "on", End.TO, "answer", End.TO);
+            Map.of("publish", End.FROM, "request", End.FROM, "on", End.TO, "answer", End.TO);
 
     /** A call whose constant is known. */
     private record Call(String constant, End end, String method, String place) {}

@@ -3,7 +3,6 @@ package io.nexusd.core.retained;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Retention;
 import io.nexusd.bus.Routing;
-import io.nexusd.bus.SessionOwner;
 import io.nexusd.codec.EventSize;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.compat.RecentMessageIds;
@@ -278,10 +277,8 @@ public final class RetainedMessages implements RetainedPublishes {
         }
         if (!receivers.isEmpty()) {
             beforeFound.accept(envelope);
+            bus.publish(Routing.RETAINED_FOUND, new Routing.RetainedFound(envelope, receivers, first));
         }
-        SessionOwner.group(receivers)
-                .forEach((owner, handles) -> bus.publish(
-                        Routing.RETAINED_FOUND, owner, new Routing.RetainedFound(envelope, handles, first)));
     }
 
     private void changed() {

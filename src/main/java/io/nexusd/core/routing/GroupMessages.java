@@ -1,5 +1,7 @@
 package io.nexusd.core.routing;
 
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.core.memory.Account;
 import io.nexusd.telemetry.MeterId;
@@ -20,7 +22,7 @@ final class GroupMessages {
     private final Meters meters;
     private final Account memory;
     private final GroupRedelivery redelivery;
-    private final LocalDelivery localDelivery;
+    private final Bus bus;
     private final Forwarder forwarder;
     private final Confirmations confirmations;
     private final AtomicInteger waiting = new AtomicInteger();
@@ -31,14 +33,14 @@ final class GroupMessages {
             Meters meters,
             Account memory,
             GroupRedelivery redelivery,
-            LocalDelivery localDelivery,
+            Bus bus,
             Forwarder forwarder,
             Confirmations confirmations) {
         this.vertx = vertx;
         this.meters = meters;
         this.memory = memory;
         this.redelivery = redelivery;
-        this.localDelivery = localDelivery;
+        this.bus = bus;
         this.forwarder = forwarder;
         this.confirmations = confirmations;
         meters.gauge(MeterId.MESSAGES_QUEUED, waiting, "groups");
@@ -67,7 +69,7 @@ final class GroupMessages {
         decisions.unassignable().forEach(message -> drop(message, Dropped.DISCONNECTED));
         decisions.expired().forEach(message -> drop(message, Dropped.EXPIRED));
         if (!decisions.deliveries().isEmpty()) {
-            localDelivery.deliver(decisions.deliveries(), false);
+            bus.request(Routing.DELIVER, new Routing.Deliver(decisions.deliveries(), false));
         }
         if (!decisions.forwardings().isEmpty()) {
             forwarder.forward(decisions.forwardings());

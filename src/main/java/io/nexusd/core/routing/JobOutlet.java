@@ -2,7 +2,6 @@ package io.nexusd.core.routing;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Jobs;
-import io.nexusd.bus.SessionOwner;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.JobEffects;
 import io.nexusd.core.replay.ReplayNode;
@@ -33,7 +32,7 @@ final class JobOutlet implements JobEffects {
     private final ReplayNode replay;
     private final Confirmations confirmations;
     private final Dispatch.Listener listener;
-    private final Map<SessionOwner, List<Jobs.Lease>> leases = new HashMap<>();
+    private final List<Jobs.Lease> leases = new ArrayList<>();
     /** The jobs that were lost since the last log line, by group and reason. */
     private final Map<Map.Entry<String, Meters.Dropped>, Long> lost = new HashMap<>();
     /** Null while no lease waits to be sent. */
@@ -65,9 +64,7 @@ final class JobOutlet implements JobEffects {
         boolean mayBeKnown = job.deliveries() > 0
                 || !routes.route(envelope.topic()).subscriptions().isEmpty();
         numbers = numbers == null ? new GroupNumbers(history, routes) : numbers;
-        leases.computeIfAbsent(SessionOwner.of(handle), owner -> new ArrayList<>())
-                .add(new Jobs.Lease(
-                        id, handle, envelope, numbers.of(envelope, mayBeKnown), job.deliveries(), fromPeer));
+        leases.add(new Jobs.Lease(id, handle, envelope, numbers.of(envelope, mayBeKnown), job.deliveries(), fromPeer));
         if (fromPeer && !mayBeKnown) {
             listener.onRouted(envelope, true, 1, 0);
         }
@@ -75,7 +72,9 @@ final class JobOutlet implements JobEffects {
 
     /** Sends the collected leases. */
     void flush() {
-        leases.forEach((owner, all) -> bus.publish(Jobs.LEASED, owner, new Jobs.Leased(all)));
+        if (!leases.isEmpty()) {
+            bus.publish(Jobs.LEASED, new Jobs.Leased(List.copyOf(leases)));
+        }
         leases.clear();
         numbers = null;
     }

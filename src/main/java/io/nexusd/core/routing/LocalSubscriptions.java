@@ -24,7 +24,6 @@ final class LocalSubscriptions {
     private final Bus bus;
     private final RouteTable routes;
     private final RetainedMessages retained;
-    private final LocalDelivery localDelivery;
     private final Supplier<Position> start;
     private final JobService jobs;
     private final Interest interest = new Interest();
@@ -40,7 +39,6 @@ final class LocalSubscriptions {
             Meters meters,
             RouteTable routes,
             RetainedMessages retained,
-            LocalDelivery localDelivery,
             Supplier<Position> start,
             JobService jobs) {
         this.jobs = jobs;
@@ -49,7 +47,6 @@ final class LocalSubscriptions {
         this.bus = bus;
         this.routes = routes;
         this.retained = retained;
-        this.localDelivery = localDelivery;
         meters.gauge(MeterId.ACTIVE_TOPICS, filters);
     }
 
@@ -67,7 +64,6 @@ final class LocalSubscriptions {
     }
 
     private Future<Subscribed> onSubscribe(Subscribe subscribe) {
-        localDelivery.onSubscribe(subscribe.handle());
         boolean isMember = !subscribe.group().isEmpty();
         List<String> added = isMember
                 ? subscribe.filters().stream()

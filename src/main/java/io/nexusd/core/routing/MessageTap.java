@@ -3,17 +3,17 @@ package io.nexusd.core.routing;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Inspection.TopicTraffic;
 import io.nexusd.bus.Inspection.Traffic;
-import io.nexusd.bus.SessionOwner;
 import io.nexusd.bus.Tap;
 import io.nexusd.bus.Tap.TappedMessage;
 import io.nexusd.bus.Tap.TappedMessages;
 import io.nexusd.model.Envelope;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * The message tap: copies of all routed messages while a client watches them, and counts by topic while a client requests them. While both
@@ -36,7 +36,7 @@ final class MessageTap {
     private Map<String, Counts> byTopic;
     private Counts others;
     /** The frontends whose clients watch messages. */
-    private final Map<SessionOwner, Watcher> watchers = new TreeMap<>();
+    private final Map<Tap.Frontend, Watcher> watchers = new EnumMap<>(Tap.Frontend.class);
 
     private boolean on;
     private long countTimer;
@@ -103,7 +103,10 @@ final class MessageTap {
             watcher.burstsInFlight++;
             TappedMessages burst = new TappedMessages(messages, watcher.missed);
             watcher.missed = 0;
-            bus.request(Tap.TAPPED, frontend, burst).onComplete(reply -> watcher.burstsInFlight--);
+            Future<Void> shown = frontend == Tap.Frontend.CONSOLE
+                    ? bus.request(Tap.TAPPED_FOR_CONSOLE, burst)
+                    : bus.request(Tap.TAPPED, burst);
+            shown.onComplete(reply -> watcher.burstsInFlight--);
         });
     }
 

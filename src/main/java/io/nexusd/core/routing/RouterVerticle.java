@@ -57,7 +57,6 @@ public final class RouterVerticle extends VerticleBase {
     private final StartupReplay startupReplay;
     private final TopicMeters topicMeters;
     private final Forwarder forwarder;
-    private final LocalDelivery localDelivery;
     private Settings settings;
     private RetainedMessages retained;
     private MessageTap tap;
@@ -88,7 +87,6 @@ public final class RouterVerticle extends VerticleBase {
         retainedStore = new RetainedStore(
                 settings.retained().maxMessages(), settings.retained().maxBytes());
         forwarder = new Forwarder(bus, meters);
-        localDelivery = new LocalDelivery(bus);
         topicMeters = new TopicMeters(meters.registry(), settings.metrics().topics());
         startupReplay = new StartupReplay(
                 startedAtMs,
@@ -126,7 +124,7 @@ public final class RouterVerticle extends VerticleBase {
         dispatch = new Dispatch(
                 self, routes, history, replay.node()::append, jobs, startupReplay, retained, this::onRouted);
         LocalSubscriptions subscriptions =
-                new LocalSubscriptions(vertx, bus, meters, routes, retained, localDelivery, replay.node()::start, jobs);
+                new LocalSubscriptions(vertx, bus, meters, routes, retained, replay.node()::start, jobs);
         subscriptions.listen();
         new RoutingInspector(vertx, routes, subscriptions.interest(), history, retainedStore, jobs).answerOn(bus, tap);
 
@@ -140,7 +138,7 @@ public final class RouterVerticle extends VerticleBase {
                         history,
                         settings.delivery().subscriberQueueLimit(),
                         waitingBytes(settings.delivery().subscriberQueueBytes())),
-                localDelivery,
+                bus,
                 forwarder,
                 confirmations);
         listenToMessages();
@@ -293,8 +291,10 @@ public final class RouterVerticle extends VerticleBase {
     private Future<List<OverflowCount>> deliver(DispatchBatch batch) {
         return batch.deliveries().isEmpty()
                 ? NO_OVERFLOWS
-                : localDelivery
-                        .deliver(batch.deliveries(), !batch.forwardings().isEmpty())
+                : bus.request(
+                                Routing.DELIVER,
+                                new Routing.Deliver(
+                                        batch.deliveries(), !batch.forwardings().isEmpty()))
                         .map(delivered -> batch.byMessageOfDeliveries(delivered.overflows()))
                         .otherwise(List.of());
     }

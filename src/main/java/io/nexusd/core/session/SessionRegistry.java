@@ -12,7 +12,6 @@ import io.nexusd.bus.Routing.Delivery;
 import io.nexusd.bus.Routing.Redeliver;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.bus.Routing.RetainedFound;
-import io.nexusd.bus.SessionOwner;
 import io.nexusd.core.flow.BackpressureMonitor;
 import io.nexusd.core.session.QueuedMessage.Kind;
 import io.nexusd.model.BoundedMap;
@@ -54,7 +53,6 @@ final class SessionRegistry {
 
     private final Vertx vertx;
     private final Bus bus;
-    private final SessionOwner owner;
     private final Meters meters;
     private final SubscriberGauges.Counts gauges;
     private final Supplier<Settings> settings;
@@ -101,7 +99,6 @@ final class SessionRegistry {
     SessionRegistry(
             Vertx vertx,
             Bus bus,
-            SessionOwner owner,
             Meters meters,
             Sessions.Rules rules,
             FlushListener flushListener,
@@ -109,7 +106,6 @@ final class SessionRegistry {
         this.settlements = settlements;
         this.vertx = vertx;
         this.bus = bus;
-        this.owner = owner;
         this.meters = meters;
         this.settings = rules.settings();
         this.quotas = new SessionQuotas(rules);
@@ -144,7 +140,7 @@ final class SessionRegistry {
 
     /** Assigns a new handle to a session. */
     void assignHandle(Session session) {
-        session.setHandle(owner.handle(++lastSerial));
+        session.setHandle(++lastSerial);
     }
 
     /** Adds a session that has a sink and a handle, or updates one that has a new handle. */

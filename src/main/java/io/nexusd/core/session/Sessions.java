@@ -5,7 +5,6 @@ import io.nexusd.bus.Inspection;
 import io.nexusd.bus.Jobs;
 import io.nexusd.bus.Recovery;
 import io.nexusd.bus.Routing;
-import io.nexusd.bus.SessionOwner;
 import io.nexusd.core.session.SessionException.Reason;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
@@ -40,7 +39,6 @@ public final class Sessions {
     private final Vertx vertx;
     private final Bus bus;
     private final Meters meters;
-    private final SessionOwner owner;
     private final Rules rules;
     private final Supplier<Settings> settings;
     private final SubscriptionIds ids;
@@ -64,13 +62,11 @@ public final class Sessions {
     /**
      * Creates the subscriptions of a frontend.
      *
-     * @param owner distinct for each frontend of the node
      * @param flushListener notified when several sinks are written in one turn
      */
     public Sessions(
             Vertx vertx,
             Bus bus,
-            SessionOwner owner,
             NodeId self,
             Meters meters,
             Rules rules,
@@ -79,12 +75,11 @@ public final class Sessions {
         this.vertx = vertx;
         this.bus = bus;
         this.meters = meters;
-        this.owner = owner;
         this.rules = rules;
         this.settings = rules.settings();
         ids = new SubscriptionIds(random);
         Settlements settlements = new Settlements(vertx, bus);
-        registry = new SessionRegistry(vertx, bus, owner, meters, rules, flushListener, settlements);
+        registry = new SessionRegistry(vertx, bus, meters, rules, flushListener, settlements);
         DeadLetters deadLetters = new DeadLetters(vertx, bus, self, meters, rules);
         lifecycle = new SessionLifecycle(bus, meters, settings, registry, registry.outlet(deadLetters));
         this.self = self;
@@ -104,10 +99,10 @@ public final class Sessions {
 
     /** Receives deliveries, and answers queries of operators, on the event loop of the calling verticle. */
     public void start() {
-        bus.answer(Routing.DELIVER, owner, registry::deliver);
-        bus.on(Jobs.LEASED, owner, registry::onLeased);
-        bus.on(Routing.RETAINED_FOUND, owner, registry::onRetainedFound);
-        bus.answer(Inspection.SUBSCRIPTIONS, owner, wanted -> Future.succeededFuture(registry.views()));
+        bus.answer(Routing.DELIVER, registry::deliver);
+        bus.on(Jobs.LEASED, registry::onLeased);
+        bus.on(Routing.RETAINED_FOUND, registry::onRetainedFound);
+        bus.answer(Inspection.SUBSCRIPTIONS, wanted -> Future.succeededFuture(registry.views()));
         bus.on(Recovery.INTERRUPTED, event -> {
             long nowNs = System.nanoTime();
             for (Session session : List.copyOf(registry.all())) {

@@ -1,7 +1,7 @@
 package io.nexusd.frontend.admin;
 
 import io.nexusd.bus.Bus;
-import io.nexusd.bus.SessionOwner;
+import io.nexusd.bus.Tap;
 import io.nexusd.bus.Tap.TappedMessage;
 import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.codec.GrpcStatusException;
@@ -37,7 +37,7 @@ final class Watchers {
     private final Map<ServerCall, Watcher> calls = new LinkedHashMap<>();
 
     Watchers(Bus bus, Supplier<Access> access, Audit audit) {
-        messages = new MessageWatch(bus, SessionOwner.GRPC);
+        messages = new MessageWatch(bus, Tap.Frontend.ADMIN_SERVICE);
         this.access = access;
         this.audit = audit;
     }

@@ -10,7 +10,6 @@ import io.nexusd.bus.Lifecycle.Flush;
 import io.nexusd.bus.Lifecycle.Flushed;
 import io.nexusd.bus.Lifecycle.ListenerRole;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
-import io.nexusd.bus.SessionOwner;
 import io.nexusd.core.flow.DrainWait;
 import io.nexusd.core.publish.Publisher;
 import io.nexusd.core.session.EndReason;
@@ -93,7 +92,7 @@ public final class SidecarVerticle extends VerticleBase {
         AtomicLong newestId = new AtomicLong();
         EventBatchEncoder encoder = new EventBatchEncoder();
         Sessions.Rules rules = new Sessions.Rules(() -> settings, () -> access, audit);
-        sessions = new Sessions(vertx, bus, SessionOwner.GRPC, self, meters, rules, random, encoder);
+        sessions = new Sessions(vertx, bus, self, meters, rules, random, encoder);
         sessions.start();
         sessions.useBookmarks();
         MessageIds ids = new MessageIds(newestId, random.nextLong());

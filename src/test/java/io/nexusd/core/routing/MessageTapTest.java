@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Inspection;
 import io.nexusd.bus.Inspection.TopicTraffic;
-import io.nexusd.bus.SessionOwner;
 import io.nexusd.bus.Tap;
 import io.nexusd.bus.Tap.Switched;
 import io.nexusd.bus.Tap.TappedMessages;
@@ -80,7 +79,7 @@ class MessageTapTest {
 
     /** Returns when the tap has been switched on: then a burst is recorded. */
     private void watch() {
-        bus.publish(Tap.SWITCHED, new Switched(SessionOwner.GRPC, true));
+        bus.publish(Tap.SWITCHED, new Switched(Tap.Frontend.ADMIN_SERVICE, true));
         await().atMost(LIMIT).until(() -> {
             see(1);
             return !shown.isEmpty();
@@ -94,7 +93,7 @@ class MessageTapTest {
     void shouldSendNothingWhileOff() throws Exception {
         see(10);
         watch();
-        bus.publish(Tap.SWITCHED, new Switched(SessionOwner.GRPC, false));
+        bus.publish(Tap.SWITCHED, new Switched(Tap.Frontend.ADMIN_SERVICE, false));
         await().atMost(LIMIT).until(() -> {
             int before = shown.size();
             see(1);

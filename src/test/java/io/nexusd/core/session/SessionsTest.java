@@ -10,7 +10,6 @@ import io.nexusd.bus.Membership.AwaitInterest;
 import io.nexusd.bus.Membership.InformedMembers;
 import io.nexusd.bus.MessageCounts;
 import io.nexusd.bus.Routing;
-import io.nexusd.bus.SessionOwner;
 import io.nexusd.core.routing.RouterVerticle;
 import io.nexusd.core.session.QueuedMessage.Kind;
 import io.nexusd.core.session.ResumeOptions.GapRecovery;
@@ -95,15 +94,7 @@ class SessionsTest {
         @Override
         public Future<?> start() {
             Sessions.Rules rules = new Sessions.Rules(() -> settings, () -> Access.OPEN, new Audit(meters.security()));
-            sessions = new Sessions(
-                    vertx,
-                    bus,
-                    SessionOwner.GRPC,
-                    new NodeId("n"),
-                    meters,
-                    rules,
-                    new SecureRandom(),
-                    FlushListener.NONE);
+            sessions = new Sessions(vertx, bus, new NodeId("n"), meters, rules, new SecureRandom(), FlushListener.NONE);
             sessions.start();
             bus.answer(Membership.AWAIT_INTEREST, this::awaitInterest);
             vertx.runOnContext(v -> step(STEPS));

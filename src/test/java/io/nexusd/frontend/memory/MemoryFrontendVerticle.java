@@ -2,7 +2,6 @@ package io.nexusd.frontend.memory;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Interests;
-import io.nexusd.bus.SessionOwner;
 import io.nexusd.core.session.FlushListener;
 import io.nexusd.core.session.Sessions;
 import io.nexusd.model.NodeId;
@@ -18,8 +17,6 @@ import java.util.function.Function;
 
 /** A minimal frontend, for subscribers in the same process. */
 final class MemoryFrontendVerticle extends VerticleBase {
-    private static final SessionOwner OWNER = new SessionOwner(1);
-
     private final Bus bus;
     private final Settings settings;
     private final Meters meters;
@@ -36,8 +33,7 @@ final class MemoryFrontendVerticle extends VerticleBase {
     @Override
     public Future<?> start() {
         Sessions.Rules rules = new Sessions.Rules(() -> settings, () -> access, new Audit(meters.security()));
-        sessions =
-                new Sessions(vertx, bus, OWNER, new NodeId("n"), meters, rules, new SecureRandom(), FlushListener.NONE);
+        sessions = new Sessions(vertx, bus, new NodeId("n"), meters, rules, new SecureRandom(), FlushListener.NONE);
         sessions.start();
         return Future.succeededFuture();
     }

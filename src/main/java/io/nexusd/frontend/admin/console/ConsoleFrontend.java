@@ -4,7 +4,7 @@ import static io.nexusd.security.Requirement.INSPECT;
 import static io.nexusd.security.Requirement.NONE;
 
 import io.nexusd.bus.Bus;
-import io.nexusd.bus.SessionOwner;
+import io.nexusd.bus.Tap;
 import io.nexusd.frontend.admin.console.ApiRoutes.Route;
 import io.nexusd.frontend.admin.inspect.Inspector;
 import io.nexusd.frontend.admin.inspect.MessageWatch;
@@ -91,7 +91,7 @@ public final class ConsoleFrontend {
         MeshQueries mesh = new MeshQueries(inspector);
         MessagePublisher publisher = new MessagePublisher(bus, settings, audit);
         LiveStreams live = new LiveStreams(vertx, new LiveSampler(inspector), access);
-        MessageStreams messages = new MessageStreams(vertx, new MessageWatch(bus, SessionOwner.CONSOLE));
+        MessageStreams messages = new MessageStreams(vertx, new MessageWatch(bus, Tap.Frontend.CONSOLE));
         MqttQueries mqtt = new MqttQueries(new MqttSessions(bus, audit));
         routes = new ApiRoutes()
                         .answer("GET", "/caller", NONE, CallerQuery::answer)

@@ -229,7 +229,7 @@ public final class Inspector {
     }
 
     public Future<Subscriptions> subscriptions() {
-        return bus.requestAll(Inspection.SUBSCRIPTIONS).map(all -> visible.of(Subscriptions.of(all)));
+        return bus.request(Inspection.SUBSCRIPTIONS).map(visible::of);
     }
 
     private Future<Peers> members() {

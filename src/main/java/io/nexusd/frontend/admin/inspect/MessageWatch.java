@@ -1,7 +1,6 @@
 package io.nexusd.frontend.admin.inspect;
 
 import io.nexusd.bus.Bus;
-import io.nexusd.bus.SessionOwner;
 import io.nexusd.bus.Tap;
 import io.nexusd.bus.Tap.TappedMessage;
 import io.nexusd.bus.Tap.TappedMessages;
@@ -87,17 +86,23 @@ public final class MessageWatch {
     }
 
     private final Bus bus;
-    private final SessionOwner frontend;
+    private final Tap.Frontend frontend;
     private final Set<Watch> watches = new LinkedHashSet<>();
 
     /** Creates the viewers of one frontend. */
-    public MessageWatch(Bus bus, SessionOwner frontend) {
+    public MessageWatch(Bus bus, Tap.Frontend frontend) {
         this.bus = bus;
         this.frontend = frontend;
-        bus.answer(Tap.TAPPED, frontend, tapped -> {
-            List.copyOf(watches).forEach(watch -> watch.show(tapped));
-            return Future.succeededFuture();
-        });
+        if (frontend == Tap.Frontend.CONSOLE) {
+            bus.answer(Tap.TAPPED_FOR_CONSOLE, this::onTapped);
+        } else {
+            bus.answer(Tap.TAPPED, this::onTapped);
+        }
+    }
+
+    private Future<Void> onTapped(Tap.TappedMessages tapped) {
+        List.copyOf(watches).forEach(watch -> watch.show(tapped));
+        return Future.succeededFuture();
     }
 
     /**

@@ -62,8 +62,7 @@ public final class OwnSummary {
     /** Reads the summary. The future fails when a component does not reply. */
     public Future<NodeSummary> read(Peers members) {
         int cpuPercent = processor.percent();
-        Future<Subscriptions> subscriptions =
-                bus.requestAll(Inspection.SUBSCRIPTIONS).map(Subscriptions::of);
+        Future<Subscriptions> subscriptions = bus.request(Inspection.SUBSCRIPTIONS);
         Future<Queues> queues = bus.request(Inspection.QUEUES);
         Future<ProcessMemory> memory = vertx.executeBlocking(ProcessMemory::read, false);
         return Future.all(subscriptions, queues, memory)

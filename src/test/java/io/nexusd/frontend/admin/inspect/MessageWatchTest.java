@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.nexusd.bus.Bus;
-import io.nexusd.bus.SessionOwner;
 import io.nexusd.bus.Tap;
 import io.nexusd.bus.Tap.TappedMessage;
 import io.nexusd.bus.Tap.TappedMessages;
@@ -59,7 +58,7 @@ class MessageWatchTest {
     @BeforeEach
     void start() {
         bus.on(Tap.SWITCHED, switched -> switches.add(switched.on()));
-        watch = new MessageWatch(bus, SessionOwner.GRPC);
+        watch = new MessageWatch(bus, Tap.Frontend.ADMIN_SERVICE);
     }
 
     @AfterEach
