@@ -1,5 +1,6 @@
 package io.nexusd.sim;
 
+import io.nexusd.core.memory.Heap;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMillis;
@@ -259,5 +260,34 @@ class MqttFleetSimulationTest {
                             assertThat(twin.packets(MqttMessageType.CONNACK)).hasSize(1));
             twins.stream().filter(MqttDevice::isOpen).forEach(MqttDevice::disconnect);
         }
+    }
+
+    @Test
+    void shouldKeepMessagesOfQos1WhileThoseOfQos0ExhaustTheMemory() {
+        Simulation sim = new Simulation(7, 1)
+                .memory(Heap.MIN_LIMIT_BYTES)
+                .set("mqtt.port", 1883)
+                .up();
+        subscribed(sim, 0, "camera", "feed").vanish();
+        MqttDevice backend = connected(sim, 0, "backend");
+        List<String> kept = new ArrayList<>();
+
+        for (int i = 0; i < 30; i++) {
+            kept.add("m" + i);
+            backend.publish("feed", "m" + i);
+            for (int frame = 0; frame < 50; frame++) {
+                backend.send(MqttMessageBuilders.publish()
+                        .qos(MqttQoS.AT_MOST_ONCE)
+                        .topicName("feed")
+                        .payload(Unpooled.copiedBuffer(" ".repeat(20_000), UTF_8))
+                        .build());
+            }
+        }
+        sim.run(ofSeconds(5));
+        MqttDevice back = connected(sim, 0, "camera");
+        sim.run(ofSeconds(5));
+
+        assertThat(sim.node(0).log()).anyMatch(line -> line.contains("memory for subscribers is short"));
+        assertThat(back.texts()).filteredOn(text -> !text.isEmpty()).isEqualTo(kept);
     }
 }
