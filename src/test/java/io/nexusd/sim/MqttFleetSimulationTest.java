@@ -1,6 +1,5 @@
 package io.nexusd.sim;
 
-import io.nexusd.core.memory.Heap;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMillis;
@@ -12,6 +11,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttQoS;
+import io.nexusd.core.memory.Heap;
 import io.nexusd.sim.load.Simulated;
 import java.util.ArrayList;
 import java.util.List;

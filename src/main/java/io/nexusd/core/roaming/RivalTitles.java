@@ -76,6 +76,8 @@ final class RivalTitles {
             }
         }
         notes(later).forEach(note -> peers.send(from, note));
+        // The sender may only have passed the earlier titles on.
+        unannounced.addAll(later);
     }
 
     private void yieldTo(Title other) {

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients connect to random nodes, often to several at once, while nodes drain and are cut off. */
 class RoamingSimulationTest {
@@ -237,6 +238,7 @@ class RoamingSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @ValueSource(longs = {-16, 77, 140, 161})
     void shouldLeaveOneOfSimultaneousConnectionsWhileNodesPauseAndLinksBreak(long seed) {
         SimulatedMesh mesh = start(seed);
         running(mesh).forEach(node -> node.retries = true);
