@@ -1,6 +1,5 @@
 package io.nexusd.codec;
 
-import io.nexusd.security.Refusal;
 import io.vertx.grpc.common.GrpcStatus;
 
 /** The status and text with which a gRPC call ends. It has no stack trace, because clients can cause any number of them. */
@@ -23,18 +22,6 @@ public final class GrpcStatusException extends RuntimeException {
     /** The status of a caller who has reached a limit of the access rules. */
     public static GrpcStatusException overQuota(String message) {
         return new GrpcStatusException(GrpcStatus.RESOURCE_EXHAUSTED, message, true);
-    }
-
-    /** The status of a refused caller. */
-    public static GrpcStatusException of(Refusal refusal) {
-        GrpcStatus status =
-                switch (refusal.kind()) {
-                    case UNAUTHENTICATED -> GrpcStatus.UNAUTHENTICATED;
-                    case DENIED -> GrpcStatus.PERMISSION_DENIED;
-                    case LIMITED -> GrpcStatus.RESOURCE_EXHAUSTED;
-                    case DISCONNECTED -> GrpcStatus.UNAVAILABLE;
-                };
-        return new GrpcStatusException(status, refusal.text(), refusal.kind() == Refusal.Kind.LIMITED);
     }
 
     /** Whether the caller has reached a limit, so that the same request may succeed later. */

@@ -368,31 +368,6 @@ public record Settings(
         REQUIRED
     }
 
-    /** The lowest accepted version of TLS. */
-    public enum TlsVersion {
-        TLS_1_2("1.2"),
-        TLS_1_3("1.3");
-
-        private final String text;
-
-        TlsVersion(String text) {
-            this.text = text;
-        }
-
-        /** The version as in the configuration. */
-        public String text() {
-            return text;
-        }
-    }
-
-    /** The implementation of TLS. */
-    public enum TlsEngine {
-        /** OpenSSL where its library loads, otherwise that of the JDK. */
-        AUTO,
-        OPENSSL,
-        JDK
-    }
-
     /** Where tokens are accepted without TLS. */
     public enum TokensInClear {
         LOOPBACK,

@@ -1,6 +1,5 @@
 package io.nexusd.security;
 
-import io.nexusd.model.Settings;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,6 +21,9 @@ import java.util.List;
  * the reason and the remedy, and never a secret; for that reason it has no cause.
  */
 public final class CredentialFiles {
+    /** The most that any daemon takes as the metadata of a call. */
+    private static final int MAX_TOKEN_CHARS = 256 * 1024;
+
     /** The problem of a path that looks like a key or a token. */
     public static final String CONTENT_FOR_PATH =
             "does not exist, and looks like a secret; give the path of a file, not its content";
@@ -100,9 +102,7 @@ public final class CredentialFiles {
     /** Returns the token in a file. */
     public static String token(String file) throws IOException {
         String token = text(file).strip();
-        if (token.isEmpty()
-                || token.length() > Settings.Connections.MAX_METADATA_BYTES
-                || token.chars().anyMatch(c -> c <= ' ' || c > '~')) {
+        if (token.isEmpty() || token.length() > MAX_TOKEN_CHARS || token.chars().anyMatch(c -> c <= ' ' || c > '~')) {
             throw problem(file, "must contain one token and nothing else");
         }
         return token;

@@ -1,8 +1,8 @@
 package io.nexusd.security;
 
-import io.nexusd.model.Settings.TlsEngine;
 import io.nexusd.model.Settings.TlsMode;
-import io.nexusd.model.Settings.TlsVersion;
+import io.nexusd.model.TlsEngine;
+import io.nexusd.model.TlsVersion;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;

@@ -4,6 +4,7 @@ import io.nexusd.config.keys.SecurityKeys;
 import io.nexusd.config.schema.Key;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.TlsMode;
+import io.nexusd.model.TlsEngine;
 import io.nexusd.security.CertificateChains;
 import io.nexusd.security.CertificateNames;
 import io.nexusd.security.Identity;
@@ -116,7 +117,7 @@ final class TlsLoader {
             Identity identity = Identity.of(chain, Pem.privateKey(keyText.get()))
                     .orElseThrow(() -> new InvalidKeySpecException(
                             "is not the key of the certificate in " + certificateKey.path()));
-            if (settings.tls().engine() == Settings.TlsEngine.OPENSSL && KeyKinds.needsJdk(identity.key())) {
+            if (settings.tls().engine() == TlsEngine.OPENSSL && KeyKinds.needsJdk(identity.key())) {
                 files.problem(
                         privateKey,
                         "has a key that tls.engine: openssl cannot use; set tls.engine to auto, or use RSA, P-256 or P-384");

@@ -5,6 +5,7 @@ import io.nexusd.bus.Tap;
 import io.nexusd.bus.Tap.TappedMessage;
 import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.codec.RefusalStatus;
 import io.nexusd.frontend.admin.inspect.InspectionException;
 import io.nexusd.frontend.admin.inspect.MessageWatch;
 import io.nexusd.model.Bytes;
@@ -53,7 +54,7 @@ final class Watchers {
                         .watching(watcher.caller(), watcher.filters())
                         .ifPresent(refusal -> {
                             audit.revoked(watcher.caller(), refusal);
-                            GrpcStatusException status = GrpcStatusException.of(refusal);
+                            GrpcStatusException status = RefusalStatus.of(refusal);
                             call.end(status.status(), status.getMessage());
                         }));
     }
@@ -70,7 +71,7 @@ final class Watchers {
         if (refusal.isPresent()) {
             watch.close();
             audit.refused(caller, refusal.get());
-            throw GrpcStatusException.of(refusal.get());
+            throw RefusalStatus.of(refusal.get());
         }
         calls.put(call, new Watcher(caller, List.copyOf(request.getFiltersList())));
         call.onClosed(reason -> {

@@ -6,6 +6,7 @@ import io.nexusd.bus.Inspection.InspectTopic;
 import io.nexusd.bus.Inspection.TopicHoldings;
 import io.nexusd.codec.BoundedResponse;
 import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.codec.RefusalStatus;
 import io.nexusd.frontend.http.ApplicationCalls;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Topic;
@@ -68,7 +69,7 @@ final class HttpCalls implements ApplicationCalls {
         Optional<Refusal> refusal = access.get().subscription(caller, List.of(topic), "");
         if (refusal.isPresent()) {
             audit.refused(caller, refusal.get());
-            return Future.failedFuture(GrpcStatusException.of(refusal.get()));
+            return Future.failedFuture(RefusalStatus.of(refusal.get()));
         }
         return bus.request(Inspection.TOPIC, new InspectTopic(topic)).map(TopicHoldings::retained);
     }

@@ -4,6 +4,7 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Retention;
 import io.nexusd.codec.EventSize;
 import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.codec.RefusalStatus;
 import io.nexusd.core.publish.PayloadLimits;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
@@ -61,7 +62,7 @@ final class RestoreCalls {
                 Optional<Refusal> refusal = Access.publishing(caller, rights.get(), message.getTopic(), true)
                         .or(() -> Access.requesting(caller, rights.get(), message.getHeadersMap()));
                 refusal.ifPresent(refused -> audit.refused(caller, refused));
-                problem = refusal.map(GrpcStatusException::of);
+                problem = refusal.map(RefusalStatus::of);
             }
             if (problem.isPresent()) {
                 return Future.failedFuture(problem.get());
@@ -75,7 +76,7 @@ final class RestoreCalls {
                 .map(rate -> rate.refusal(caller));
         if (tooFast.isPresent()) {
             audit.refused(caller, tooFast.get());
-            return Future.failedFuture(GrpcStatusException.of(tooFast.get()));
+            return Future.failedFuture(RefusalStatus.of(tooFast.get()));
         }
         return bus.request(Retention.RESTORE, new Retention.Restore(envelopes)).map(RestoreCalls::response);
     }

@@ -1,6 +1,7 @@
 package io.nexusd.frontend.http;
 
 import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.codec.RefusalStatus;
 import io.nexusd.model.Bytes;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Refusal;
@@ -120,7 +121,7 @@ final class HttpExchange implements Admission.Refuser {
 
     @Override
     public void refuse(Refusal refusal) {
-        refuse(GrpcStatusException.of(refusal));
+        refuse(RefusalStatus.of(refusal));
     }
 
     /** Answers with the problem that a failure stands for. */

@@ -8,6 +8,7 @@ import io.nexusd.security.TlsSettings;
 import io.nexusd.transport.connect.Connector;
 import io.nexusd.transport.connect.HttpClients;
 import io.nexusd.transport.tls.ClientTls;
+import io.nexusd.transport.tls.LinkTls;
 import io.nexusd.transport.tls.TlsFailures;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -100,12 +101,12 @@ final class MeshConnections {
                     ? Optional.of("the link does not use TLS, which is required now")
                     : Optional.empty();
         }
-        return tls.mesh() == TlsMode.OFF ? Optional.empty() : clientTls().problemWith(opened.connection());
+        return tls.mesh() == TlsMode.OFF ? Optional.empty() : LinkTls.problemWith(clientTls(), opened.connection());
     }
 
     private ClientTls clientTls() {
         if (clientTls == null) {
-            clientTls = ClientTls.ofNode(tls);
+            clientTls = LinkTls.of(tls);
         }
         return clientTls;
     }

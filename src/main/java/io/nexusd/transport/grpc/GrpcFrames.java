@@ -3,7 +3,6 @@ package io.nexusd.transport.grpc;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import io.netty.buffer.Unpooled;
-import io.nexusd.codec.EventSize;
 import io.nexusd.transport.NettyBuffers;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -16,7 +15,7 @@ import java.nio.charset.StandardCharsets;
  */
 public final class GrpcFrames {
     /** The size of the prefix of each message. */
-    public static final int PREFIX_BYTES = EventSize.FRAME_PREFIX_BYTES;
+    public static final int PREFIX_BYTES = 1 + Integer.BYTES;
 
     /**
      * The largest HTTP/2 frame that is accepted, 16 KiB by default: a batch of 64 KiB in one frame is split and copied less often. The other

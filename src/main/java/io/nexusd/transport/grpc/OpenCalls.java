@@ -1,6 +1,6 @@
 package io.nexusd.transport.grpc;
 
-import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.codec.RefusalStatus;
 import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
 import io.nexusd.security.Caller;
@@ -42,7 +42,7 @@ final class OpenCalls {
             if (refusal.isPresent() && !open.getKey().isOver()) {
                 audit.revoked(caller, refusal.get());
                 entries.remove(open.getKey());
-                open.getKey().revoke(GrpcStatusException.of(refusal.get()));
+                open.getKey().revoke(RefusalStatus.of(refusal.get()));
             }
         }
     }

@@ -2,6 +2,7 @@ package io.nexusd.transport.grpc;
 
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
+import io.nexusd.codec.RefusalStatus;
 import io.nexusd.security.Refusal;
 import io.nexusd.telemetry.SafeText;
 import io.nexusd.transport.http2.GuardedConnections;
@@ -140,7 +141,7 @@ public final class RequestHead implements Admission.Refuser {
     /** Refuses the caller of a gRPC call. */
     @Override
     public void refuse(Refusal refusal) {
-        GrpcStatusException status = GrpcStatusException.of(refusal);
+        GrpcStatusException status = RefusalStatus.of(refusal);
         refuse(status.status(), status.getMessage());
     }
 

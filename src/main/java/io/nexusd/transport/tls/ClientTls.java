@@ -1,13 +1,9 @@
 package io.nexusd.transport.tls;
 
-import io.netty.channel.Channel;
-import io.nexusd.model.Settings.TlsEngine;
-import io.nexusd.model.Settings.TlsVersion;
+import io.nexusd.model.TlsEngine;
+import io.nexusd.model.TlsVersion;
 import io.nexusd.security.Identity;
-import io.nexusd.security.TlsSettings;
-import io.nexusd.transport.NettyChannels;
 import io.vertx.core.http.HttpClientOptions;
-import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
 import java.security.GeneralSecurityException;
@@ -36,12 +32,6 @@ public record ClientTls(
     /** An old server without TLS may wait for the end of what it takes for a request. */
     private static final int HANDSHAKE_SECONDS = 3;
 
-    /** The client of links to other nodes, which are verified by the names in their certificates and not by their addresses. */
-    public static ClientTls ofNode(TlsSettings settings) {
-        return new ClientTls(
-                settings.node(), PeerTrust.ofNodes(settings), false, settings.minVersion(), settings.engine());
-    }
-
     /**
      * The client of an application or an operator.
      *
@@ -49,13 +39,6 @@ public record ClientTls(
      */
     public static ClientTls ofApplication(List<X509Certificate> authorities, Optional<Identity> identity) {
         return new ClientTls(identity, KeyStores.trust(authorities), true, TlsVersion.TLS_1_2, TlsEngine.AUTO);
-    }
-
-    /** Returns the reason why a connection to a node would not be accepted now; empty if it would. */
-    public Optional<String> problemWith(HttpConnection connection) {
-        Channel channel = NettyChannels.of(connection);
-        X509Certificate[] chain = channel == null ? new X509Certificate[0] : PeerCertificates.chain(channel);
-        return chain.length > 0 && trust instanceof PeerTrust nodes ? nodes.problemWith(chain) : Optional.empty();
     }
 
     /** Returns a context of the JDK, for client libraries that make connections of their own. */

@@ -2,8 +2,8 @@ package io.nexusd.transport.tls;
 
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslProvider;
-import io.nexusd.model.Settings.TlsEngine;
-import io.nexusd.model.Settings.TlsVersion;
+import io.nexusd.model.TlsEngine;
+import io.nexusd.model.TlsVersion;
 import io.nexusd.security.Identity;
 import io.nexusd.security.KeyKinds;
 import io.vertx.core.net.JdkSSLEngineOptions;
