@@ -242,9 +242,7 @@ func (f *feed) onEvent(ctx context.Context, l *link, abort context.CancelCauseFu
 	} else if token := event.GetHeartbeat().GetPosition(); token != "" {
 		f.position.moveTo(token)
 	} else if gap := event.GetGap(); gap != nil {
-		f.inbox.addEvent(ctx, Gap{
-			Missed: -1, Reason: gap.Reason, SourceNode: gap.SourceNodeId, From: knownTime(gap.FromMs), Until: knownTime(gap.UntilMs),
-		})
+		f.inbox.addEvent(ctx, gapOf(-1, gap))
 	} else if warning := event.GetBackpressureWarning(); warning != nil {
 		f.connector.counters.dropped.Add(int64(warning.MessagesDropped + warning.MessagesExpired))
 		f.inbox.addEvent(ctx, Dropped{warning.MessagesDropped, warning.MessagesExpired, warning.Reason})
@@ -269,7 +267,7 @@ func (f *feed) onInfo(ctx context.Context, l *link, abort context.CancelCauseFun
 	}
 	if info.GapDetected {
 		f.connector.counters.missed.Add(max(0, int64(info.MissedMessageCount)))
-		f.inbox.addEvent(ctx, Gap{Missed: int(info.MissedMessageCount)})
+		f.inbox.addEvent(ctx, gapOf(int(info.MissedMessageCount), info.Gaps...))
 	}
 }
 

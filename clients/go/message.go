@@ -148,14 +148,6 @@ func (Dropped) isEvent() {}
 func (Resumed) isEvent() {}
 func (Ended) isEvent()   {}
 
-// knownTime returns the zero time for 0.
-func knownTime(ms int64) time.Time {
-	if ms == 0 {
-		return time.Time{}
-	}
-	return time.UnixMilli(ms)
-}
-
 func milliseconds(duration time.Duration) int64 {
 	ms := max(0, duration).Milliseconds()
 	if duration%time.Millisecond > 0 {

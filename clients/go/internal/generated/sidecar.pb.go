@@ -1110,7 +1110,9 @@ type SubscriptionInfo struct {
 	// Extension: the instance_uuid of the node. Values of sequence_number from another node are not valid here.
 	NodeId string `protobuf:"bytes,10,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
 	// Extension: the daemon supports concurrency, and the fields prefetch, released and extended of AckRequest.
-	Leases        bool `protobuf:"varint,11,opt,name=leases,proto3" json:"leases,omitempty"`
+	Leases bool `protobuf:"varint,11,opt,name=leases,proto3" json:"leases,omitempty"`
+	// Extension, with gap_detected: what is known about the missed messages. No gap events follow for these.
+	Gaps          []*Gap `protobuf:"bytes,12,rep,name=gaps,proto3" json:"gaps,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1220,6 +1222,13 @@ func (x *SubscriptionInfo) GetLeases() bool {
 		return x.Leases
 	}
 	return false
+}
+
+func (x *SubscriptionInfo) GetGaps() []*Gap {
+	if x != nil {
+		return x.Gaps
+	}
+	return nil
 }
 
 type Message struct {
@@ -2641,7 +2650,7 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\x14backpressure_warning\x18\a \x01(\v2\".nexusd.client.BackpressureWarningH\x00R\x13backpressureWarning\x12B\n" +
 	"\rmessage_batch\x18\b \x01(\v2\x1b.nexusd.client.MessageBatchH\x00R\fmessageBatch\x12&\n" +
 	"\x03gap\x18\t \x01(\v2\x12.nexusd.client.GapH\x00R\x03gapB\a\n" +
-	"\x05event\"\x8f\x03\n" +
+	"\x05event\"\xb7\x03\n" +
 	"\x10SubscriptionInfo\x12'\n" +
 	"\x0fsubscription_id\x18\x01 \x01(\tR\x0esubscriptionId\x12\x16\n" +
 	"\x06topics\x18\x02 \x03(\tR\x06topics\x12!\n" +
@@ -2654,7 +2663,8 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\bposition\x18\t \x01(\tR\bposition\x12\x17\n" +
 	"\anode_id\x18\n" +
 	" \x01(\tR\x06nodeId\x12\x16\n" +
-	"\x06leases\x18\v \x01(\bR\x06leases\"\xb3\x04\n" +
+	"\x06leases\x18\v \x01(\bR\x06leases\x12&\n" +
+	"\x04gaps\x18\f \x03(\v2\x12.nexusd.client.GapR\x04gaps\"\xb3\x04\n" +
 	"\aMessage\x12\x1d\n" +
 	"\n" +
 	"message_id\x18\x01 \x01(\tR\tmessageId\x12\x14\n" +
@@ -2871,41 +2881,42 @@ var file_nexusd_generated_sidecar_proto_depIdxs = []int32{
 	24, // 16: nexusd.client.MessageEvent.backpressure_warning:type_name -> nexusd.client.BackpressureWarning
 	20, // 17: nexusd.client.MessageEvent.message_batch:type_name -> nexusd.client.MessageBatch
 	22, // 18: nexusd.client.MessageEvent.gap:type_name -> nexusd.client.Gap
-	35, // 19: nexusd.client.Message.headers:type_name -> nexusd.client.Message.HeadersEntry
-	12, // 20: nexusd.client.RestoreRequest.messages:type_name -> nexusd.client.Message
-	15, // 21: nexusd.client.RestoreResponse.versions:type_name -> nexusd.client.RetainedVersion
-	5,  // 22: nexusd.client.PublishBatch.requests:type_name -> nexusd.client.PublishRequest
-	7,  // 23: nexusd.client.PublishBatchResponse.responses:type_name -> nexusd.client.PublishResponse
-	12, // 24: nexusd.client.MessageBatch.messages:type_name -> nexusd.client.Message
-	36, // 25: nexusd.client.GetTopicsResponse.topics:type_name -> nexusd.client.GetTopicsResponse.TopicsEntry
-	31, // 26: nexusd.client.GetPeersResponse.peers:type_name -> nexusd.client.PeerInfo
-	5,  // 27: nexusd.client.SidecarService.Publish:input_type -> nexusd.client.PublishRequest
-	8,  // 28: nexusd.client.SidecarService.Subscribe:input_type -> nexusd.client.SubscribeRequest
-	9,  // 29: nexusd.client.SidecarService.ResumeSubscribe:input_type -> nexusd.client.ResumeSubscribeRequest
-	25, // 30: nexusd.client.SidecarService.Unsubscribe:input_type -> nexusd.client.UnsubscribeRequest
-	27, // 31: nexusd.client.SidecarService.GetTopics:input_type -> nexusd.client.GetTopicsRequest
-	29, // 32: nexusd.client.SidecarService.GetPeers:input_type -> nexusd.client.GetPeersRequest
-	5,  // 33: nexusd.client.SidecarService.PublishStream:input_type -> nexusd.client.PublishRequest
-	18, // 34: nexusd.client.SidecarService.PublishBatchStream:input_type -> nexusd.client.PublishBatch
-	16, // 35: nexusd.client.SidecarService.Acknowledge:input_type -> nexusd.client.AckRequest
-	16, // 36: nexusd.client.SidecarService.AcknowledgeStream:input_type -> nexusd.client.AckRequest
-	13, // 37: nexusd.client.SidecarService.RestoreRetained:input_type -> nexusd.client.RestoreRequest
-	7,  // 38: nexusd.client.SidecarService.Publish:output_type -> nexusd.client.PublishResponse
-	10, // 39: nexusd.client.SidecarService.Subscribe:output_type -> nexusd.client.MessageEvent
-	10, // 40: nexusd.client.SidecarService.ResumeSubscribe:output_type -> nexusd.client.MessageEvent
-	26, // 41: nexusd.client.SidecarService.Unsubscribe:output_type -> nexusd.client.UnsubscribeResponse
-	28, // 42: nexusd.client.SidecarService.GetTopics:output_type -> nexusd.client.GetTopicsResponse
-	30, // 43: nexusd.client.SidecarService.GetPeers:output_type -> nexusd.client.GetPeersResponse
-	7,  // 44: nexusd.client.SidecarService.PublishStream:output_type -> nexusd.client.PublishResponse
-	19, // 45: nexusd.client.SidecarService.PublishBatchStream:output_type -> nexusd.client.PublishBatchResponse
-	17, // 46: nexusd.client.SidecarService.Acknowledge:output_type -> nexusd.client.AckResponse
-	17, // 47: nexusd.client.SidecarService.AcknowledgeStream:output_type -> nexusd.client.AckResponse
-	14, // 48: nexusd.client.SidecarService.RestoreRetained:output_type -> nexusd.client.RestoreResponse
-	38, // [38:49] is the sub-list for method output_type
-	27, // [27:38] is the sub-list for method input_type
-	27, // [27:27] is the sub-list for extension type_name
-	27, // [27:27] is the sub-list for extension extendee
-	0,  // [0:27] is the sub-list for field type_name
+	22, // 19: nexusd.client.SubscriptionInfo.gaps:type_name -> nexusd.client.Gap
+	35, // 20: nexusd.client.Message.headers:type_name -> nexusd.client.Message.HeadersEntry
+	12, // 21: nexusd.client.RestoreRequest.messages:type_name -> nexusd.client.Message
+	15, // 22: nexusd.client.RestoreResponse.versions:type_name -> nexusd.client.RetainedVersion
+	5,  // 23: nexusd.client.PublishBatch.requests:type_name -> nexusd.client.PublishRequest
+	7,  // 24: nexusd.client.PublishBatchResponse.responses:type_name -> nexusd.client.PublishResponse
+	12, // 25: nexusd.client.MessageBatch.messages:type_name -> nexusd.client.Message
+	36, // 26: nexusd.client.GetTopicsResponse.topics:type_name -> nexusd.client.GetTopicsResponse.TopicsEntry
+	31, // 27: nexusd.client.GetPeersResponse.peers:type_name -> nexusd.client.PeerInfo
+	5,  // 28: nexusd.client.SidecarService.Publish:input_type -> nexusd.client.PublishRequest
+	8,  // 29: nexusd.client.SidecarService.Subscribe:input_type -> nexusd.client.SubscribeRequest
+	9,  // 30: nexusd.client.SidecarService.ResumeSubscribe:input_type -> nexusd.client.ResumeSubscribeRequest
+	25, // 31: nexusd.client.SidecarService.Unsubscribe:input_type -> nexusd.client.UnsubscribeRequest
+	27, // 32: nexusd.client.SidecarService.GetTopics:input_type -> nexusd.client.GetTopicsRequest
+	29, // 33: nexusd.client.SidecarService.GetPeers:input_type -> nexusd.client.GetPeersRequest
+	5,  // 34: nexusd.client.SidecarService.PublishStream:input_type -> nexusd.client.PublishRequest
+	18, // 35: nexusd.client.SidecarService.PublishBatchStream:input_type -> nexusd.client.PublishBatch
+	16, // 36: nexusd.client.SidecarService.Acknowledge:input_type -> nexusd.client.AckRequest
+	16, // 37: nexusd.client.SidecarService.AcknowledgeStream:input_type -> nexusd.client.AckRequest
+	13, // 38: nexusd.client.SidecarService.RestoreRetained:input_type -> nexusd.client.RestoreRequest
+	7,  // 39: nexusd.client.SidecarService.Publish:output_type -> nexusd.client.PublishResponse
+	10, // 40: nexusd.client.SidecarService.Subscribe:output_type -> nexusd.client.MessageEvent
+	10, // 41: nexusd.client.SidecarService.ResumeSubscribe:output_type -> nexusd.client.MessageEvent
+	26, // 42: nexusd.client.SidecarService.Unsubscribe:output_type -> nexusd.client.UnsubscribeResponse
+	28, // 43: nexusd.client.SidecarService.GetTopics:output_type -> nexusd.client.GetTopicsResponse
+	30, // 44: nexusd.client.SidecarService.GetPeers:output_type -> nexusd.client.GetPeersResponse
+	7,  // 45: nexusd.client.SidecarService.PublishStream:output_type -> nexusd.client.PublishResponse
+	19, // 46: nexusd.client.SidecarService.PublishBatchStream:output_type -> nexusd.client.PublishBatchResponse
+	17, // 47: nexusd.client.SidecarService.Acknowledge:output_type -> nexusd.client.AckResponse
+	17, // 48: nexusd.client.SidecarService.AcknowledgeStream:output_type -> nexusd.client.AckResponse
+	14, // 49: nexusd.client.SidecarService.RestoreRetained:output_type -> nexusd.client.RestoreResponse
+	39, // [39:50] is the sub-list for method output_type
+	28, // [28:39] is the sub-list for method input_type
+	28, // [28:28] is the sub-list for extension type_name
+	28, // [28:28] is the sub-list for extension extendee
+	0,  // [0:28] is the sub-list for field type_name
 }
 
 func init() { file_nexusd_generated_sidecar_proto_init() }

@@ -43,6 +43,7 @@ final class BatchPublisher implements Link.CallHandler {
     /** Whether nothing is sent any more. */
     private boolean finished;
 
+    private boolean waitsForStages;
     private boolean opening;
     /** The connection of the stream. */
     private Link link;
@@ -58,7 +59,7 @@ final class BatchPublisher implements Link.CallHandler {
         this.connections = connections;
         this.outbox = outbox;
         this.resends = resends;
-        receipts = new ReceiptDecoder(counters);
+        receipts = new ReceiptDecoder(counters, loop.stages());
     }
 
     void start() {
@@ -116,13 +117,18 @@ final class BatchPublisher implements Link.CallHandler {
             }
             return;
         }
-        while (stream != null && stream.writable() && hasWindow()) {
+        while (stream != null && stream.writable() && hasWindow() && hasRoomForStages()) {
             OutgoingBatch batch = outbox.take(unanswered.size() < EAGER_BATCHES);
             if (batch == null) {
                 return;
             }
             sendBatch(batch);
         }
+    }
+
+    private boolean hasRoomForStages() {
+        waitsForStages = loop.stages().isFull();
+        return !waitsForStages;
     }
 
     private boolean hasWindow() {
@@ -242,6 +248,10 @@ final class BatchPublisher implements Link.CallHandler {
     }
 
     private void expire() {
+        loop.stages().check();
+        if (waitsForStages) {
+            send();
+        }
         List<PendingPublish> expired = outbox.removeExpired();
         if (!expired.isEmpty()) {
             ConnectionState state = connections.state();

@@ -22,6 +22,7 @@ final class ClientLoop {
     private final Vertx vertx;
     private final Context context;
     private final Callbacks callbacks = new Callbacks();
+    private final Stages stages = new Stages();
     /** Set by the first action on the event loop. */
     private volatile Thread thread;
 
@@ -54,6 +55,10 @@ final class ClientLoop {
 
     Callbacks callbacks() {
         return callbacks;
+    }
+
+    Stages stages() {
+        return stages;
     }
 
     Vertx vertx() {
@@ -108,7 +113,7 @@ final class ClientLoop {
             throw new NexusdException(
                     Reason.CANNOT_WAIT,
                     "a blocking method was called on the event loop of the client, which would wait for itself; use the"
-                            + " asynchronous method, or another thread (thenApplyAsync)");
+                            + " asynchronous method, or a handlerExecutor with threads of its own");
         }
         CompletableFuture<T> future = call.get().toCompletableFuture();
         try {

@@ -91,6 +91,18 @@ final class Handover implements Runnable {
         return full;
     }
 
+    /** Passes nothing to the receiver until the returned action runs, which it may do several times. To be called before any element is added. */
+    Runnable hold() {
+        scheduled.set(true);
+        AtomicBoolean isHeld = new AtomicBoolean(true);
+        return () -> {
+            if (isHeld.getAndSet(false)) {
+                scheduled.set(false);
+                schedule();
+            }
+        };
+    }
+
     /** Lets the receiver take more messages. May be called on any thread. */
     void request(long messages) {
         demand.accumulateAndGet(messages, (before, more) -> before + more < 0 ? Long.MAX_VALUE : before + more);

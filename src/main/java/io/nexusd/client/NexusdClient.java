@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * A client of a NexusD daemon: publishes messages, and subscribes to topics. It has one connection, which it opens again whenever it breaks.
  * Thread-safe; an application needs one client only.
  *
- * <p>Methods that return a result block until there is one. Their asynchronous forms never wait for the daemon, and complete on the event
- * loop of the client, on which nothing may block.
+ * <p>Methods that return a result block until there is one. Their asynchronous forms never wait for the daemon, and complete in order on a
+ * thread of the client. Their callbacks may block, and may call the client.
  *
  * <pre>{@code
  * try (NexusdClient client = NexusdClient.connect("localhost:5672")) {
@@ -41,6 +41,7 @@ public final class NexusdClient implements AutoCloseable {
     private final Executor handlers;
     private final Subscriptions subscriptions;
     private final CompletableFuture<Void> connected = new CompletableFuture<>();
+    private final CompletableFuture<Void> connectedStage = loop.stages().relay(connected);
     private final Set<RestoreCall> restores = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -84,12 +85,12 @@ public final class NexusdClient implements AutoCloseable {
      * @throws NexusdException if the message was not published, or it is unknown whether it was
      */
     public Receipt publish(Message message) {
-        return loop.await(() -> publishAsync(message));
+        return loop.await(() -> send(traced(message), settings.timeoutMs(), false));
     }
 
     /** Publishes a message. Messages of one thread to one topic keep their order. */
     public CompletionStage<Receipt> publishAsync(Message message) {
-        return send(traced(message), settings.timeoutMs());
+        return send(traced(message), settings.timeoutMs(), true);
     }
 
     private Message traced(Message message) {
@@ -104,11 +105,18 @@ public final class NexusdClient implements AutoCloseable {
                 : traced;
     }
 
-    /** Publishes a message that may wait in the outbox for this time. */
-    CompletionStage<Receipt> send(Message message, int timeoutMs) {
+    /**
+     * Publishes a message that may wait in the outbox for this time.
+     *
+     * @param isStage whether the application gets the result; otherwise it completes on the event loop
+     */
+    CompletionStage<Receipt> send(Message message, int timeoutMs, boolean isStage) {
         PublishEncoder request = new PublishEncoder(message, texts);
         PendingPublish publish =
                 new PendingPublish(request, message.waitMs() > 0 || settings.failsFast(), outbox.lastCheck(timeoutMs));
+        if (isStage) {
+            publish.markAsStage();
+        }
         try {
             if (outbox.add(publish, request, !loop.isCurrent())) {
                 publisher.wake();
@@ -141,12 +149,12 @@ public final class NexusdClient implements AutoCloseable {
      * @throws NexusdException if the daemon refuses the subscription, or cannot be reached in time
      */
     public Subscription subscribe(Subscribe options, MessageHandler handler) {
-        return loop.await(() -> subscribeAsync(options, handler));
+        return loop.await(() -> subscriptions.subscribe(options, handler, handlers, settings.tracing()));
     }
 
     /** Subscribes to topics. */
     public CompletionStage<Subscription> subscribeAsync(Subscribe options, MessageHandler handler) {
-        return subscriptions.subscribe(options, handler, handlers, settings.tracing());
+        return subscriptions.subscribeAsStage(options, handler, handlers, settings.tracing());
     }
 
     /**
@@ -167,12 +175,12 @@ public final class NexusdClient implements AutoCloseable {
      * @throws NexusdException if there is no reply in time, or the responder has failed
      */
     public ReceivedMessage request(Message request, Duration timeout) {
-        return loop.await(() -> requests.send(traced(request), timeout, false));
+        return loop.await(() -> requests.send(traced(request), timeout));
     }
 
     /** Publishes a request. The result is the first reply. */
     public CompletionStage<ReceivedMessage> requestAsync(Message request, Duration timeout) {
-        return requests.send(traced(request), timeout, true);
+        return loop.stages().relay(requests.send(traced(request), timeout));
     }
 
     /** Answers requests. With {@link Subscribe#group}, each request is answered by one member. */
@@ -193,7 +201,7 @@ public final class NexusdClient implements AutoCloseable {
         if (closed.isDone() || !loop.run(() -> restore(call))) {
             call.completeExceptionally(new NexusdException(Reason.CLOSED, "the client is closed"));
         }
-        return call;
+        return loop.stages().relay(call, new RestoreCall.Stage());
     }
 
     private void restore(RestoreCall call) {
@@ -217,7 +225,7 @@ public final class NexusdClient implements AutoCloseable {
 
     /** Completes when there is a connection for the first time. Fails if the client is closed before, or with {@link ClientBuilder#failFast}. */
     public CompletionStage<Void> connected() {
-        return connected.minimalCompletionStage();
+        return connectedStage.minimalCompletionStage();
     }
 
     /** The state of the connection at this moment. */
@@ -232,10 +240,7 @@ public final class NexusdClient implements AutoCloseable {
     /** Closes the client as {@link #closeAsync}, and waits for it, except on threads that the client itself needs. */
     @Override
     public void close() {
-        CompletionStage<Void> closing = closeAsync();
-        if (!loop.isCurrent()) {
-            loop.await(() -> closing);
-        }
+        awaitEnd(end(false));
     }
 
     /**
@@ -244,20 +249,23 @@ public final class NexusdClient implements AutoCloseable {
      * follows when the handler returns.
      */
     public CompletionStage<Void> closeAsync() {
-        return end(false);
+        return loop.stages().relay(end(false));
     }
 
     /** Closes the client as {@link #drainAsync}, and waits for it as {@link #close} does. */
     public void drain() {
-        CompletionStage<Void> closing = drainAsync();
-        if (!loop.isCurrent()) {
-            loop.await(() -> closing);
-        }
+        awaitEnd(end(true));
     }
 
     /** As {@link #closeAsync}, with {@link Subscription#drainAsync} for each subscription. */
     public CompletionStage<Void> drainAsync() {
-        return end(true);
+        return loop.stages().relay(end(true));
+    }
+
+    private void awaitEnd(CompletionStage<Void> ending) {
+        if (!loop.isCurrent()) {
+            loop.await(() -> ending);
+        }
     }
 
     private CompletionStage<Void> end(boolean drains) {
@@ -310,7 +318,9 @@ public final class NexusdClient implements AutoCloseable {
                 call -> call.completeExceptionally(new NexusdException(Reason.CLOSED, "the client was closed")));
         connected.completeExceptionally(new NexusdException(Reason.CLOSED, "the client was closed"));
         threads.close();
-        loop.close().onComplete(done -> loop.callbacks().close().thenRun(() -> closed.complete(null)));
+        loop.close()
+                .onComplete(done ->
+                        loop.callbacks().close().runAfterBoth(loop.stages().close(), () -> closed.complete(null)));
     }
 
     Callbacks callbacks() {

@@ -4,7 +4,7 @@ import io.nexusd.transport.grpc.GrpcFrames;
 import java.util.concurrent.CompletableFuture;
 
 /** A message that is being published, and the future of its receipt. */
-final class PendingPublish extends CompletableFuture<Receipt> {
+final class PendingPublish extends CompletableFuture<Receipt> implements Runnable {
     /** Larger requests could exceed the limit of a stream, which would end it for all other messages. */
     private static final int MAX_STREAMED_BYTES = 768 * 1024;
 
@@ -14,6 +14,13 @@ final class PendingPublish extends CompletableFuture<Receipt> {
     private final int lastCheck;
     /** Its frame; null if it is a part of the frame of a batch. Never changed. */
     private final byte[] frame;
+
+    /** Whether the application has this future, and may add callbacks. Set before it enters the outbox. */
+    private boolean isStage;
+    /** The outcome on its way from the event loop to {@link Stages}; one of the two is null. */
+    private Receipt receipt;
+
+    private NexusdException failure;
 
     /**
      * Creates a publish.
@@ -38,6 +45,29 @@ final class PendingPublish extends CompletableFuture<Receipt> {
 
     int size() {
         return size;
+    }
+
+    void markAsStage() {
+        isStage = true;
+    }
+
+    /** Sets the outcome. Returns whether another thread has to complete the future with it, by {@link #run}. */
+    boolean settle(Receipt accepted, NexusdException refused) {
+        receipt = accepted;
+        failure = refused;
+        if (!isStage) {
+            run();
+        }
+        return isStage;
+    }
+
+    @Override
+    public void run() {
+        if (failure == null) {
+            complete(receipt);
+        } else {
+            completeExceptionally(failure);
+        }
     }
 
     byte[] frame() {

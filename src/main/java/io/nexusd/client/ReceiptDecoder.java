@@ -6,6 +6,7 @@ import io.nexusd.codec.ProtoFieldReader;
 import io.nexusd.codec.Utf8StringCache;
 import io.nexusd.proto.sidecar.PublishBatchResponse;
 import io.nexusd.proto.sidecar.PublishResponse;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Decodes the responses to publishes and completes their futures. Lives on the event loop of its client. */
@@ -14,7 +15,12 @@ final class ReceiptDecoder {
     private final ProtoFieldReader batch = new ProtoFieldReader();
     private final ProtoFieldReader response = new ProtoFieldReader();
 
-    ReceiptDecoder(ClientCounters counters) {
+    private final Stages stages;
+    /** The outcomes of a batch are passed on together. */
+    private final List<PendingPublish> settled = new ArrayList<>();
+
+    ReceiptDecoder(ClientCounters counters, Stages stages) {
+        this.stages = stages;
         this.counters = counters;
     }
 
@@ -36,16 +42,18 @@ final class ReceiptDecoder {
             }
         } finally {
             for (PendingPublish publish : publishes.subList(answered, publishes.size())) {
-                fail(
+                refuse(
                         publish,
                         new NexusdException(Reason.UNCONFIRMED, "the response of the daemon has no result for it"));
             }
+            passOn();
         }
     }
 
     /** Completes a publish with a PublishResponse. */
     void complete(PendingPublish publish, MessageSlice bytes) {
         complete(publish, bytes.array(), bytes.from(), bytes.to());
+        passOn();
     }
 
     private void complete(PendingPublish publish, byte[] array, int from, int to) {
@@ -78,13 +86,27 @@ final class ReceiptDecoder {
     }
 
     void fail(PendingPublish publish, NexusdException failure) {
+        refuse(publish, failure);
+        passOn();
+    }
+
+    private void refuse(PendingPublish publish, NexusdException failure) {
         counters.failed();
-        publish.completeExceptionally(failure);
+        if (publish.settle(null, failure)) {
+            settled.add(publish);
+        }
+    }
+
+    private void passOn() {
+        if (!settled.isEmpty()) {
+            stages.addAll(settled);
+            settled.clear();
+        }
     }
 
     private void completeGenerated(PendingPublish publish, PublishResponse parsed) {
         if (!parsed.getSuccess()) {
-            fail(publish, Failures.ofRefusal(parsed.getErrorCode(), parsed.getErrorMessage()));
+            refuse(publish, Failures.ofRefusal(parsed.getErrorCode(), parsed.getErrorMessage()));
             return;
         }
         List<Receipt.Node> nodes = parsed.getReceiptsList().stream()
@@ -113,6 +135,8 @@ final class ReceiptDecoder {
 
     private void confirm(PendingPublish publish, Receipt receipt) {
         counters.confirmed();
-        publish.complete(receipt);
+        if (publish.settle(receipt, null)) {
+            settled.add(publish);
+        }
     }
 }

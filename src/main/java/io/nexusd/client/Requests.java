@@ -7,9 +7,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
@@ -22,10 +19,6 @@ import org.slf4j.LoggerFactory;
 final class Requests {
     private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
     private static final Duration INTEREST_LIMIT = Duration.ofSeconds(2);
-    private static final long IDLE_SECONDS = 10;
-
-    /** The result of a request, and the executor on which a reply completes it. */
-    private record Call(CompletableFuture<ReceivedMessage> reply, Executor executor) {}
 
     private final NexusdClient client;
     private final ClientLoop loop;
@@ -33,11 +26,7 @@ final class Requests {
     /** Apart from those of the application, since handlers still make requests while these are closing. */
     private final Subscriptions own;
 
-    /** Completes asynchronous requests, so that a stage that blocks does not stop the replies. */
-    private final ThreadPoolExecutor stages =
-            new ThreadPoolExecutor(0, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Requests::thread);
-
-    private final Map<String, Call> waiting = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<ReceivedMessage>> waiting = new ConcurrentHashMap<>();
     private final AtomicReference<CompletableFuture<Subscription>> subscription = new AtomicReference<>();
 
     Requests(NexusdClient client, Subscriptions own) {
@@ -47,18 +36,14 @@ final class Requests {
         inbox = own.settings().replyTopic() + "/" + UUID.randomUUID();
     }
 
-    /**
-     * Publishes a request.
-     *
-     * @param hasStages whether code of the application runs when the result completes
-     */
-    CompletionStage<ReceivedMessage> send(Message request, Duration timeout, boolean hasStages) {
+    /** Publishes a request. The result completes on the event loop. */
+    CompletionStage<ReceivedMessage> send(Message request, Duration timeout) {
         int timeoutMs = (int) Math.max(0, Math.min(Integer.MAX_VALUE, TimeUnit.MILLISECONDS.convert(timeout)));
         String topic = request.topic();
         String id = UUID.randomUUID().toString();
         Message addressed = request.correlationId(id).header(ReceivedMessage.REPLY_TO, inbox);
         CompletableFuture<ReceivedMessage> reply = new CompletableFuture<>();
-        waiting.put(id, new Call(reply, hasStages ? stages : Runnable::run));
+        waiting.put(id, reply);
         // The inbox may take longer to begin than the request lasts.
         AtomicReference<Message> unsent = new AtomicReference<>(addressed);
         CompletableFuture<ReceivedMessage> result = reply.whenComplete((message, failure) -> {});
@@ -74,7 +59,7 @@ final class Requests {
                     return message == null
                             ? CompletableFuture.completedFuture(null)
                             : client.send(
-                                    message, Math.min(timeoutMs, own.settings().timeoutMs()));
+                                    message, Math.min(timeoutMs, own.settings().timeoutMs()), false);
                 })
                 .whenComplete((receipt, failure) -> {
                     if (failure != null) {
@@ -90,11 +75,10 @@ final class Requests {
     void end(NexusdException failure) {
         failAll(failure);
         own.end(failure);
-        stages.shutdown();
     }
 
     private void failAll(NexusdException failure) {
-        waiting.values().forEach(call -> call.reply().completeExceptionally(failure));
+        waiting.values().forEach(reply -> reply.completeExceptionally(failure));
     }
 
     private NexusdException timedOut(String topic, int timeoutMs) {
@@ -142,22 +126,16 @@ final class Requests {
     }
 
     private void onReply(ReceivedMessage message) {
-        Call call = waiting.remove(message.correlationId());
-        if (call == null) {
+        CompletableFuture<ReceivedMessage> reply = waiting.remove(message.correlationId());
+        if (reply == null) {
             // The second reply of a topic with several responders, or a late one.
             return;
         }
         String error = message.header(ReceivedMessage.REPLY_ERROR);
         if (error == null) {
-            call.executor().execute(() -> call.reply().complete(message));
+            reply.complete(message);
         } else {
-            call.executor().execute(() -> call.reply().completeExceptionally(new ResponderFailedException(error)));
+            reply.completeExceptionally(new ResponderFailedException(error));
         }
-    }
-
-    private static Thread thread(Runnable work) {
-        Thread thread = new Thread(work, "nexusd-replies");
-        thread.setDaemon(true);
-        return thread;
     }
 }

@@ -36,11 +36,14 @@ final class RestoreCall extends CompletableFuture<List<RetainedVersion>> {
                 (status, text) -> completeExceptionally(Failures.of(status, text)));
     }
 
-    @Override
-    public boolean completeExceptionally(Throwable failure) {
-        return super.completeExceptionally(
-                failure instanceof TimeoutException
-                        ? new NexusdException(Reason.UNAVAILABLE, "no daemon has answered in time")
-                        : failure);
+    /** The result as the application has it, which may limit its time. */
+    static final class Stage extends CompletableFuture<List<RetainedVersion>> {
+        @Override
+        public boolean completeExceptionally(Throwable failure) {
+            return super.completeExceptionally(
+                    failure instanceof TimeoutException
+                            ? new NexusdException(Reason.UNAVAILABLE, "no daemon has answered in time")
+                            : failure);
+        }
     }
 }

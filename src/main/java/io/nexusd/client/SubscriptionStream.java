@@ -5,7 +5,6 @@ import io.nexusd.client.ReceivedMessage.Kind;
 import io.nexusd.codec.MessageSlice;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.proto.sidecar.BackpressureWarning;
-import io.nexusd.proto.sidecar.Gap;
 import io.nexusd.proto.sidecar.MessageEvent;
 import io.nexusd.proto.sidecar.SubscriptionInfo;
 import io.nexusd.proto.sidecar.UnsubscribeRequest;
@@ -144,7 +143,8 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
 
     @Override
     public void close() {
-        closeAsync();
+        dispatcher.stop();
+        loop.run(this::endByApplication);
     }
 
     @Override
@@ -163,7 +163,9 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
             removed.complete(null);
             finished.complete(null);
         }
-        return isHandling() ? CompletableFuture.completedFuture(null) : CompletableFuture.allOf(finished, removed);
+        return isHandling()
+                ? CompletableFuture.completedFuture(null)
+                : loop.stages().relay(CompletableFuture.allOf(finished, removed));
     }
 
     private void endByApplication() {
@@ -332,9 +334,7 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
         } else if (!event.getHeartbeat().getPosition().isEmpty()) {
             inMesh.moveTo(event.getHeartbeat().getPosition());
         } else if (event.hasGap()) {
-            Gap gap = event.getGap();
-            read.add(new SubscriptionEvent.Gap(options.filters(), SubscriptionEvent.Gap.UNKNOWN)
-                    .withExtent(gap.getReason(), gap.getSourceNodeId(), gap.getFromMs(), gap.getUntilMs()));
+            read.add(Gaps.of(options.filters(), SubscriptionEvent.Gap.UNKNOWN, List.of(event.getGap())));
         } else if (event.hasBackpressureWarning()) {
             BackpressureWarning warning = event.getBackpressureWarning();
             counters.dropped(warning.getMessagesDropped() + warning.getMessagesExpired());
@@ -375,7 +375,7 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
             } else {
                 counters.missed(missed);
             }
-            read.add(new SubscriptionEvent.Gap(options.filters(), missed));
+            read.add(Gaps.of(options.filters(), missed, info.getGapsList()));
         }
     }
 

@@ -14,6 +14,8 @@ final class Subscriptions {
     /** Short-lived programs end before it. */
     private static final long PREPARE_AFTER_MS = 1000;
 
+    private static final long HOLD_MS = 100;
+
     private final ClientLoop loop;
     private final Connections connections;
     private final ClientSettings settings;
@@ -68,8 +70,32 @@ final class Subscriptions {
     /** Begins a subscription. May be called on any thread. */
     CompletionStage<Subscription> subscribe(
             Subscribe options, MessageHandler handler, Executor executor, TraceContext tracing) {
+        return start(new SubscriptionStream(this, options, new HandlerReceiver(options, handler, tracing), executor));
+    }
+
+    /** As {@link #subscribe}, for callbacks of the application. Unless they block, they run before the first handler. */
+    CompletionStage<Subscription> subscribeAsStage(
+            Subscribe options, MessageHandler handler, Executor executor, TraceContext tracing) {
         SubscriptionStream stream =
                 new SubscriptionStream(this, options, new HandlerReceiver(options, handler, tracing), executor);
+        Runnable release = stream.handover().hold();
+        stream.subscribed().whenComplete((subscription, failure) -> loop.run(() -> loop.runAfter(HOLD_MS, release)));
+        CompletableFuture<Subscription> stage = new CompletableFuture<>() {
+            @Override
+            public boolean complete(Subscription subscription) {
+                boolean isFirst = super.complete(subscription);
+                if (!isFirst) {
+                    // The application has given up the stage meanwhile.
+                    stream.close();
+                }
+                loop.run(release);
+                return isFirst;
+            }
+        };
+        return loop.stages().relay(start(stream), stage);
+    }
+
+    private CompletionStage<Subscription> start(SubscriptionStream stream) {
         return loop.run(stream::start)
                 ? stream.subscribed()
                 : CompletableFuture.failedFuture(new NexusdException(Reason.CLOSED, "the client is closed"));

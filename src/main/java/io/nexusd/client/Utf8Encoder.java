@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
  * May be used on any thread: the entries are immutable, and one that another thread has replaced is encoded again.
  */
 final class Utf8Encoder {
-    private static final int SLOTS = 64;
+    private static final int SLOTS = 4096;
     /** Longer strings are not cached. */
     private static final int MAX_CHARS = 256;
 

@@ -1,6 +1,7 @@
 package io.nexusd.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -12,7 +13,9 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -55,6 +58,39 @@ class ClientHostsIT {
             created.complete(client);
             assertThat(published).succeedsWithin(LIMIT);
             assertThat(client.connection().daemon()).isEqualTo(address);
+        }
+    }
+
+    @Test
+    void shouldGoOnWhileStagesOfEveryKindBlock() throws IOException {
+        CompletableFuture<Void> gate = new CompletableFuture<>();
+        CountDownLatch blocked = new CountDownLatch(5);
+        BiConsumer<Object, Throwable> blocks = (result, failure) -> {
+            blocked.countDown();
+            gate.join();
+        };
+        CompletableFuture<ReceivedMessage> received = new CompletableFuture<>();
+        // Nothing completes before the test accepts the connection, so no callback runs on its thread.
+        try (ServerSocket late = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                NexusdClient client = NexusdClient.connect("127.0.0.1:" + late.getLocalPort())) {
+            client.connected().whenComplete(blocks);
+            client.publishAsync(Message.of("blocked", "")).whenComplete(blocks);
+            client.publishAsync(Message.of("wild/#", "")).whenComplete(blocks);
+            client.requestAsync(Message.of("nobody", ""), LIMIT).whenComplete(blocks);
+            client.subscribeAsync(Subscribe.to("going/on").acknowledged(), received::complete)
+                    .whenComplete(blocks);
+            try (Socket near = late.accept();
+                    Socket far = new Socket(InetAddress.getLoopbackAddress(), daemon.appPort())) {
+                copy(near, far, 0);
+                copy(far, near, 0);
+                await().atMost(LIMIT).until(() -> blocked.getCount() == 0);
+
+                assertThat(client.publishAsync(Message.of("going/on", ""))).succeedsWithin(LIMIT);
+                assertThat(received).succeedsWithin(LIMIT);
+                assertThat(client.closeAsync()).succeedsWithin(LIMIT);
+            }
+        } finally {
+            gate.complete(null);
         }
     }
 

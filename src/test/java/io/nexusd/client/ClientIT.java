@@ -17,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Flow;
 import java.util.concurrent.SubmissionPublisher;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -190,20 +189,13 @@ class ClientIT {
     }
 
     @Test
-    void shouldRefuseToBlockItsOwnEventLoop() throws Exception {
-        CompletableFuture<Throwable> failure = client.publishAsync(Message.of("loop", "1"))
-                .thenApply(receipt -> {
-                    try {
-                        client.publish("loop", "2");
-                        return null;
-                    } catch (NexusdException e) {
-                        return (Throwable) e;
-                    }
-                })
-                .toCompletableFuture();
-        assertThat(failure.get(60, TimeUnit.SECONDS))
-                .isInstanceOfSatisfying(
-                        NexusdException.class, e -> assertThat(e.reason()).isEqualTo(Reason.CANNOT_WAIT));
+    void shouldLetAStagePublishAndWait() {
+        assertThat(client.publishAsync(Message.of("loop", "1"))
+                        .thenApply(first -> client.publish("loop", "2"))
+                        .thenApply(second -> client.publishAsync(Message.of("loop", "3"))
+                                .toCompletableFuture()
+                                .join()))
+                .succeedsWithin(Duration.ofMinutes(1));
     }
 
     @Test

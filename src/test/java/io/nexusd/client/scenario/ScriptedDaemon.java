@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Gives answers for which a real mesh needs a fault. It confirms jobs with two copies, and refuses those on {@code lonely}. A subscription gets
- * {@link #GAP} and a message when a job is published on {@code gap}.
+ * {@link #GAP} and a message when a job is published on {@code gap}. One on {@code cut} ends its stream, and it resumes with a gap of two parts.
  */
 final class ScriptedDaemon implements AutoCloseable {
     /** Also has the word by which clients recognize a drain. */
@@ -105,6 +105,20 @@ final class ScriptedDaemon implements AutoCloseable {
                                             SubscriptionInfo.newBuilder().setSubscriptionId("sub"))
                                     .build());
                 }
+                case "ResumeSubscribe" ->
+                    write(
+                            out,
+                            MessageEvent.newBuilder()
+                                    .setSubscriptionInfo(SubscriptionInfo.newBuilder()
+                                            .setSubscriptionId("sub")
+                                            .setGapDetected(true)
+                                            .setMissedMessageCount(-1)
+                                            .addGaps(GAP)
+                                            .addGaps(GAP.toBuilder()
+                                                    .setReason("evicted")
+                                                    .setFromMs(GAP.getFromMs() + 1)
+                                                    .setUntilMs(GAP.getUntilMs() + 1)))
+                                    .build());
                 default -> end(out, GrpcStatus.UNIMPLEMENTED.code, "not scripted");
             }
         } catch (InvalidProtocolBufferException e) {
@@ -119,6 +133,9 @@ final class ScriptedDaemon implements AutoCloseable {
                     .setErrorCode(GrpcStatus.UNAVAILABLE.code)
                     .setErrorMessage(REFUSAL)
                     .build();
+        }
+        if (request.getTopic().equals("cut")) {
+            end(subscriber, GrpcStatus.UNAVAILABLE.code, "cut");
         }
         if (request.getTopic().equals("gap")) {
             write(subscriber, MessageEvent.newBuilder().setGap(GAP).build());

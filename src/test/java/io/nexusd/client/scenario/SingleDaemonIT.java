@@ -114,10 +114,13 @@ class SingleDaemonIT {
             for (Application application : applications) {
                 Role listener = application.start("listen topic=gap at=" + scripted.address());
                 application.start("job topic=gap at=" + scripted.address()).close();
-                listener.awaitEvents("gap", 1);
+                application.start("job topic=cut at=" + scripted.address()).close();
+                listener.awaitEvents("gap", 2);
                 assertThat(listener.events("gap"))
                         .as(listener.toString())
-                        .containsExactly("node_lost origin 1700000000123 1700000009456");
+                        .containsExactly(
+                                "node_lost origin 1700000000123 1700000009456",
+                                "node_lost,evicted origin 1700000000123 1700000009457");
                 listener.close();
             }
         }
