@@ -2,6 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type Int64, fromNumber } from './int64.js';
 import type { Link } from './link.js';
 import type { Acknowledger, Message, Outcome } from './message.js';
+import { ReportGuard } from './report-guard.js';
 import { type Exchange, type sidecar, acknowledge } from './rpc.js';
 
 type AcknowledgeStream = Exchange<sidecar.IAckRequest, sidecar.AckResponse>;
@@ -24,6 +25,7 @@ export class Acknowledgements implements Acknowledger {
   #limits: { concurrency: number; prefetch: number } | undefined;
   /** Rejections and extensions, each of which has its own time. */
   #timed: object[] = [];
+  #guard: ReportGuard | undefined;
   #hasUnsent = false;
   #isClosed = false;
   #isServed = false;
@@ -36,7 +38,7 @@ export class Acknowledgements implements Acknowledger {
    * @param onBroken is called when the call ends by itself, so that reports may be lost
    */
   constructor(
-    link: Link,
+    private readonly link: Link,
     private readonly subscriptionId: string,
     private readonly listener: SettlementListener,
     private readonly onBroken: () => void,
@@ -51,20 +53,24 @@ export class Acknowledgements implements Acknowledger {
     return this.#isClosed;
   }
 
-  settle(message: Message, outcome: Outcome, delayMs: number): void {
+  settle(message: Message, outcome: Outcome, delayMs: number, isExplicit: boolean): void {
+    this.#schedule();
     if (outcome === 'acknowledged') {
       this.#processed.push(message.deliveryId);
       this.listener.onProcessed(message);
+      if (isExplicit) {
+        this.#addToGuard({ deliveryIds: [message.deliveryId] });
+      }
     } else {
-      this.#timed.push({ rejected: [message.deliveryId], redeliveryDelayMs: fromNumber(delayMs), giveUp: outcome === 'given-up' });
+      const giveUp = outcome === 'given-up';
+      this.#addTimed({ rejected: [message.deliveryId], redeliveryDelayMs: fromNumber(delayMs), giveUp }, isExplicit);
     }
-    this.#schedule();
   }
 
-  extend(message: Message, limitMs: number): void {
+  extend(message: Message, limitMs: number, isExplicit: boolean): void {
     if (!this.#isClosed) {
-      this.#timed.push({ extended: [message.deliveryId], extensionMs: fromNumber(limitMs) });
       this.#schedule();
+      this.#addTimed({ extended: [message.deliveryId], extensionMs: fromNumber(limitMs) }, isExplicit);
     }
   }
 
@@ -93,6 +99,7 @@ export class Acknowledgements implements Acknowledger {
   /** Ends the call. Later reports have no effect. */
   close(): void {
     this.#isClosed = true;
+    this.#guard?.close();
     this.#stream?.end();
     this.#stream = undefined;
     this.#proceedIfDone();
@@ -100,6 +107,21 @@ export class Acknowledgements implements Acknowledger {
 
   get #isDone(): boolean {
     return this.#isClosed || (!this.#hasUnsent && this.#unanswered === 0);
+  }
+
+  #addTimed(report: object, isExplicit: boolean): void {
+    this.#timed.push(report);
+    if (isExplicit) {
+      this.#addToGuard(report);
+    }
+  }
+
+  #addToGuard(report: object): void {
+    if (!this.#isClosed) {
+      const { link, subscriptionId } = this;
+      this.#guard ??= new ReportGuard({ address: link.address, credentials: link.credentials.options, subscriptionId }, () => this.written());
+      this.#guard.add(report);
+    }
   }
 
   #schedule(): void {
@@ -141,8 +163,9 @@ export class Acknowledgements implements Acknowledger {
   #onAnswer(response: sidecar.AckResponse): void {
     this.#unanswered--;
     this.#isServed = true;
-    if (response.unknown > 0) {
-      this.listener.onTooLate(response.unknown);
+    const late = response.unknown > 0 ? (this.#guard?.lateAmong(response.unknown) ?? response.unknown) : 0;
+    if (late > 0) {
+      this.listener.onTooLate(late);
     }
     this.#proceedIfDone();
   }

@@ -13,6 +13,9 @@ export interface TlsOptions {
   readonly serverName?: string;
 }
 
+/** The arguments from which another thread creates the same credentials. @internal */
+export type CredentialOptions = ConstructorParameters<typeof Credentials>;
+
 /** The credentials that the client presents to daemons, and the authorities by which it verifies them. */
 export class Credentials {
   readonly #tls: TlsOptions | undefined;
@@ -23,6 +26,12 @@ export class Credentials {
     this.#tls = tls;
     this.#token = token;
     this.#tokenFile = tokenFile;
+  }
+
+  /** @internal */
+  get options(): CredentialOptions {
+    const { caFile, certFile, keyFile, serverName } = this.#tls ?? {};
+    return [this.#tls && ({ caFile, certFile, keyFile, serverName } as TlsOptions), this.#token, this.#tokenFile];
   }
 
   /** Whether a refused token may be replaced by another one. */

@@ -87,7 +87,7 @@ export class Deliveries {
     if (autoExtendMs && timeoutMs > 0 && this.#extension === undefined && this.#running.size > 0) {
       this.#extension = after(timeoutMs / EXTENSIONS_PER_TIMEOUT, () => {
         this.#extension = undefined;
-        this.#running.forEach((startMs, message) => performance.now() - startMs < autoExtendMs && message.extend());
+        this.#running.forEach((startMs, message) => performance.now() - startMs < autoExtendMs && message.prolong(0));
         this.#keepExtending();
       })?.unref();
     }

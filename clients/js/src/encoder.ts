@@ -12,6 +12,10 @@ const BLOCK_BYTES = 64 * 1024;
 /** A tag and the longest varint of a size. */
 const MAX_HEAD_BYTES = 6;
 
+/** The limits for the topics that are kept encoded. */
+const MAX_TOPICS = 4096;
+const MAX_TOPIC_BYTES = 256;
+
 const REQUESTS_TAG = 0x0a;
 const PAYLOAD_TAG = 0x12;
 
@@ -19,24 +23,20 @@ const PAYLOAD_TAG = 0x12;
 export class Encoder {
   #block = Buffer.alloc(0);
   #used = 0;
-  #topic: string | undefined;
-  #topicField: Uint8Array = this.#block;
+  readonly #topicFields = new Map<string, Uint8Array>();
 
-  /** Whether this is the topic of the last plain message. */
+  /** Whether this is the topic of a recent plain message. */
   knows(topic: string): boolean {
-    return this.#topic !== undefined && topic === this.#topic;
+    return this.#topicFields.has(topic);
   }
 
   /** Encodes a message without options. */
   plain(topic: string, payload: Uint8Array | string): Element {
-    if (topic !== this.#topic) {
-      this.#topicField = sidecar.PublishRequest.encode({ topic }).finish();
-      this.#topic = topic;
-    }
+    const topicField = this.#topicFields.get(topic) ?? this.#encodeTopic(topic);
     const isText = typeof payload === 'string';
     const length = isText ? Buffer.byteLength(payload) : payload.length;
-    const start = this.#begin(this.#topicField.length + headBytes(length) + length);
-    this.#append(this.#topicField);
+    const start = this.#begin(topicField.length + headBytes(length) + length);
+    this.#append(topicField);
     this.#head(PAYLOAD_TAG, length);
     if (isText) {
       this.#used += this.#block.write(payload, this.#used, length);
@@ -51,6 +51,17 @@ export class Encoder {
     const start = this.#begin(body.length);
     this.#append(body);
     return { block: this.#block, start, end: this.#used };
+  }
+
+  #encodeTopic(topic: string): Uint8Array {
+    const field = sidecar.PublishRequest.encode({ topic }).finish();
+    if (this.#topicFields.size === MAX_TOPICS) {
+      this.#topicFields.clear();
+    }
+    if (field.length <= MAX_TOPIC_BYTES) {
+      this.#topicFields.set(topic, field);
+    }
+    return field;
   }
 
   #begin(size: number): number {

@@ -29,7 +29,7 @@ export class Link {
   private constructor(
     readonly address: string,
     private readonly client: Client,
-    private readonly credentials: Credentials,
+    readonly credentials: Credentials,
     private readonly closing: AbortSignal,
   ) {
     closing.addEventListener('abort', this.#cancel);

@@ -11,8 +11,9 @@ export type Outcome = 'acknowledged' | 'rejected' | 'given-up';
 
 /** Notified whether messages were processed. @internal */
 export interface Acknowledger {
-  settle(message: Message, outcome: Outcome, delayMs: number): void;
-  extend(message: Message, limitMs: number): void;
+  /** @param isExplicit whether the application has made the report, and may block the event loop next */
+  settle(message: Message, outcome: Outcome, delayMs: number, isExplicit: boolean): void;
+  extend(message: Message, limitMs: number, isExplicit: boolean): void;
   written(): Promise<void>;
 }
 
@@ -124,22 +125,22 @@ export class Message {
    * the first call, it has no effect.
    */
   ack(): void {
-    this.#settle('acknowledged', 0);
+    this.settle('acknowledged', 0, true);
   }
 
   /** Has the message delivered again, to another member if the subscription is one of a group. */
   reject(options: { readonly delayMs?: number } = {}): void {
     checkRejection('the options of reject', options);
-    this.#settle('rejected', options.delayMs ?? 0);
+    this.settle('rejected', options.delayMs ?? 0, true);
   }
 
   /** Makes the message a dead letter at once, because no further delivery could succeed. */
   giveUp(): void {
     // A daemon before version 0.3 delivers it again.
-    this.#settle('given-up', retryDelayMs(this.deliveryCount));
+    this.settle('given-up', retryDelayMs(this.deliveryCount), true);
   }
 
-  /** Returns when the reports so far have left the process. They need the event loop, so await this before work that blocks it. */
+  /** Returns when the reports so far have left the process. Until then they would be lost if it were killed. */
   async flush(): Promise<void> {
     await this.#acknowledger?.written();
   }
@@ -153,8 +154,13 @@ export class Message {
     if (limitMs !== undefined) {
       checkExtension('limitMs', limitMs);
     }
+    this.prolong(limitMs ?? 0, true);
+  }
+
+  /** @internal */
+  prolong(limitMs: number, isExplicit = false): void {
     if (!this.isSettled) {
-      this.#acknowledger?.extend(this, limitMs ?? 0);
+      this.#acknowledger?.extend(this, limitMs, isExplicit);
     }
   }
 
@@ -168,10 +174,11 @@ export class Message {
     return !this.isSettled && stream === this.#acknowledger;
   }
 
-  #settle(outcome: Outcome, delayMs: number): void {
+  /** @internal */
+  settle(outcome: Outcome, delayMs = 0, isExplicit = false): void {
     if (this.#outcome === undefined) {
       this.#outcome = outcome;
-      this.#acknowledger?.settle(this, outcome, delayMs);
+      this.#acknowledger?.settle(this, outcome, delayMs, isExplicit);
     }
   }
 }

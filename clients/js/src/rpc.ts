@@ -109,6 +109,20 @@ export function unsubscribe(request: sidecar.IUnsubscribeRequest, deadlineMs: nu
     );
 }
 
+/** Reports about deliveries in a call of its own. */
+export function acknowledgeOnce(request: sidecar.IAckRequest, deadlineMs: number): Question<unknown> {
+  return (client, metadata, onAnswer) =>
+    client.makeUnaryRequest(
+      `${SERVICE}Acknowledge`,
+      serializer(sidecar.AckRequest),
+      deserializer(sidecar.AckResponse),
+      request,
+      metadata,
+      { deadline: Date.now() + deadlineMs },
+      onAnswer,
+    );
+}
+
 /** A stream of requests with one response for each, in their order. */
 export type Exchange<Request, Response> = ClientDuplexStream<Request, Response>;
 

@@ -9,6 +9,7 @@ import { Deliveries } from './deliveries.js';
 import { textOf } from './errors.js';
 import { Feed, type FeedListener } from './feed.js';
 import { Inbox } from './inbox.js';
+import { extentOf } from './gaps.js';
 import { type Int64, toNumber } from './int64.js';
 import type { Message } from './message.js';
 import type { sidecar } from './rpc.js';
@@ -22,7 +23,7 @@ export interface Gap {
   /** Their number; undefined where the daemon cannot know it. */
   readonly missed: number | undefined;
   readonly filters: readonly string[];
-  /** `evicted`, `node_lost`, `older_node` or `unknown_position`. This and the following are absent where the daemon does not state them. */
+  /** `evicted`, `node_lost`, `older_node` or `unknown_position`, or several with commas. This and the following are absent where the daemon does not state them. */
   readonly reason?: string;
   /** The node on which they were published. */
   readonly sourceNode?: string;
@@ -187,7 +188,7 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
         const endStep = this.#feed.isAcknowledged ? this.#beginStep(message) : undefined;
         try {
           yield message;
-          message.ack();
+          message.settle('acknowledged');
         } finally {
           endStep?.();
         }
@@ -327,9 +328,9 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
         throw error;
       }
       if (message.isUnreadable(error)) {
-        message.giveUp();
+        message.settle('given-up', retryDelayMs(message.deliveryCount));
       }
-      message.reject({ delayMs: delayMs ?? retryDelayMs(message.deliveryCount) });
+      message.settle('rejected', delayMs ?? retryDelayMs(message.deliveryCount));
       const text = `the handler of ${message.topic} failed for message ${message.id}: ${textOf(error)}`;
       emitOrWarn(this, 'failure', { message, error }, text);
     };
@@ -356,7 +357,7 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
         if (isAwaited || result !== undefined) {
           await result;
         }
-        message.ack();
+        message.settle('acknowledged');
       } catch (error) {
         onError(message, error);
       } finally {
@@ -389,7 +390,7 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
         return message;
       }
       this.#counts.duplicates++;
-      message.ack();
+      message.settle('acknowledged');
     }
   }
 
@@ -406,7 +407,7 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
       onMessage: (message) => (this.#isDiscarding ? this.#discarded++ : this.#inbox.add(message)),
       onBytes: (bytes) => this.#inbox.weigh(bytes),
       onDuplicate: () => this.#counts.duplicates++,
-      onGap: (gap) => this.#onGap(undefined, gap),
+      onGap: (gap) => this.#onGap(undefined, [gap]),
       onDropped: (warning) => this.#onDropped(warning),
       onTooLate: (count) => (this.#counts.lateAcknowledgements += count),
       onEnded: (error) => {
@@ -420,22 +421,16 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
     emit(this, 'resume', address);
     if (info.gapDetected) {
       const count = info.missedMessageCount ?? 0;
-      this.#onGap(count < 0 ? undefined : count);
+      this.#onGap(count < 0 ? undefined : count, info.gaps ?? []);
     }
   }
 
-  #onGap(missed: number | undefined, stated: sidecar.IGap = {}): void {
+  #onGap(missed: number | undefined, parts: readonly sidecar.IGap[]): void {
     this.#counts.missed += missed ?? 0;
     this.#counts.unknownGaps += missed === undefined ? 1 : 0;
     const text = `${missed ?? 'an unknown number of'} messages for ${this.filters.join(', ')} are missing`;
-    const [fromMs, untilMs] = [stated.fromMs, stated.untilMs].map((ms) => (ms ? toNumber(ms as Int64) : 0));
-    const extent = {
-      ...(stated.reason && { reason: stated.reason }),
-      ...(stated.sourceNodeId && { sourceNode: stated.sourceNodeId }),
-      ...(fromMs && { from: new Date(fromMs) }),
-      ...(untilMs && { until: new Date(untilMs) }),
-    };
-    emitOrWarn(this, 'gap', { missed, filters: this.filters, ...extent }, stated.reason ? `${text}: ${JSON.stringify(extent)}` : text);
+    const extent = extentOf(parts);
+    emitOrWarn(this, 'gap', { missed, filters: this.filters, ...extent }, parts.length > 0 ? `${text}: ${JSON.stringify(extent)}` : text);
   }
 
   #onDropped(warning: sidecar.IBackpressureWarning): void {

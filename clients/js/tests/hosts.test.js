@@ -89,6 +89,38 @@ test('should have sent a report after flush', async () => {
   }
 });
 
+for (const [name, rest] of [
+  ['blocks the event loop', 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)'],
+  ['exits', 'process.exit()'],
+]) {
+  test(`should send a report although the application then ${name}`, async (t) => {
+    const topic = name.split(' ')[0];
+    const dead = await client.subscribe(`dead/${topic}`);
+    const program = `const client = new (require('nexusd-client').NexusdClient)('${daemon.address}');
+      const work = (job) => { job.giveUp(); ${rest}; };
+      const acknowledge = { timeoutMs: 0, deadLetterTopic: 'dead/${topic}' };
+      client.subscribe('${topic}', work, { acknowledge }).then(() => client.publish('${topic}', 'last'));`;
+    const child = execFile(process.execPath, ['--eval', program], { cwd: __dirname });
+    t.after(() => child.kill('SIGKILL'));
+    for await (const message of dead) {
+      assert.equal(message.text(), 'last');
+      break;
+    }
+  });
+}
+
+test('should not count an acknowledgement as late that was sent beside a blocked event loop', async () => {
+  const seen = [];
+  const jobs = await client.subscribe('early', { acknowledge: true });
+  await publishMany('early', 3);
+  for await (const job of jobs) {
+    job.ack();
+    if (seen.push(job.deliveryCount) === 3) break;
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 700);
+  }
+  assert.deepEqual([seen, jobs.statistics.lateAcknowledgements], [[1, 1, 1], 0]);
+});
+
 test('should keep a link on which a message takes longer than a daemon may be silent', async (t) => {
   const slow = net.createServer((socket) => {
     const target = net.connect(port, '127.0.0.1');

@@ -215,6 +215,7 @@ export namespace nexusd {
             position?: (string|null);
             nodeId?: (string|null);
             leases?: (boolean|null);
+            gaps?: (nexusd.sidecar.IGap[]|null);
         }
 
         class SubscriptionInfo implements ISubscriptionInfo {
@@ -230,6 +231,7 @@ export namespace nexusd {
             public position: string;
             public nodeId: string;
             public leases: boolean;
+            public gaps: nexusd.sidecar.IGap[];
             public static encode(message: nexusd.sidecar.ISubscriptionInfo, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.SubscriptionInfo;
         }

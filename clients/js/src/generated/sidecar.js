@@ -926,6 +926,7 @@ $root.nexusd = (function() {
 
             function SubscriptionInfo(properties) {
                 this.topics = [];
+                this.gaps = [];
                 if (properties)
                     for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -943,6 +944,7 @@ $root.nexusd = (function() {
             SubscriptionInfo.prototype.position = "";
             SubscriptionInfo.prototype.nodeId = "";
             SubscriptionInfo.prototype.leases = false;
+            SubscriptionInfo.prototype.gaps = $util.emptyArray;
 
             SubscriptionInfo.encode = function encode(message, writer, q) {
                 if (!writer)
@@ -974,6 +976,9 @@ $root.nexusd = (function() {
                     writer.uint32(82).string(message.nodeId);
                 if (message.leases != null && Object.hasOwnProperty.call(message, "leases"))
                     writer.uint32(88).bool(message.leases);
+                if (message.gaps != null && message.gaps.length)
+                    for (var i = 0; i < message.gaps.length; ++i)
+                        $root.nexusd.sidecar.Gap.encode(message.gaps[i], writer.uint32(98).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -1044,6 +1049,12 @@ $root.nexusd = (function() {
                         }
                     case 11: {
                             message.leases = reader.bool();
+                            break;
+                        }
+                    case 12: {
+                            if (!(message.gaps && message.gaps.length))
+                                message.gaps = [];
+                            message.gaps.push($root.nexusd.sidecar.Gap.decode(reader, reader.uint32(), undefined, long + 1));
                             break;
                         }
                     default:
