@@ -58,6 +58,56 @@ class HostTest(unittest.TestCase):
     def test_publishes_in_the_child_of_a_connected_parent(self) -> None:
         self.assertEqual(self.run_program(_FORKING), "published\ngoes on\n")
 
+    def test_publishes_in_a_child_if_grpc_was_imported_first(self) -> None:
+        first = "\n    import os; os.environ.pop('GRPC_ENABLE_FORK_SUPPORT', None); import grpc"
+        self.assertEqual(self.run_program(first + _FORKING), "published\ngoes on\n")
+
+    def test_forks_while_another_thread_waits_for_the_interpreter(self) -> None:
+        output = self.run_program("""
+            import os, sys, threading, time, nexusd
+            # A large process takes longer to copy than a thread waits before it asks for the lock.
+            ballast = b"x" * 200_000_000
+            sys.setswitchinterval(0.0001)
+            def tick():
+                while True:
+                    time.sleep(0.0005)
+            threading.Thread(target=tick, daemon=True).start()
+            with nexusd.Client() as client:
+                client.publish(sys.argv[1], "")
+                if os.fork() == 0:
+                    os._exit(0)
+                print(os.wait()[1], sys.getswitchinterval() < 0.001)
+        """)
+        self.assertEqual(output, "0 True\n")
+
+    def test_holds_little_of_an_unread_subscription_and_serves_others(self) -> None:
+        # A burst that is read lets gRPC enlarge its windows, unless they are fixed.
+        read = self.client.subscribe(f"read/{self.topic}")
+        for _ in range(5):
+            for _ in range(20):
+                self.client.enqueue(f"read/{self.topic}", bytes(200_000))
+            for _ in range(20):
+                read.receive(LIMIT_S)
+        self.client.subscribe(self.topic, max_queued=1)
+        self.assertTrue(any(self.client.publish(self.topic, bytes(200_000)).dropped for _ in range(75)))
+        self.client.publish(f"read/{self.topic}", "other")
+        self.assertEqual(read.receive(LIMIT_S).text(), "other")
+
+    def test_has_written_the_acknowledgement_that_ends_a_burst_of_short_jobs(self) -> None:
+        output = self.run_program("""
+            import sys, nexusd
+            with nexusd.Client() as client:
+                jobs = client.subscribe(sys.argv[1], acknowledge=True)
+                for _ in range(500):
+                    client.enqueue(sys.argv[1], "")
+                for _ in range(499):
+                    jobs.receive().ack()
+                last = jobs.receive()
+                last.ack()
+                print(last._lease.reports.is_written)
+        """)
+        self.assertEqual(output, "True\n")
+
     def test_names_the_fork_if_grpc_does_not_support_it(self) -> None:
         output = self.run_program(f"\n    import os; os.environ['GRPC_ENABLE_FORK_SUPPORT'] = '0'{_FORKING}")
         self.assertRegex(output, "after this fork.*\ngoes on")

@@ -199,4 +199,6 @@ def _after_fork() -> None:
 
 
 if hasattr(os, "register_at_fork"):
-    os.register_at_fork(after_in_child=_after_fork)
+    os.register_at_fork(
+        before=_host.before_fork, after_in_child=_after_fork, after_in_parent=_host.after_fork_in_parent
+    )

@@ -55,7 +55,7 @@ class Delivery:
 
     def settle(self, outcome: Outcome, delay_s: float | None) -> None:
         self._owner.report(self, outcome, delay_s)
-        if self.is_held or not self._owner.is_streaming():
+        if self.is_held or outcome != "acknowledged" or not self._owner.is_streaming():
             self._owner.await_written(self)
 
     def extend(self, limit_s: float | None) -> None:
@@ -168,8 +168,8 @@ class Deliveries(Inbox):
         delivery.reports.await_written(monotonic() + _WRITE_S)
 
     def is_streaming(self) -> bool:
-        """Whether jobs are so short that a wait for each would cost more than the job."""
-        return self._prefetch.messages > 0
+        """Whether another job waits, and jobs are so short that a wait for each would take ten times as long."""
+        return self._prefetch.messages > 0 and bool(self._items)
 
     def report(self, delivery: Delivery, outcome: Outcome, retry_after_s: float | None) -> None:
         with self.lock:

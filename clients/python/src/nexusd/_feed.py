@@ -2,6 +2,7 @@
 
 import contextlib
 import logging
+from collections.abc import Sequence
 from datetime import datetime, timezone
 from time import monotonic
 
@@ -25,6 +26,19 @@ _LONGEST_CALL_S = 60.0
 
 # The time in which the stream of a subscription that was removed or revoked ends with its own status.
 _OWN_END_S = 0.25
+
+
+def _gap(missed: int | None, parts: Sequence[pb.Gap]) -> Gap:
+    """Returns one event that covers all parts, since their number of messages is known only as a whole."""
+    sources = {part.source_node_id for part in parts}
+    ends = [part.until_ms for part in parts]
+    return Gap(
+        missed,
+        ",".join(dict.fromkeys(part.reason for part in parts)),
+        sources.pop() if len(sources) == 1 else "",
+        _time(min((part.from_ms for part in parts), default=0)),
+        _time(max(ends, default=0) if all(ends) else 0),
+    )
 
 
 def _time(milliseconds: int) -> datetime | None:
@@ -125,10 +139,12 @@ class Feed:
 
     def _read(self, link: Link) -> Status:
         status = OK
-        stream = None
+        carrier = stream = None
         try:
-            stream = self._open(link)
-            self._current = (link, stream)
+            # Deliveries are always read, since the daemon limits them.
+            carrier = link.acquire() if self._deliveries else link.acquire_for_slow_reader()
+            stream = self._open(carrier)
+            self._current = (carrier, stream)
             if self._closing.is_set:
                 stream.cancel()
             for encoded in stream:
@@ -140,6 +156,8 @@ class Feed:
         finally:
             if stream is not None:
                 stream.cancel()
+            if carrier is not None:
+                carrier.release()
             if self._deliveries is not None:
                 self._deliveries.detach(status.is_draining)
         return status
@@ -166,9 +184,7 @@ class Feed:
             case "heartbeat" if event.heartbeat.position:
                 self._position.move_to(event.heartbeat.position)
             case "gap":
-                gap = event.gap
-                since, until = _time(gap.from_ms), _time(gap.until_ms)
-                self._inbox.add_event(Gap(None, gap.reason, gap.source_node_id, since, until))
+                self._inbox.add_event(_gap(None, [event.gap]))
             case "backpressure_warning":
                 warning = event.backpressure_warning
                 self._statistics.dropped += warning.messages_dropped + warning.messages_expired
@@ -204,7 +220,7 @@ class Feed:
         if info.gap_detected:
             missed = max(0, info.missed_message_count)
             self._statistics.missed += missed
-            self._inbox.add_event(Gap(None if info.missed_message_count < 0 else info.missed_message_count))
+            self._inbox.add_event(_gap(None if info.missed_message_count < 0 else missed, info.gaps))
 
     def _on_reports_broken(self, link: Link, stream: Stream, status: Status) -> None:
         """A lost report would occupy its place for ever, so the subscription needs a new stream."""

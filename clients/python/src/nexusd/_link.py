@@ -22,15 +22,16 @@ _CHANNEL_OPTIONS: list[tuple[str, int | str]] = [
     ("grpc.keepalive_timeout_ms", 10_000),
     ("grpc.http2.ping_timeout_ms", 10_000),
     ("grpc.http2.max_pings_without_data", 0),
+    # A fixed window bounds what an unread stream holds. The pings that would measure the link also wait behind its
+    # data, and end a slow one by their timeout; those above are sent only when nothing arrives.
+    ("grpc.http2.bdp_probe", 0),
+    ("grpc.http2.lookahead_bytes", 4 * 1024 * 1024),
     # The daemon limits the size of messages.
     ("grpc.max_receive_message_length", -1),
 ]
 
-# A fixed window bounds what an unread stream holds. The pings that would measure the link also wait behind its data,
-# and end a slow one by their timeout; those above are sent only when nothing arrives. Earlier versions of gRPC keep the
-# window of the connection at 64 KiB without these pings, and an unread stream then stops all others.
-if _host.grpc_version() >= (1, 76):
-    _CHANNEL_OPTIONS += [("grpc.http2.bdp_probe", 0), ("grpc.http2.lookahead_bytes", 4 * 1024 * 1024)]
+# Without the pings that measure the link, gRPC before 1.76 stops the whole connection once a stream is not read.
+_UNREAD_STOPS_ALL = _host.grpc_version() < (1, 76)
 
 _PASSING = (
     StatusCode.UNAVAILABLE,
@@ -100,6 +101,8 @@ class Link:
         self._credentials = credentials
         self._lock = threading.Lock()
         self._users = 1
+        self._resolved = resolved
+        self._siblings: list[Link] = []
         options = list(_CHANNEL_OPTIONS)
         if credentials.server_name:
             options.append(("grpc.ssl_target_name_override", credentials.server_name))
@@ -145,6 +148,17 @@ class Link:
             self._users += 1
         return self
 
+    def acquire_for_slow_reader(self) -> "Link":
+        """As `acquire`, for a stream that may stay unread. With an old gRPC it is another connection to the address."""
+        if not _UNREAD_STOPS_ALL:
+            return self.acquire()
+        sibling = Link(self.address, self._credentials, self._resolved)
+        with self._lock:
+            self._siblings = [*(other for other in self._siblings if not other.is_closed), sibling]
+        if self.is_closed:
+            sibling.close()
+        return sibling
+
     def release(self) -> None:
         with self._lock:
             self._users -= 1
@@ -155,6 +169,10 @@ class Link:
     def close(self) -> None:
         """Ends all calls."""
         self.is_closed = True
+        with self._lock:
+            siblings, self._siblings = self._siblings, []
+        for sibling in siblings:
+            sibling.close()
         self._channel.close()
         _host.links.discard(self)
 

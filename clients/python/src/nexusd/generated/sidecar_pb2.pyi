@@ -395,7 +395,8 @@ class SubscribeRequest(_message.Message):
     def __init__(self, topics: _Optional[_Iterable[str]] = ..., client_id: _Optional[str] = ..., receive_retained: bool = ..., max_buffer_size: _Optional[int] = ..., group: _Optional[str] = ..., accept_batches: bool = ..., ack_mode: _Optional[_Union[AckMode, str]] = ..., max_in_flight: _Optional[int] = ..., ack_timeout_ms: _Optional[int] = ..., max_deliveries: _Optional[int] = ..., dead_letter_topic: _Optional[str] = ..., await_interest_ms: _Optional[int] = ..., backpressure: _Optional[_Union[Backpressure, str]] = ..., accept_positions: bool = ..., concurrency: _Optional[int] = ...) -> None: ...
 
 class SubscriptionInfo(_message.Message):
-    __slots__ = ["gap_detected", "leases", "members_informed", "members_total", "missed_message_count", "node_id", "position", "replay_started", "subscription_id", "timestamp_ms", "topics"]
+    __slots__ = ["gap_detected", "gaps", "leases", "members_informed", "members_total", "missed_message_count", "node_id", "position", "replay_started", "subscription_id", "timestamp_ms", "topics"]
+    GAPS_FIELD_NUMBER: _ClassVar[int]
     GAP_DETECTED_FIELD_NUMBER: _ClassVar[int]
     LEASES_FIELD_NUMBER: _ClassVar[int]
     MEMBERS_INFORMED_FIELD_NUMBER: _ClassVar[int]
@@ -408,6 +409,7 @@ class SubscriptionInfo(_message.Message):
     TIMESTAMP_MS_FIELD_NUMBER: _ClassVar[int]
     TOPICS_FIELD_NUMBER: _ClassVar[int]
     gap_detected: bool
+    gaps: _containers.RepeatedCompositeFieldContainer[Gap]
     leases: bool
     members_informed: int
     members_total: int
@@ -418,7 +420,7 @@ class SubscriptionInfo(_message.Message):
     subscription_id: str
     timestamp_ms: int
     topics: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, subscription_id: _Optional[str] = ..., topics: _Optional[_Iterable[str]] = ..., timestamp_ms: _Optional[int] = ..., gap_detected: bool = ..., missed_message_count: _Optional[int] = ..., replay_started: bool = ..., members_total: _Optional[int] = ..., members_informed: _Optional[int] = ..., position: _Optional[str] = ..., node_id: _Optional[str] = ..., leases: bool = ...) -> None: ...
+    def __init__(self, subscription_id: _Optional[str] = ..., topics: _Optional[_Iterable[str]] = ..., timestamp_ms: _Optional[int] = ..., gap_detected: bool = ..., missed_message_count: _Optional[int] = ..., replay_started: bool = ..., members_total: _Optional[int] = ..., members_informed: _Optional[int] = ..., position: _Optional[str] = ..., node_id: _Optional[str] = ..., leases: bool = ..., gaps: _Optional[_Iterable[_Union[Gap, _Mapping]]] = ...) -> None: ...
 
 class UnsubscribeRequest(_message.Message):
     __slots__ = ["drain", "pause", "subscription_id"]
