@@ -12,16 +12,14 @@ import time
 from collections.abc import Iterator
 
 WORK = "target/client-loads"
-JAVA_WARM_UP_S = 10
-PYTHON = f"{WORK}/venv/bin/python scripts/client-loads/load.py {{client}} {{address}} {{warm_up}} {{duration}}"
-NODE = f"node {WORK}/load.mjs {{client}} {{address}} {{warm_up}} {{duration}}"
-GO = f"{WORK}/load {{client}} {{address}} {{warm_up}} {{duration}}"
-JAVA_OPTIONS = f"--size 256 --warm-up {JAVA_WARM_UP_S} --duration {{duration}}"
-JAVA = f"java -Xmx768m -jar target/nexusd.jar bench --client java --json --quiet --target {{address}} {JAVA_OPTIONS}"
-JNATS = (
-    "java -Xmx768m -cp target/test-classes:target/nexusd-bridge.jar io.nexusd.bench.NatsLoad"
-    f" --target nats://{{address}} {JAVA_OPTIONS}"
-)
+ARGUMENTS = "{client} {address} {warm_up} {duration} {topics}"
+PYTHON = f"{WORK}/venv/bin/python scripts/client-loads/load.py {ARGUMENTS}"
+NODE = f"node {WORK}/load.mjs {ARGUMENTS}"
+GO = f"{WORK}/load {ARGUMENTS}"
+JVM = "java -Xmx768m -cp target/test-classes:target/nexusd.jar:target/nexusd-bridge.jar"
+JAVA_OPTIONS = "--size 256 --warm-up {java_warm_up} --duration {duration} --topics {topics}"
+JAVA = f"{JVM} io.nexusd.bench.JavaClientLoad --target {{address}} {JAVA_OPTIONS}"
+JNATS = f"{JVM} io.nexusd.bench.NatsLoad --target nats://{{address}} {JAVA_OPTIONS}"
 
 # The command of each client, the name of its counterpart, and the command of that.
 CLIENTS = {
@@ -54,9 +52,10 @@ def server(command: str) -> Iterator[str]:
             process.kill()
 
 
-def run(command: str, address: str, duration_s: float) -> tuple[float, float]:
+def run(command: str, address: str, duration_s: float, options: argparse.Namespace) -> tuple[float, float]:
     """Returns messages per second, and the microseconds of CPU that the client takes for one."""
-    words = command.format(client="nats", address=address, warm_up=1.5, duration=duration_s).split()
+    settings = {"topics": options.topics, "java_warm_up": options.java_warm_up}
+    words = command.format(client="nats", address=address, warm_up=1.5, duration=duration_s, **settings).split()
     output = subprocess.run(words, check=True, stdout=subprocess.PIPE, text=True).stdout
     result = json.loads(output[output.index("{") :])
     return result["received_per_second"], 1e6 * result["client_cpu_seconds"] / max(1, result["received"])
@@ -79,19 +78,24 @@ def main() -> None:
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--duration", type=float, default=2.5, help="seconds of each measurement")
     parser.add_argument("--settle", type=float, default=15, help="seconds of load for the daemon's compiler")
+    parser.add_argument("--java-warm-up", type=float, default=10, help="seconds of load for a Java client's compiler")
+    parser.add_argument("--topics", type=int, default=1000, help="topics in turn, which one wildcard matches; 1000")
     options = parser.parse_args()
+    if options.topics < 1:
+        parser.error(f"--topics is {options.topics}; it must be 1 or more")
     daemon_command = (
         "bin/nexusd --bind 127.0.0.1 --advertise 127.0.0.1 --multicast false --admin-port 0"
         f" --cluster bench-{os.getpid()} --log-level WARN --mesh-port {free_port()} --app-port {{port}}"
     )
     with server(daemon_command) as daemon, server("nats-server -l /dev/null -a 127.0.0.1 -p {port}") as nats:
-        run(CLIENTS["go"][0], daemon, options.settle)
+        run(CLIENTS["go"][0], daemon, options.settle, options)
         print("| client | messages/s | beside | messages/s | ratio | µs of the clients' CPU for a message |")
         print("|---|---:|---|---:|---|---|")
         for name in options.clients:
             own, _, other = CLIENTS[name]
             rounds = [
-                (run(own, daemon, options.duration), run(other, nats, options.duration)) for _ in range(options.rounds)
+                (run(own, daemon, options.duration, options), run(other, nats, options.duration, options))
+                for _ in range(options.rounds)
             ]
             print(row(name, rounds), flush=True)
 

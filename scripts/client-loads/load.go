@@ -1,4 +1,4 @@
-// The load of scripts/nexusd-compare-clients in Go: load nats|nexusd ADDRESS WARM_UP_S DURATION_S.
+// The load of scripts/nexusd-compare-clients in Go: load nats|nexusd ADDRESS WARM_UP_S DURATION_S TOPICS.
 package main
 
 import (
@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"strconv"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -22,7 +23,7 @@ const (
 
 var (
 	payload  = make([]byte, 256)
-	topic    = fmt.Sprint("load", os.Getpid())
+	prefix   = fmt.Sprint("load", os.Getpid())
 	received atomic.Int64
 	inFlight = make(chan struct{}, window/step)
 )
@@ -40,21 +41,21 @@ func count(data []byte) {
 	}
 }
 
-// begin subscribes, and returns the function that publishes.
-func begin(client, address string) func() error {
+// begin subscribes, and returns the separator of levels and the function that publishes.
+func begin(client, address string) (string, func(topic string) error) {
 	if client == "nats" {
 		subscriber, publisher := must(nats.Connect(address)), must(nats.Connect(address))
-		must(subscriber.Subscribe(topic, func(message *nats.Msg) { count(message.Data) }))
+		must(subscriber.Subscribe(prefix+".*", func(message *nats.Msg) { count(message.Data) }))
 		must(0, subscriber.Flush())
-		return func() error { return publisher.Publish(topic, payload) }
+		return ".", func(topic string) error { return publisher.Publish(topic, payload) }
 	}
 	ctx, config := context.Background(), nexusd.Config{Address: address}
 	subscriber, publisher := must(nexusd.New(config)), must(nexusd.New(config))
-	must(subscriber.Handle(ctx, topic, func(_ context.Context, message *nexusd.Delivery) error {
+	must(subscriber.Handle(ctx, prefix+"/+", func(_ context.Context, message *nexusd.Delivery) error {
 		count(message.Payload)
 		return nil
 	}))
-	return func() error {
+	return "/", func(topic string) error {
 		_, err := publisher.Enqueue(ctx, nexusd.Message{Topic: topic, Payload: payload})
 		return err
 	}
@@ -67,12 +68,17 @@ func cpuSeconds() float64 {
 }
 
 func main() {
-	publish := begin(os.Args[1], os.Args[2])
+	separator, publish := begin(os.Args[1], os.Args[2])
+	topics := make([]string, must(strconv.Atoi(os.Args[5])))
+	for index := range topics {
+		topics[index] = prefix + separator + strconv.Itoa(index)
+	}
 	go func() {
-		for {
+		for next := 0; ; {
 			inFlight <- struct{}{}
 			for range step {
-				must(0, publish())
+				must(0, publish(topics[next]))
+				next = (next + 1) % len(topics)
 			}
 		}
 	}()

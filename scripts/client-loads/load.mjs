@@ -1,14 +1,15 @@
-// The load of scripts/nexusd-compare-clients in JavaScript: load.mjs nats|nexusd ADDRESS WARM_UP_S DURATION_S.
+// The load of scripts/nexusd-compare-clients in JavaScript: load.mjs nats|nexusd ADDRESS WARM_UP_S DURATION_S TOPICS.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '@nats-io/transport-node';
 import { NexusdClient } from 'nexusd-client';
 
 const PAYLOAD = Buffer.alloc(256);
-const TOPIC = `load${process.pid}`;
+const PREFIX = `load${process.pid}`;
 const STEP = 512;
 const WINDOW = 8192;
 
-const [client, address, warmUpS, durationS] = process.argv.slice(2);
+const [client, address, warmUpS, durationS, topicCount] = process.argv.slice(2);
+const topics = Array.from({ length: Number(topicCount) }, (_, index) => [PREFIX, index].join(client === 'nats' ? '.' : '/'));
 let received = 0;
 let onRoom = () => {};
 
@@ -21,13 +22,13 @@ function count(payload) {
 async function begin() {
   if (client === 'nats') {
     const [subscriber, publisher] = [await connect({ servers: address }), await connect({ servers: address })];
-    subscriber.subscribe(TOPIC, { callback: (_, message) => count(message.data) });
+    subscriber.subscribe(`${PREFIX}.*`, { callback: (_, message) => count(message.data) });
     await subscriber.flush();
-    return () => publisher.publish(TOPIC, PAYLOAD);
+    return (topic) => publisher.publish(topic, PAYLOAD);
   }
   const publisher = new NexusdClient({ addresses: [address], maxOutboxMessages: 4 * WINDOW });
-  await new NexusdClient(address).subscribe(TOPIC, (message) => count(message.payload));
-  return () => publisher.publish(TOPIC, PAYLOAD);
+  await new NexusdClient(address).subscribe(`${PREFIX}/+`, (message) => count(message.payload));
+  return (topic) => publisher.publish(topic, PAYLOAD);
 }
 
 async function measure() {
@@ -44,5 +45,5 @@ const publish = await begin();
 void measure();
 for (let published = 0; ; published += STEP) {
   while (published - received >= WINDOW) await new Promise((resolve) => (onRoom = resolve));
-  for (let i = 0; i < STEP; i++) publish();
+  for (let i = 0; i < STEP; i++) publish(topics[(published + i) % topics.length]);
 }

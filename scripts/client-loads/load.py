@@ -1,19 +1,20 @@
-"""The load of scripts/nexusd-compare-clients in Python: load.py nats|blocking|asyncio ADDRESS WARM_UP_S DURATION_S."""
+"""The load of nexusd-compare-clients in Python: load.py nats|blocking|asyncio ADDRESS WARM_UP_S DURATION_S TOPICS."""
 
 import asyncio
+import itertools
 import json
 import os
 import sys
 import threading
 import time
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Iterator
 
 import nats
 
 import nexusd
 
 PAYLOAD = bytes(256)
-TOPIC = f"load{os.getpid()}"
+PREFIX = f"load{os.getpid()}"
 STEP = 512
 WINDOW = 8192
 
@@ -31,7 +32,7 @@ def measure(warm_up_s: float, duration_s: float) -> None:
     os._exit(0)
 
 
-def run_blocking(address: str) -> None:
+def run_blocking(address: str, topics: Iterator[str]) -> None:
     room = threading.Semaphore(WINDOW // STEP)
 
     def on_message(message: nexusd.Message) -> None:
@@ -40,14 +41,14 @@ def run_blocking(address: str) -> None:
         if received % STEP == 0:
             room.release()
 
-    nexusd.Client(address).subscribe(TOPIC, on_message)
+    nexusd.Client(address).subscribe(f"{PREFIX}/+", on_message)
     publisher = nexusd.Client(address)
     while room.acquire():
-        for _ in range(STEP):
-            publisher.enqueue(TOPIC, PAYLOAD)
+        for topic in itertools.islice(topics, STEP):
+            publisher.enqueue(topic, PAYLOAD)
 
 
-async def run_async(client: str, address: str) -> None:
+async def run_async(client: str, address: str, topics: Iterator[str]) -> None:
     room = asyncio.Semaphore(WINDOW // STEP)
 
     def count(payload: bytes) -> None:
@@ -65,23 +66,25 @@ async def run_async(client: str, address: str) -> None:
     publish: Callable[[str, bytes], Awaitable[object]]
     if client == "nats":
         subscriber = await nats.connect(address)
-        await subscriber.subscribe(TOPIC, cb=on_nats)
+        await subscriber.subscribe(f"{PREFIX}.*", cb=on_nats)
         await subscriber.flush()
         publish = (await nats.connect(address)).publish
     else:
-        await nexusd.AsyncClient(address).subscribe(TOPIC, on_nexusd)
+        await nexusd.AsyncClient(address).subscribe(f"{PREFIX}/+", on_nexusd)
         publish = nexusd.AsyncClient(address).enqueue
     while await room.acquire():
-        for _ in range(STEP):
-            await publish(TOPIC, PAYLOAD)
+        for topic in itertools.islice(topics, STEP):
+            await publish(topic, PAYLOAD)
 
 
-def main(client: str, address: str, warm_up_s: str, duration_s: str) -> None:
+def main(client: str, address: str, warm_up_s: str, duration_s: str, count: str) -> None:
+    separator = "." if client == "nats" else "/"
+    topics = itertools.cycle([f"{PREFIX}{separator}{index}" for index in range(int(count))])
     threading.Thread(target=measure, args=(float(warm_up_s), float(duration_s)), daemon=True).start()
     if client == "blocking":
-        run_blocking(address)
+        run_blocking(address, topics)
     else:
-        asyncio.run(run_async(client, address))
+        asyncio.run(run_async(client, address, topics))
 
 
 if __name__ == "__main__":
