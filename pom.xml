@@ -486,6 +486,9 @@
           <argLine>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dnexusd.fork=${surefire.forkNumber}</argLine>
           <forkCount>2</forkCount>
           <trimStackTrace>false</trimStackTrace>
+          <systemPropertyVariables>
+            <logback.configurationFile>logback-build.xml</logback.configurationFile>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>
@@ -504,6 +507,7 @@
             <additionalClasspathElement>${project.build.outputDirectory}</additionalClasspathElement>
           </additionalClasspathElements>
           <systemPropertyVariables>
+            <logback.configurationFile>logback-build.xml</logback.configurationFile>
             <nexusd.jar>${project.build.directory}/nexusd.jar</nexusd.jar>
             <nexusd.bridge.jar>${project.build.directory}/nexusd-bridge.jar</nexusd.bridge.jar>
           </systemPropertyVariables>

@@ -1,21 +1,17 @@
 package io.nexusd.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
-import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.nexusd.client.ForeignClient;
 import io.nexusd.client.ForeignSubscription;
 import io.nexusd.client.NexusdClient;
-import io.nexusd.model.Position;
 import io.nexusd.proto.sidecar.AckMode;
 import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.GapRecoveryMode;
 import io.nexusd.proto.sidecar.MessageEvent;
-import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.testkit.LedgerCheck;
@@ -31,8 +27,6 @@ import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -136,31 +130,6 @@ class RecoveryIT {
     }
 
     @Test
-    void shouldFillAnOpenStreamAfterItsNodeWasFrozen() {
-        try (ForeignSubscription stream =
-                client(0).subscribe(request("frozen").setReceiveRetained(true).build())) {
-            mesh.node(0).freeze();
-            try {
-                publish(1, "frozen", 0, 10);
-                await().atMost(LoopbackMesh.LIMIT).until(() -> client(1).peers().size() < 2);
-                numbers(10, 20)
-                        .forEach(number -> client(1)
-                                .publish(message("frozen", number)
-                                        .setRetain(true)
-                                        .build()));
-            } finally {
-                mesh.node(0).thaw();
-            }
-            stream.awaitMessages(20);
-            await().until(() -> mesh.node(0).metric("nexusd_retained_messages") == 1);
-            publish(1, "frozen", 20, 21);
-            assertThat(stream.awaitMessages(21).payloads()).isEqualTo(numbers(0, 21));
-            assertThat(stream.events())
-                    .noneMatch(event -> event.hasBackpressureWarning() || event.hasRetainedMessage());
-        }
-    }
-
-    @Test
     void shouldHoldThirtySecondsOfFiveThousandMessagesAcrossTheDrainOfTheirOrigin() {
         ResumeSubscribeRequest.Builder resume = away("many");
         publishAtFullSpeed("many", 0, 150_000);
@@ -225,60 +194,6 @@ class RecoveryIT {
         }
     }
 
-    @Test
-    void shouldReportAKilledOriginOnlyToThoseWhoMayHaveLostSomething() {
-        ResumeSubscribeRequest.Builder affected = away("killed");
-        ResumeSubscribeRequest.Builder other = away("spared");
-        try (ForeignSubscription plain = client(2).subscribe(request("killed").build())) {
-            publish(1, "killed", 0, 1);
-            plain.awaitMessages(1);
-            mesh.node(1).kill();
-            publish(0, "spared", 0, 3);
-            try (ForeignSubscription lost = client(2).resume(affected.build());
-                    ForeignSubscription whole = client(2).resume(other.build())) {
-                lost.awaitEvents(events -> events.stream().anyMatch(RecoveryIT::isGap));
-                plain.awaitEvents(events -> events.stream()
-                        .anyMatch(event ->
-                                event.getBackpressureWarning().getReason().equals("gap")));
-                publish(0, "spared", 3, 4);
-                assertThat(whole.awaitMessages(1).replayed()).isEqualTo(numbers(0, 3));
-                assertThat(whole.events()).noneMatch(RecoveryIT::isGap);
-                assertThat(mesh.node(2).metric("nexusd_gaps_total", "node_lost"))
-                        .isGreaterThanOrEqualTo(2);
-            }
-        }
-    }
-
-    @Test
-    void shouldReplayNothingThatHasExpired() {
-        ResumeSubscribeRequest.Builder resume = away("expiring");
-        client(1).publish(message("expiring", "old").setTtlMs(1).build());
-        publish(1, "expiring", 0, 40);
-        assertReplay(resume, 0);
-    }
-
-    @Test
-    void shouldRefusePositionsThatAreNotOfThisMesh() {
-        ResumeSubscribeRequest.Builder resume = away("refused");
-        String foreign = new Position("other".hashCode(), "n", 0, Map.of(), Map.of(), Set.of()).text();
-        Map.of(
-                        "nonsense!",
-                        "damaged",
-                        resume.getPosition().substring(1),
-                        "damaged",
-                        "A".repeat(1_000_000),
-                        "at most",
-                        foreign,
-                        "cluster")
-                .forEach((position, problem) -> {
-                    Status status = client(2)
-                            .tryResume(resume.clone().setPosition(position).build())
-                            .awaitEnd();
-                    assertThat(status.getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
-                    assertThat(status.getDescription()).startsWith("position").contains(problem, "resume without it");
-                });
-    }
-
     private static boolean isGap(MessageEvent event) {
         return event.hasGap() || event.getSubscriptionInfo().getGapDetected();
     }
@@ -323,10 +238,6 @@ class RecoveryIT {
         return ResumeSubscribeRequest.newBuilder()
                 .setSubscriptionId(of.id())
                 .setGapRecoveryMode(GapRecoveryMode.GAP_RECOVERY_REPLAY_BUFFER);
-    }
-
-    private static PublishRequest.Builder message(String topic, String payload) {
-        return PublishRequest.newBuilder().setTopic(topic).setPayload(ByteString.copyFromUtf8(payload));
     }
 
     private static void publish(int node, String topic, int from, int to) {

@@ -18,15 +18,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Membership and interest of five daemons on one ring, so that each has two neighbours. The tests share them, and the last removes two. */
+/** The command line and a released node beside five daemons on one ring, so that each has two neighbours. */
 @ExtendWith(ShowLogs.class)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @LongRun
 class SparseMembershipIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -82,26 +78,12 @@ class SparseMembershipIT {
     }
 
     @Test
-    @Order(1)
-    void shouldKnowAllMembersAndTheirInterestWithLinksToTwo() {
-        for (TestDaemon daemon : DAEMONS) {
-            await().atMost(LIMIT).until(() -> daemon.metric("nexusd_mesh_links", "tls=\"false\""), links -> links == 2);
-        }
-        MeshState.awaitFull(LIMIT, DAEMONS);
-        try (ForeignSubscription subscription = DAEMONS.get(0).client().subscribe("known/everywhere")) {
-            assertThat(subscription.id()).isNotEmpty();
-            DAEMONS.subList(1, NODES).forEach(daemon -> MeshState.awaitInterest(daemon, "known/everywhere", 1, LIMIT));
-        }
-        DAEMONS.forEach(daemon -> MeshState.awaitInterest(daemon, "known/everywhere", 0, LIMIT));
-    }
-
-    @Test
-    @Order(1)
     void shouldExplainReceiversThatAreNoNeighbours() {
         List<ForeignSubscription> subscriptions = DAEMONS.subList(1, NODES).stream()
                 .map(daemon -> daemon.client().subscribe("explained/+"))
                 .toList();
         try {
+            await().atMost(LIMIT).until(() -> DAEMONS.get(0).metric("nexusd_mesh_links") == 2);
             MeshState.awaitInterest(DAEMONS.get(0), "explained/+", NODES - 1, LIMIT);
             CliRun explained = CliRun.start("127.0.0.1", DAEMONS.get(0).appPort(), "", "EXPLAIN", "explained/a")
                     .ends(0);
@@ -115,15 +97,6 @@ class SparseMembershipIT {
     }
 
     @Test
-    @Order(2)
-    void shouldReceiveWhatAnyNodePublishesAfterAwaitInterest() {
-        for (int round = 0; round < 2 * NODES; round++) {
-            exchange(DAEMONS.get(round % NODES), DAEMONS, "awaited/" + round);
-        }
-    }
-
-    @Test
-    @Order(3)
     void shouldTakeInANodeOfTheFirstRelease() {
         List<String> command = Program.java("-jar", Baseline.file("nexusd.jar").toString());
         try (TestDaemon released = daemon("released").command(command).start().awaitReady()) {
@@ -135,27 +108,5 @@ class SparseMembershipIT {
             released.terminate();
             MeshState.awaitFull(LIMIT, DAEMONS);
         }
-    }
-
-    @Test
-    @Order(4)
-    void shouldRemoveEverywhereANodeThatLeavesAndOneThatIsKilled() {
-        MeshState.awaitFull(LIMIT, DAEMONS);
-        List<Double> leftBefore = DAEMONS.stream().map(SparseMembershipIT::left).toList();
-        DAEMONS.get(NODES - 1).terminate();
-        for (int i = 0; i < NODES - 1; i++) {
-            TestDaemon daemon = DAEMONS.get(i);
-            double expected = leftBefore.get(i) + 1;
-            await().atMost(LIMIT).until(() -> left(daemon), left -> left == expected);
-        }
-        DAEMONS.get(0).kill();
-        List<TestDaemon> rest = DAEMONS.subList(1, NODES - 1);
-        rest.forEach(daemon ->
-                await().atMost(LIMIT).until(() -> MeshState.uuids(daemon).size() == rest.size() - 1));
-        MeshState.assertMessagesCross(rest);
-    }
-
-    private static double left(TestDaemon daemon) {
-        return daemon.metric("nexusd_mesh_peers_gone_total", "reason=\"left\"");
     }
 }

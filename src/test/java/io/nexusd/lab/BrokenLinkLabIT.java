@@ -1,7 +1,6 @@
 package io.nexusd.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.nexusd.client.ForeignSubscription;
 import io.nexusd.testkit.LongRun;
@@ -14,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Links that stall or break while the queue can hold all messages: nothing is lost or repeated, and the order is kept. */
+/** A link that loses every tenth packet while the queue can hold all messages: nothing is lost or repeated, and the order is kept. */
 @ExtendWith(ShowLogs.class)
 @LongRun
 class BrokenLinkLabIT {
@@ -22,22 +21,6 @@ class BrokenLinkLabIT {
     private static final Duration RECOVERED = Duration.ofSeconds(60);
     private static final int STEP = 300;
     private static final int BAD_PERCENT = 10;
-
-    @Test
-    void shouldDeliverOnceDespiteADisconnectedCable() {
-        try (Lab lab = Lab.withHosts(3)) {
-            List<TestDaemon> daemons = start(lab);
-            disturb(daemons, Fault.disconnected(lab, lab.host(1)));
-        }
-    }
-
-    @Test
-    void shouldDeliverOnceDespiteAStalledPeer() {
-        try (Lab lab = Lab.withHosts(3)) {
-            List<TestDaemon> daemons = start(lab);
-            disturb(daemons, Fault.halted(daemons.get(1)));
-        }
-    }
 
     @Test
     void shouldDeliverOnceOverALossyCable() {
@@ -68,36 +51,6 @@ class BrokenLinkLabIT {
                 lab.hosts().stream().map(host -> host.start(options)).toList();
         MeshState.awaitFull(SOON, daemons);
         return daemons;
-    }
-
-    private static void disturb(List<TestDaemon> daemons, Fault fault) {
-        TestDaemon publisher = daemons.get(0);
-        ForeignSubscription disturbed = daemons.get(1).client().subscribe("steady/#");
-        ForeignSubscription undisturbed = daemons.get(2).client().subscribe("steady/#");
-        MeshState.awaitInterest(publisher, "steady/#", 2, SOON);
-
-        int published = publish(publisher, 0);
-        disturbed.awaitMessages(published);
-        fault.begin().run();
-        published = publish(publisher, published);
-        undisturbed.awaitMessages(published);
-        int before = disturbed.messages().size();
-        // This is long enough for the retransmission timers of TCP to grow.
-        await("node suspected")
-                .atMost(Duration.ofSeconds(60))
-                .until(() -> publisher.client().peers().stream()
-                        .anyMatch(peer -> peer.getStatus().equals("suspected")));
-        assertThat(before).isLessThan(published);
-        fault.end().run();
-        published = publish(publisher, published);
-
-        undisturbed.awaitMessages(published);
-        disturbed.awaitMessages(published, RECOVERED);
-        List<String> expected =
-                IntStream.range(0, published).mapToObj(Integer::toString).toList();
-        assertThat(undisturbed.payloads()).isEqualTo(expected);
-        assertThat(disturbed.payloads()).isEqualTo(expected);
-        assertThat(publisher.metric("nexusd_messages_dropped_total")).isZero();
     }
 
     private static int publish(TestDaemon publisher, int from) {

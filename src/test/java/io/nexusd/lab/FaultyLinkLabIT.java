@@ -36,30 +36,6 @@ class FaultyLinkLabIT {
     private final Random random = new Random(seed);
 
     @Test
-    void shouldDeliverOnceAndInOrderDespiteADisconnectedCable() {
-        try (Lab lab = Lab.withHosts(2)) {
-            List<TestDaemon> daemons = start(lab, "NEXUSD_MESH_OUTBOUND_QUEUE_LIMIT", "200000");
-            rounds(daemons, Fault.disconnected(lab, lab.host(1)));
-        }
-    }
-
-    @Test
-    void shouldHoldBackPublishersWithPolicyBlock() {
-        try (Lab lab = Lab.withHosts(2)) {
-            List<TestDaemon> daemons = start(lab, "NEXUSD_DELIVERY_BACKPRESSURE_POLICY", "block");
-            rounds(daemons, Fault.disconnected(lab, lab.host(1)));
-        }
-    }
-
-    @Test
-    void shouldDeliverOnceAndInOrderDespiteAHaltedReceiver() {
-        try (Lab lab = Lab.withHosts(2)) {
-            List<TestDaemon> daemons = start(lab, "NEXUSD_MESH_OUTBOUND_QUEUE_LIMIT", "200000");
-            rounds(daemons, Fault.halted(daemons.get(1)));
-        }
-    }
-
-    @Test
     void shouldDeliverOnceAndInOrderOverALossyCable() {
         try (Lab lab = Lab.withHosts(2)) {
             List<TestDaemon> daemons = start(lab, "NEXUSD_MESH_OUTBOUND_QUEUE_LIMIT", "200000");

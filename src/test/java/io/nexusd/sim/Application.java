@@ -58,6 +58,13 @@ public final class Application {
         host.vanish();
     }
 
+    /** Resets its connection, so that the client connects again. */
+    public void breakConnection() {
+        sim.note("break the connection of " + host.name());
+        sim.timeline.mark(Kind.WORKER, host.name());
+        sim.nodes().forEach(node -> host.resetConnections(node.ip()));
+    }
+
     public Fault pause() {
         host.pause();
         return sim.fault("pause " + host.name(), sim.timeline.begin(Kind.PAUSE, host.name()), host::resume);

@@ -90,7 +90,9 @@ final class Causes {
     }
 
     /** Without failures, a job is done exactly once. */
-    boolean explainRepetition(Period first, Period second) {
+    boolean explainRepetition(Period one, Period other) {
+        Period first = one.fromNs() <= other.fromNs() ? one : other;
+        Period second = one.fromNs() <= other.fromNs() ? other : one;
         return disturbed.stream().anyMatch(period -> period.overlaps(first.fromNs(), second.fromNs()))
                 && timeline.any(
                         span -> span.kind != Kind.START, first.fromNs() - Checker.SETTLE.toNanos(), second.fromNs());
@@ -132,14 +134,13 @@ final class Causes {
                 .toList();
     }
 
-    /** The log has at least a tenth of the memory. */
     private boolean mayOverflowLog(Daemon origin) {
         return sim.ledger
                         .all()
                         .filter(message -> message.origin == origin)
                         .mapToLong(message -> message.bytes + 90L)
                         .sum()
-                > sim.memoryBytes / 10;
+                > origin.logBytes();
     }
 
     /** Whether, throughout a time, every other running daemon was in reach, and there was one. */

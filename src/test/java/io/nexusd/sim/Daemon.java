@@ -123,15 +123,22 @@ final class Daemon {
         return Math.min(node().settings().jobs().backlogBytes(), sim.memoryBytes / 3);
     }
 
+    /** What its log holds however short memory is. */
+    long logBytes() {
+        return Math.min(node().settings().history().logBytes(), sim.memoryBytes / 10);
+    }
+
     boolean wasKilled() {
         return end == Kind.KILL || end == Kind.VANISH;
     }
 
     double metric(String name, String... labels) {
         double sum = 0;
+        String plain = name.endsWith("_total") ? name.substring(0, name.lastIndexOf('_')) : name;
         for (Meter meter : part(node(), MeterRegistry.class).getMeters()) {
-            String own = meter.getId().getName().replace('.', '_');
-            boolean matches = name.startsWith(own) && (name.equals(own) || name.equals(own + "_total"));
+            String own = meter.getId().getName();
+            boolean matches =
+                    own.length() == plain.length() && own.replace('.', '_').equals(plain);
             for (int i = 0; matches && i < labels.length; i += 2) {
                 matches = labels[i + 1].equals(meter.getId().getTag(labels[i]));
             }

@@ -24,6 +24,9 @@ public final class SimNode {
     private final Map<String, String> settings = new TreeMap<>();
     private final List<Daemon> daemons = new ArrayList<>();
 
+    /** Null until it is used. */
+    private GrpcClient client;
+
     SimNode(Simulation sim, String name, String ip) {
         this.sim = sim;
         this.name = name;
@@ -49,7 +52,26 @@ public final class SimNode {
         return set("peers.static", addresses(sim.select(indexes), MESH_PORT));
     }
 
+    /** A plain gRPC client of the latest daemon. */
+    public GrpcClient client() {
+        if (client == null) {
+            client = sim.grpc(this);
+        }
+        return client;
+    }
+
+    /** Waits until it knows this many other nodes with a filter. */
+    public void awaitInterest(String filter, int nodes) {
+        sim.await(
+                name + " knowing " + filter + " on " + nodes + " nodes",
+                () -> client().peers().stream()
+                                .filter(peer -> peer.getTopicsList().contains(filter))
+                                .count()
+                        == nodes);
+    }
+
     public SimNode start() {
+        client = null;
         if (isUp()) {
             throw new IllegalStateException(name + " runs already");
         }

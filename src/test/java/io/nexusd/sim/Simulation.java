@@ -127,6 +127,11 @@ public final class Simulation {
         return new MqttDevice(this, newHost("mqtt"), node(index));
     }
 
+    /** Starts a plain gRPC client of a node, with a connection of its own. The checker does not see its messages. */
+    public GrpcClient grpc(SimNode node) {
+        return new GrpcClient(this, newHost("grpc"), node);
+    }
+
     Host newHost(String role) {
         int number = applications++;
         return new Host(world, role + number, "10.1." + number / 250 + "." + (number % 250 + 1), Host.POD_BYTES);
@@ -163,6 +168,16 @@ public final class Simulation {
                 one,
                 other,
                 (from, to) -> List.of(Rule.delay(from, to, ns), Rule.delay(to, from, ns)));
+    }
+
+    /** Limits the bandwidth of each direction. */
+    public Fault limitRate(SimNode one, SimNode other, long bytesPerSecond) {
+        return fault(
+                Kind.SLOW,
+                "limit of " + bytesPerSecond + " bytes/s",
+                List.of(one),
+                List.of(other),
+                (from, to) -> List.of(Rule.rate(from, to, bytesPerSecond), Rule.rate(to, from, bytesPerSecond)));
     }
 
     /** Resets the connections between two nodes, and loses what is on its way. */
@@ -224,6 +239,26 @@ public final class Simulation {
         if (!runUntil(condition, limit)) {
             throw new AssertionError("waited " + limit.toMillis() + " ms for " + what);
         }
+    }
+
+    /** As {@link #await}, for a cheap condition, after which no time should pass. */
+    void awaitClosely(String what, BooleanSupplier condition) {
+        if (!world.runUntil(condition, PATIENCE.toNanos())) {
+            throw new AssertionError("waited " + PATIENCE.toMillis() + " ms for " + what);
+        }
+    }
+
+    /** Lets time pass until assertions hold. */
+    public void untilAsserted(Runnable assertions) {
+        for (Duration end = now().plus(PATIENCE); now().compareTo(end) < 0; run(POLL.multipliedBy(20))) {
+            try {
+                assertions.run();
+                return;
+            } catch (AssertionError notYet) {
+                // The last attempt reports it.
+            }
+        }
+        assertions.run();
     }
 
     /** Runs an action later. It must not wait. */

@@ -46,4 +46,29 @@ class SimulationTest {
                 .isEqualTo(subscriber.messages().stream().map(Publication::text).toList());
         assertThat(worker.done()).hasSameSizeAs(subscriber.messages());
     }
+
+    @Test
+    void shouldFindJobsThatAreLostWithoutAStandby() {
+        Simulation sim = new Simulation(1, 3)
+                .set("jobs.standby", false)
+                .declare("w", "j")
+                .up();
+        sim.publisher(0).publish("j", 10).awaitConfirmed();
+
+        sim.node(0).kill();
+        sim.worker("w", "j", 1);
+
+        assertThat(sim.violations()).singleElement().asString().startsWith("10 jobs lost");
+    }
+
+    @Test
+    void shouldFindMessagesThatAreLostWithinThirtySeconds() {
+        Simulation sim = new Simulation(1, 2).set("history.linger-ms", 2000).up();
+        sim.subscriber("m", 1);
+        sim.publisher(0).every(ofMillis(200), "m");
+
+        sim.isolate(0).last(ofSeconds(20));
+
+        assertThat(sim.violations()).singleElement().asString().contains("messages lost without a cause");
+    }
 }

@@ -4,6 +4,8 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Arrays;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
@@ -30,9 +32,20 @@ public final class InSimLoader implements InvocationInterceptor {
 
     /** Calls a method, whose name is unique in its class, on a new instance of the copy of that class. */
     public static Object call(Class<?> type, String name, Object... arguments) throws Throwable {
-        Thread thread = Thread.currentThread();
-        ClassLoader before = thread.getContextClassLoader();
+        // On a new thread, since thread-local variables of Vert.x would keep the nodes in memory.
+        FutureTask<Object> result = new FutureTask<>(() -> callHere(type, name, arguments));
+        Thread thread = new Thread(result, "simulation");
         thread.setContextClassLoader(SimLoader.INSTANCE);
+        thread.setDaemon(true);
+        thread.start();
+        try {
+            return result.get();
+        } catch (ExecutionException e) {
+            throw e.getCause();
+        }
+    }
+
+    private static Object callHere(Class<?> type, String name, Object[] arguments) throws ReflectiveOperationException {
         Class<?> world = SimLoader.INSTANCE.loadClass("io.nexusd.sim.world.World");
         try {
             Class<?> copy = SimLoader.INSTANCE.loadClass(type.getName());
@@ -49,7 +62,6 @@ public final class InSimLoader implements InvocationInterceptor {
             throw new AssertionError(e.getCause() + "\n" + events, e.getCause());
         } finally {
             world.getMethod("end").invoke(null);
-            thread.setContextClassLoader(before);
         }
     }
 

@@ -4,6 +4,7 @@ import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledDirectByteBuf;
 import io.netty.buffer.UnpooledHeapByteBuf;
+import io.nexusd.transport.FileAccess;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.lang.ref.Cleaner;
@@ -186,7 +187,7 @@ public final class Hooks {
     }
 
     public static Vertx vertx() {
-        return vertx(new VertxOptions());
+        return vertx(new VertxOptions().setFileSystemOptions(FileAccess.withoutCache()));
     }
 
     public static Logger getLogger(String name) {

@@ -1,5 +1,6 @@
 package io.nexusd.sim.world;
 
+import java.util.Set;
 import org.slf4j.Marker;
 import org.slf4j.event.Level;
 import org.slf4j.helpers.LegacyAbstractLogger;
@@ -9,6 +10,14 @@ import org.slf4j.helpers.MessageFormatter;
 final class JournalLogger extends LegacyAbstractLogger {
     private static final long serialVersionUID = 1;
     private static final boolean DEBUG = Boolean.getBoolean("nexusd.sim.debug");
+
+    /** As in a daemon, the libraries that report each broken connection are silent. */
+    private static final Set<String> SILENT = Set.of(
+            "io.vertx.core.net.impl.ConnectionBase",
+            "io.netty.handler.codec.http2.DefaultHttp2Connection",
+            "io.netty.handler.codec.http2.DefaultHttp2ConnectionDecoder",
+            "io.netty.bootstrap.ServerBootstrap",
+            "io.vertx.core.eventbus.impl.MessageConsumerImpl");
 
     private final boolean isOwn;
 
@@ -20,7 +29,7 @@ final class JournalLogger extends LegacyAbstractLogger {
     @Override
     protected void handleNormalizedLoggingCall(
             Level level, Marker marker, String pattern, Object[] arguments, Throwable thrown) {
-        if (Hooks.isSimulating()) {
+        if (Hooks.isSimulating() && !SILENT.contains(name)) {
             World.current.journal().log(level, MessageFormatter.basicArrayFormat(pattern, arguments), thrown);
         }
     }

@@ -27,6 +27,11 @@ public final class Network {
         private final boolean dropsDials;
         private final long delayNs;
 
+        /** 0 for no limit. */
+        private long bytesPerSecond;
+
+        private long busyUntilNs;
+
         private Rule(String from, String to, boolean dropsAll, boolean dropsDials, long delayNs) {
             this.from = from;
             this.to = to;
@@ -42,6 +47,12 @@ public final class Network {
         /** Drops attempts to connect, as a firewall does. */
         public static Rule noDials(String from, String to) {
             return new Rule(from, to, false, true, 0);
+        }
+
+        public static Rule rate(String from, String to, long bytesPerSecond) {
+            Rule rule = delay(from, to, 0);
+            rule.bytesPerSecond = bytesPerSecond;
+            return rule;
         }
 
         public static Rule delay(String from, String to, long delayNs) {
@@ -99,10 +110,15 @@ public final class Network {
         return !isCut(from, to) && !isCut(to, from) && rules(from, to).stream().noneMatch(rule -> rule.dropsDials);
     }
 
-    long latencyNs(InetAddress from, InetAddress to) {
+    long latencyNs(InetAddress from, InetAddress to, int bytes) {
         long ns = LATENCY_NS + world.timing.nextLong(LATENCY_NS);
         for (Rule rule : rules(from, to)) {
             ns += rule.delayNs;
+            if (rule.bytesPerSecond > 0) {
+                rule.busyUntilNs =
+                        Math.max(rule.busyUntilNs, world.nowNs()) + bytes * 1000L * World.MS / rule.bytesPerSecond;
+                ns += rule.busyUntilNs - world.nowNs();
+            }
         }
         return ns;
     }

@@ -57,7 +57,7 @@ final class Socket {
         if (local.getPort() != Network.ADMIN_PORT) {
             world.network().checksum.update(bytes);
         }
-        send(() -> peer.onData(bytes));
+        send(bytes.length, () -> peer.onData(bytes));
     }
 
     /** Returns the next bytes, or null. */
@@ -146,10 +146,14 @@ final class Socket {
     }
 
     void send(Runnable arrival) {
+        send(0, arrival);
+    }
+
+    private void send(int bytes, Runnable arrival) {
         if (peer == null) {
             return;
         }
-        long latencyNs = world.network().latencyNs(local.getAddress(), remote.getAddress());
+        long latencyNs = world.network().latencyNs(local.getAddress(), remote.getAddress(), bytes);
         sent.add(new Packet(world.nowNs() + latencyNs, arrival));
         if (!isCarrying) {
             isCarrying = true;

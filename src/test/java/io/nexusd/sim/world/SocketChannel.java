@@ -259,7 +259,7 @@ final class SocketChannel extends AbstractChannel implements DuplexChannel {
         private void sendSyn(ChannelPromise promise, long retryNs) {
             Network network = host.world.network();
             var target = socket.remote.getAddress();
-            host.world.after(network.latencyNs(host.address, target), () -> {
+            host.world.after(network.latencyNs(host.address, target, 0), () -> {
                 ListenerChannel listener = network.listener(target, socket.remote.getPort());
                 if (promise.isDone() || !host.isAlive()) {
                     return;
@@ -268,7 +268,7 @@ final class SocketChannel extends AbstractChannel implements DuplexChannel {
                     host.world.after(retryNs, () -> sendSyn(promise, 2 * retryNs));
                 } else if (listener == null) {
                     host.world.after(
-                            network.latencyNs(target, host.address),
+                            network.latencyNs(target, host.address, 0),
                             () -> ((Loop) eventLoop())
                                     .onSocket(() -> fail(
                                             promise, new ConnectException("Connection refused: " + socket.remote))));

@@ -1,6 +1,9 @@
 package io.nexusd.sim.world;
 
+import io.netty.resolver.DefaultAddressResolverGroup;
 import io.nexusd.sim.load.SimLoader;
+import io.vertx.micrometer.MicrometerMetricsOptions;
+import io.vertx.micrometer.backends.BackendRegistries;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
@@ -53,6 +56,9 @@ public final class World {
 
     private static void makeCurrent(World world) {
         current = world;
+        // These refer to the loops and meters of earlier simulations.
+        BackendRegistries.stop(MicrometerMetricsOptions.DEFAULT_REGISTRY_NAME);
+        DefaultAddressResolverGroup.INSTANCE.close();
     }
 
     /** Releases the memory of the simulation. */
@@ -82,16 +88,12 @@ public final class World {
         events.add(new Event(nowNs + Math.max(0, delayNs), scheduled++, action));
     }
 
-    /** Runs events until a condition holds or a time has passed; returns whether it holds. The condition is tested once a millisecond. */
+    /** Runs events until a condition holds or a time has passed; returns whether it holds. */
     public boolean runUntil(BooleanSupplier condition, long limitNs) {
         long endNs = nowNs + limitNs;
-        long testNs = nowNs;
         while (!events.isEmpty() && events.peek().atNs <= endNs) {
-            if (events.peek().atNs >= testNs) {
-                if (condition.getAsBoolean()) {
-                    return true;
-                }
-                testNs = events.peek().atNs + MS;
+            if (condition.getAsBoolean()) {
+                return true;
             }
             Event next = events.remove();
             nowNs = Math.max(nowNs, next.atNs);

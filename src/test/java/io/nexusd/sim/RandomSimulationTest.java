@@ -1,0 +1,24 @@
+package io.nexusd.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.sim.load.Simulated;
+import java.util.EnumSet;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The first seeds of {@code scripts/nexusd-simulate}. */
+@Simulated
+class RandomSimulationTest {
+    static LongStream seeds() {
+        return Seeds.of(12);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void shouldKeepThePromisesUnderOverlappingFaults(long seed) {
+        assertThat(new RandomRun(seed, EnumSet.allOf(RandomRun.Step.class)).run())
+                .isEmpty();
+    }
+}
