@@ -154,6 +154,24 @@ class RecoverySimulationTest {
         checkWithoutAGap();
     }
 
+    /** The messages still wait for the link to the subscriber's new node, and arrive after their origin has left its position. */
+    @Test
+    void shouldRepeatNothingThatASubscriberGotFromANodeThatThenFrozeForLong() {
+        sim = new Simulation(1, 2).up();
+        Subscriber moving = sim.subscriber("t", 0, 1);
+        sim.subscriber("t", 1);
+        Fault cut = sim.cutOneWay(sim.select(0), sim.select(1));
+        Publisher publisher = sim.publisher(0).publish("t", 9);
+        sim.run(ofSeconds(6));
+
+        Fault frozen = sim.node(0).pause();
+        cut.endAfter(ofSeconds(5));
+        frozen.last(ofSeconds(80));
+
+        sim.check();
+        assertThat(moving.messages()).isEqualTo(publisher.publications());
+    }
+
     /** The returning node routes by the interest from before its freeze, and its greeting cannot name the topic yet. */
     @ParameterizedTest
     @MethodSource("seeds")

@@ -14,6 +14,9 @@ public final class Cursor {
 
     private final Map<String, Last> byOrigin = new HashMap<>();
     private final Map<String, Long> reported;
+    /** The numbers with which it began. They outlive the floor, because those messages may still be on their way to this node. */
+    private final Map<String, Long> stated;
+
     private final long start;
     private long floor;
     /** The origin of the last message, and its entry; most messages follow one of the same origin. */
@@ -25,14 +28,15 @@ public final class Cursor {
         start = position.floor();
         floor = start;
         reported = new HashMap<>(position.reported());
-        position.numbers().forEach(this::advance);
+        stated = new HashMap<>(position.numbers());
+        stated.forEach(this::advance);
     }
 
     /** Moves past a number; false if the subscription has it already. */
     public boolean advance(String source, long number) {
         if (last == null || !source.equals(origin)) {
             origin = source;
-            last = byOrigin.computeIfAbsent(source, unknown -> new Last());
+            last = byOrigin.computeIfAbsent(source, this::begin);
         }
         boolean isNew = number > last.number;
         if (isNew) {
@@ -41,10 +45,17 @@ public final class Cursor {
         return isNew;
     }
 
+    private Last begin(String source) {
+        Last first = new Last();
+        first.number = stated.getOrDefault(source, 0L);
+        return first;
+    }
+
     /** Moves back, so that the messages after a number are new. */
     public void rewind(String source, long number) {
         if (from(source) > number) {
             byOrigin.computeIfAbsent(source, unknown -> new Last()).number = number;
+            stated.remove(source);
         }
     }
 
@@ -58,7 +69,9 @@ public final class Cursor {
     public long from(Interrupted event) {
         long own = byOrigin.containsKey(event.origin())
                 ? from(event.origin())
-                : Math.max(start, Math.min(floor, event.absentSince()));
+                : Math.max(
+                        Math.max(start, stated.getOrDefault(event.origin(), start)),
+                        Math.min(floor, event.absentSince()));
         return Math.max(own, event.intactThrough());
     }
 
