@@ -123,6 +123,24 @@ class MqttFleetSimulationTest {
         }
     }
 
+    /** More sessions than an heir opens at once. The first devices return before it has opened the rest. */
+    @Test
+    void shouldDeliverToSessionsThatTheirHeirOpensLater() {
+        Simulation sim = new Simulation(8, 2).set("mqtt.port", 1883).up();
+        MqttDevice backend = connected(sim, 1, "backend");
+        for (int i = 0; i < 300; i++) {
+            subscribed(sim, 0, "d" + i, "cmd/#").disconnect();
+        }
+        backend.publish("cmd/all", "before");
+
+        sim.node(0).stop();
+        backend.publish("cmd/all", "after");
+
+        for (int i = 299; i >= 0; i--) {
+            assertResumes(sim, 1, "d" + i, List.of("before", "after"));
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldWaitForTheSessionOfANodeThatIsSilentForAMoment(boolean isCut) {

@@ -34,6 +34,7 @@ final class RivalTitles {
     /** The keys of sessions that came unasked. If the confirmation of a transfer is late, two nodes have the same one. */
     private final Map<String, Title> doubted = new BoundedMap<>(REMEMBERED);
 
+    private final List<Title> unasked = new ArrayList<>();
     private final List<Title> unannounced = new ArrayList<>();
 
     RivalTitles(NotePeers peers, Holdings holdings) {
@@ -52,7 +53,13 @@ final class RivalTitles {
     /** A session has come that no search waits for, so its client may have a later one elsewhere. */
     void onUnasked(Title title) {
         doubted.put(title.key(), title);
-        unannounced.add(title);
+        unasked.add(title);
+    }
+
+    /** Announces the sessions that came unasked, all of a second together, since a drain brings thousands. */
+    void tick() {
+        unannounced.addAll(unasked);
+        unasked.clear();
     }
 
     void onGranted(Title title) {

@@ -242,6 +242,7 @@ public final class RoamingNode {
     /** To be called about once a second. */
     public void tick() {
         wills.tick();
+        rivals.tick();
         noteSilence();
         if (titlesDueNs.isPresent() && titlesDueNs.getAsLong() - peers.clock().nowNs() <= 0) {
             titlesDueNs = OptionalLong.empty();

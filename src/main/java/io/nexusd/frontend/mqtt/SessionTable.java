@@ -32,6 +32,7 @@ final class SessionTable {
     /** One for each connection that waits for its CONNACK. */
     private final Map<Long, Connection> claims = new HashMap<>();
 
+    private final Arrivals arrivals = new Arrivals();
     private final SessionServices services;
     private final Runnable onUsed;
     /** The will of the session that is being released, for the node that takes its client id. */
@@ -39,6 +40,7 @@ final class SessionTable {
 
     private long lastClaim;
     private boolean isSealed;
+    private boolean isOpening;
 
     /** Creates an empty table. It calls {@code onUsed} when a session arrives, which needs ticks even if the port is off. */
     SessionTable(MqttNode node, Wills wills, Runnable onUsed) {
@@ -66,6 +68,7 @@ final class SessionTable {
     }
 
     private MqttClients select(MqttClients.Selection selection) {
+        arrivals.keys().forEach(this::open);
         ClientIdPattern pattern = new ClientIdPattern(selection.pattern());
         List<ClientSession> matching = byKey.values().stream()
                 .filter(session -> pattern.matches(session.clientId()))
@@ -141,6 +144,7 @@ final class SessionTable {
 
     private void grant(Connection connection, Title title) {
         ConnectRequest request = connection.request();
+        open(title.key());
         ClientSession known = byKey.get(title.key());
         boolean isOfAnother = known != null && !known.title().owner().equals(title.owner());
         if (known != null && (isOfAnother || !connection.isClosed())) {
@@ -154,7 +158,7 @@ final class SessionTable {
         }
         boolean isPresent = known != null && !known.hasEnded();
         int limit = node.settings().mqtt().maxSessions();
-        if (!isPresent && byKey.size() >= limit) {
+        if (!isPresent && byKey.size() + arrivals.size() >= limit) {
             connection.fail(
                     Reason.QUOTA_EXCEEDED,
                     "this node has " + limit
@@ -188,6 +192,7 @@ final class SessionTable {
     }
 
     private void onRelease(Roaming.Release release) {
+        open(release.title().key());
         ClientSession session = byKey.get(release.title().key());
         if (session == null) {
             // A drain has given the session up already, and the router takes that as the answer.
@@ -230,17 +235,40 @@ final class SessionTable {
             release(parcel.title(), Optional.of(parcel));
             return;
         }
+        open(parcel.title().key());
         Optional.ofNullable(byKey.get(parcel.title().key()))
                 .ifPresent(older -> older.end(Reason.TAKEN_OVER, TAKEN_OVER));
         // Room for all sessions of another node like this one.
         long limit = 2L * node.settings().mqtt().maxSessions();
-        if (byKey.size() >= limit) {
+        if (byKey.size() + arrivals.size() >= limit) {
             refuse(parcel, "it has " + limit + " sessions, twice mqtt.max-sessions");
             return;
         }
+        long nowNs = System.nanoTime();
+        if (!arrivals.defer(parcel, nowNs)) {
+            open(parcel, nowNs);
+        }
+        onUsed.run();
+    }
+
+    /** Opens the session with this key if it waits among the arrivals. */
+    private void open(String key) {
+        arrivals.take(key).ifPresent(arrival -> open(arrival.parcel(), arrival.atNs()));
+    }
+
+    /** Opens the arrivals that are due in batches, between which the event loop serves its connections. */
+    private void openDue() {
+        List<String> due = arrivals.due(System.nanoTime());
+        due.forEach(this::open);
+        isOpening = !due.isEmpty();
+        if (isOpening) {
+            node.vertx().setTimer(1, timer -> openDue());
+        }
+    }
+
+    private void open(Parcel parcel, long arrivedNs) {
         try {
-            add(SessionCodec.unpack(parcel, services, System.nanoTime()));
-            onUsed.run();
+            add(SessionCodec.unpack(parcel, services, arrivedNs));
         } catch (InvalidProtocolBufferException | IllegalArgumentException | Violation e) {
             refuse(parcel, e.getMessage());
         }
@@ -265,10 +293,14 @@ final class SessionTable {
     /** Disconnects every client, and gives up the sessions so that other nodes continue them. */
     void handOver(String text) {
         isSealed = true;
+        arrivals.keys().forEach(key -> arrivals.take(key).ifPresent(arrival -> onArrived(arrival.parcel())));
         List.copyOf(byKey.values()).forEach(session -> send(session, Reason.SHUTTING_DOWN, text));
     }
 
     void tick(long nowNs) {
+        if (!isOpening) {
+            openDue();
+        }
         for (ClientSession session : List.copyOf(byKey.values())) {
             session.tick(nowNs);
             session.judge();
@@ -280,6 +312,6 @@ final class SessionTable {
     }
 
     boolean isEmpty() {
-        return byKey.isEmpty();
+        return byKey.isEmpty() && arrivals.size() == 0;
     }
 }
