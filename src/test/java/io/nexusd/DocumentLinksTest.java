@@ -23,6 +23,7 @@ class DocumentLinksTest {
         pages.addAll(pagesIn("docs", 2));
         pages.addAll(pagesIn("clients", 2));
         pages.addAll(pagesIn("deploy", 3));
+        pages.addAll(pagesIn("examples", 2));
         List<String> broken = new ArrayList<>();
         for (Path page : pages) {
             for (String link : linksOf(page)) {

@@ -1,0 +1,35 @@
+"""Writes an invoice for each order. Any number of these workers share the jobs."""
+
+import json
+import logging
+import signal
+
+import nexusd
+
+
+def bill(client: nexusd.Client, job: nexusd.Message) -> None:
+    """Returning acknowledges the job. After an exception it comes again, and bad JSON is a dead letter at once."""
+    order = job.json()
+    invoice = {"cents": order["cents"], "text": f"{order['quantity']} x {order['item']}"}
+    # A job can run twice after a failure. The id of the order lets receivers recognize a repeated invoice.
+    client.publish(f"invoices/{order['id']}", json.dumps(invoice), content_type="application/json")
+
+
+def main() -> None:
+    logging.basicConfig()
+    with nexusd.Client(client_id="billing") as client:
+        signal.signal(signal.SIGTERM, lambda *_: client.drain())
+        jobs = client.subscribe(
+            "orders/placed",
+            lambda job: bill(client, job),
+            group="billing",
+            acknowledge=True,
+            concurrency=4,
+            max_deliveries=5,
+            dead_letter_topic="failed/orders",
+        )
+        jobs.wait()
+
+
+if __name__ == "__main__":
+    main()

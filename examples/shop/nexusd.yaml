@@ -1,0 +1,8 @@
+# The two nodes of ./run.
+cluster:
+  id: shop
+jobs:
+  # Orders wait for billing, and failed ones for a repair, also while no worker runs.
+  groups:
+    - billing/orders/placed
+    - repair/failed/orders
