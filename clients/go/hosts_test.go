@@ -103,3 +103,25 @@ func TestContinuesATraceInTheHandler(t *testing.T) {
 		t.Errorf("got %q", reply.Payload)
 	}
 }
+
+func TestLeavesOutRequestsThatExpireBeforeAResponderIsFree(t *testing.T) {
+	f := begin(t)
+	started, gate := make(chan string, 3), make(chan struct{})
+	must(f.client.Respond(f.ctx, f.topic, func(_ context.Context, request *nexusd.Delivery) (nexusd.Message, error) {
+		started <- string(request.Payload)
+		<-gate
+		return nexusd.Message{}, nil
+	}, nexusd.Acknowledged()))
+	go func() { _, _ = f.client.Request(f.ctx, f.message("first")) }()
+	<-started
+	abandoned := f.message("abandoned")
+	abandoned.TTL = time.Millisecond
+	go func() { _, _ = f.client.Request(f.ctx, abandoned) }()
+	f.until(func() bool { return f.client.Statistics().Confirmed == 2 })
+	time.Sleep(10 * abandoned.TTL)
+	close(gate)
+	must(f.client.Request(f.ctx, f.message("last")))
+	if got := <-started; got != "last" {
+		t.Errorf("got %q", got)
+	}
+}

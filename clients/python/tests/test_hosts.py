@@ -259,8 +259,11 @@ class EventLoopTest(unittest.IsolatedAsyncioTestCase):
         self.assertLess(count, 50)
 
     async def test_continues_a_loop_after_a_timeout(self) -> None:
-        messages = aiter(await self.client.subscribe(self.topic))
-        with contextlib.suppress(asyncio.TimeoutError):
-            await asyncio.wait_for(anext(messages), 0.01)
-        await self.client.publish(self.topic, "later")
-        self.assertEqual((await anext(messages)).text(), "later")
+        for acknowledge in (False, True):
+            async with await self.client.subscribe(self.topic, acknowledge=acknowledge) as subscription:
+                messages = aiter(subscription)
+                with contextlib.suppress(asyncio.TimeoutError):
+                    await asyncio.wait_for(anext(messages), 0.01)
+                await self.client.publish(self.topic, "later")
+                self.assertEqual((await anext(messages)).text(), "later")
+                del messages

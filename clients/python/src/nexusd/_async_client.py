@@ -7,7 +7,7 @@ import contextlib
 import inspect
 import math
 import sys
-from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Sequence
+from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, Generator, Sequence
 from time import monotonic
 from typing import TYPE_CHECKING
 
@@ -156,12 +156,7 @@ class AsyncSubscription:
     def __aiter__(self) -> AsyncIterator[Message]:
         """Ends when the subscription is closed. The next step acknowledges a delivery; leaving the loop rejects it."""
         self._consumer.check_readable()
-        return self._deliveries() if self._consumer.is_acknowledged else _Messages(self._consumer.inbox)
-
-    async def _deliveries(self) -> AsyncIterator[Message]:
-        async for message in _Messages(self._consumer.inbox):
-            with self._consumer.step(message):
-                yield message
+        return _Deliveries(self._consumer) if self._consumer.is_acknowledged else _Messages(self._consumer.inbox)
 
     async def receive(self, timeout: float | None = None) -> Message:
         """Returns the next message, or raises TimeoutError. A delivery needs `ack` or `reject`."""
@@ -273,6 +268,34 @@ class _Messages:
 
     async def aclose(self) -> None:
         """There is nothing to release."""
+
+
+class _Deliveries:
+    """As `_Messages`, with acknowledgements. Each step is a generator, which asyncio closes when the loop is left."""
+
+    def __init__(self, consumer: Consumer) -> None:
+        self._consumer = consumer
+        self._messages = _Messages(consumer.inbox)
+        self._step: AsyncGenerator[Message] | None = None
+
+    def __aiter__(self) -> _Deliveries:
+        return self
+
+    async def __anext__(self) -> Message:
+        finished, self._step = self._step, None
+        if finished is not None:
+            await anext(finished, None)
+        self._step = _step(self._consumer, await anext(self._messages))
+        return await anext(self._step)
+
+    async def aclose(self) -> None:
+        if self._step is not None:
+            await self._step.aclose()
+
+
+async def _step(consumer: Consumer, message: Message) -> AsyncGenerator[Message]:
+    with consumer.step(message):
+        yield message
 
 
 def _is_cancelled() -> bool:

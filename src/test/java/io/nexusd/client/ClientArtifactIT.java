@@ -190,6 +190,8 @@ class ClientArtifactIT {
             }
             worker.signal("TERM");
             worker.awaitExit();
+            assertThat(daemon.client().publish("kept", "").getSubscribersWaiting())
+                    .isOne();
             assertThat(worker.lines("caught up")).as(worker.output()).hasSize(20);
             assertThat(worker.output())
                     .containsOnlyOnce("s3cret")

@@ -47,6 +47,9 @@ public class Shop {
         closing.await();
     }
 
+    @NexusdListener(value = "kept", durable = "shop")
+    void keep() {}
+
     @NexusdListener(value = "backlog", group = "shop")
     void catchUp() throws InterruptedException {
         closing.await();

@@ -91,6 +91,7 @@ final class ListenerMethod implements MessageHandler {
         Subscribe options = Subscribe.to(
                         Stream.of(annotation.value()).map(placeholders).toArray(String[]::new))
                 .group(placeholders.apply(annotation.group()))
+                .durable(placeholders.apply(annotation.durable()))
                 .concurrency(annotation.concurrency());
         if (annotation.retained()) {
             options = options.withRetained();
