@@ -19,6 +19,9 @@ node:
   # Address that other nodes dial to reach this node; by default the one that the routing table prefers.
   # Value: an IP address or a host name, without port; empty chooses one. Not set: first non-loopback address.
   advertise:
+  # Failure domain of this node, such as its host or rack. The second copy of a job goes to another one where there is one.
+  # Value: at most 253 characters; empty for none. Not set: none.
+  zone:
 
 # The listener for other nodes.
 mesh:
@@ -397,6 +400,10 @@ jobs:
   # Whether another node gets a copy of each job before its publish is confirmed.
   # Value: true or false.
   standby: true
+  # Nodes that must have a job before its publish is confirmed. With 2, it is refused otherwise, as is every publish before the
+  # node has joined its mesh.
+  # Value: an integer from 1 to 2.
+  min-copies: 1
   # Time for which a group keeps and collects jobs after its last worker has left.
   # Value: an integer from 0 to 315360000000.
   group-linger-ms: 300000

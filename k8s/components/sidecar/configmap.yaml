@@ -18,6 +18,9 @@ data:
       subscriber-queue-bytes: 8388608
     history:
       max-bytes: 33554432
+    jobs:
+      # A pod may end right after its publish, so a job is confirmed only when another node has it.
+      min-copies: 2
     mesh:
       outbound-queue-bytes: 8388608
     peers:

@@ -26,6 +26,10 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: status.podIP
+            - name: NEXUSD_NODE_ZONE
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
             # Empty counts as not set. The image sets it to 0.0.0.0, which would override app.bind of the ConfigMap.
             - name: NEXUSD_APP_BIND
               value: ""

@@ -32,10 +32,12 @@ public final class Lifecycle {
      * Every configured endpoint was dialed once or the dial timeout has passed. Without configured endpoints, multicast discovery has listened
      * for one beacon interval, or is off. Sent exactly once, unless the process stops first.
      */
-    @Flow(
-            from = MESH_DIALER,
-            to = {CORE_ROUTING, FRONTEND_ADMIN})
+    @Flow(from = MESH_DIALER, to = CORE_ROUTING)
     public static final Address<Void> FIRST_ROUND_DONE = new Address<>("lifecycle.first-round-done");
+
+    /** The node has joined its mesh, has none, or has tried for long enough. Publishes no longer wait. Sent exactly once. */
+    @Flow(from = CORE_ROUTING, to = FRONTEND_ADMIN)
+    public static final Address<Void> JOIN_ENDED = new Address<>("lifecycle.join-ended");
 
     /** All components are deployed. Sent exactly once, unless the start fails. */
     @Flow(from = LAUNCH, to = FRONTEND_ADMIN)
@@ -63,10 +65,10 @@ public final class Lifecycle {
             })
     public static final Address<ConfigChanged> CONFIG_CHANGED = new Address<>("lifecycle.config-changed");
 
-    /** The node is stopping: frontend.grpc refuses new calls and reads no further publishes, the node is no longer ready. Sent at most once. */
+    /** The node is stopping: frontend.grpc refuses new calls and reads no further publishes, the node is no longer ready, and it dials more often. Sent at most once. */
     @Flow(
             from = LAUNCH,
-            to = {FRONTEND_ADMIN, FRONTEND_GRPC, SYSTEMD})
+            to = {CORE_ROUTING, MESH_DIALER, FRONTEND_ADMIN, FRONTEND_GRPC, SYSTEMD})
     public static final Address<Draining> DRAINING = new Address<>("lifecycle.draining");
 
     /** Announces the end of the origin log, and waits until the members know it. A publisher that moves afterwards keeps its order. */
@@ -77,7 +79,7 @@ public final class Lifecycle {
     @Flow(from = LAUNCH, to = FRONTEND_GRPC)
     public static final Address<Void> SEALED = new Address<>("lifecycle.sealed");
 
-    /** Waits until another node has what this one keeps for the mesh, or the time has passed. */
+    /** Waits until other nodes have what this one keeps for the mesh, or the time has passed. Reports what is left itself. */
     @Flow(from = LAUNCH, to = CORE_ROUTING)
     public static final Query<Flush, Flushed> HAND_OVER = Query.patient("lifecycle.hand-over");
 

@@ -49,6 +49,10 @@ public final class Links {
             to = {CORE_ROUTING, MESH_GOSSIP, MESH_LINK})
     public static final Address<LinkDown> LINK_DOWN = new Address<>("links.link-down");
 
+    /** What the configuration says about other nodes. Sent before the first round of dials ends, and at each change. */
+    @Flow(from = MESH_DIALER, to = CORE_ROUTING)
+    public static final Address<Prospect> PROSPECT = new Address<>("links.prospect");
+
     /** The host of an endpoint has answered that nothing listens there. */
     @Flow(from = MESH_DIALER, to = CORE_ROUTING)
     public static final Address<Endpoint> DIAL_REFUSED = new Address<>("links.dial-refused");
@@ -281,5 +285,15 @@ public final class Links {
         public KnownMember(NodeId id, String name, Endpoint mesh) {
             this(id, name, mesh, List.of());
         }
+    }
+
+    /** Whether a node can expect peers. */
+    public enum Prospect {
+        /** It looks for none, or its list and DNS name only itself. */
+        ALONE,
+        /** It listens for beacons. */
+        POSSIBLE,
+        /** Its list or DNS names other nodes, or DNS has not answered. */
+        NAMED
     }
 }

@@ -17,10 +17,6 @@ public final class Notes {
     @Flow(from = MESH_LINK, to = CORE_ROUTING)
     public static final Query<Encoded, Routing.Received> RECEIVED = Query.patient("notes.received");
 
-    /** A subscriber waits for a page of a log from this peer, which must not wait behind the messages for that subscriber. */
-    @Flow(from = CORE_ROUTING, to = MESH_LINK)
-    public static final Address<NodeId> PAGE_AWAITED = new Address<>("notes.page-awaited");
-
     /** The queue of notes for a member is new, or has overflowed and was emptied. */
     @Flow(from = MESH_DIALER, to = CORE_ROUTING)
     public static final Address<NodeId> RESET = new Address<>("notes.reset");

@@ -92,22 +92,34 @@ public final class Routing {
      *
      * @param receivers for each publish of the request, in order, the number of matching local subscriptions and interested peers
      * @param overflows counts by the index of the publish; an index may occur more than once
+     * @param jobs the ascending indexes of the publishes that have become jobs
+     * @param copies the number of nodes that have these
      */
-    public record Published(List<Integer> receivers, List<OverflowCount> overflows, List<Refused> refused) {
+    public record Published(
+            List<Integer> receivers,
+            List<OverflowCount> overflows,
+            List<Refused> refused,
+            List<Integer> jobs,
+            int copies) {
         public Published {
             receivers = List.copyOf(receivers);
             overflows = List.copyOf(overflows);
             refused = List.copyOf(refused);
+            jobs = List.copyOf(jobs);
         }
 
-        /** An outcome without refusals. */
+        /** An outcome without refusals and jobs. */
         public Published(List<Integer> receivers, List<OverflowCount> overflows) {
-            this(receivers, overflows, List.of());
+            this(receivers, overflows, List.of(), List.of(), 0);
         }
     }
 
-    /** A publish, by its index, that has reached nobody because the backlog of a group is full. */
-    public record Refused(int index, String reason) {}
+    /**
+     * A publish, by its index, that no group has got.
+     *
+     * @param isUnavailable whether a second node is missing; otherwise there is no room
+     */
+    public record Refused(int index, String reason, boolean isUnavailable) {}
 
     /** An accepted publish whose publisher waits for receipts, and the maximum wait. */
     public record PublishConfirmed(Envelope envelope, int timeoutMs) {}

@@ -73,10 +73,18 @@ final class JobNoteCodec {
                     .addAllOutcomes(toWire(copy.outcomes()));
         } else if (note instanceof Copied copied) {
             out.getCopiedBuilder().setSerial(copied.serial()).setAccepted(copied.isKept());
+        } else if (note instanceof JobNote.Handed handed) {
+            out.getHandedBuilder()
+                    .setSerial(handed.serial())
+                    .setJobs(toWire(handed.jobs(), nowNs))
+                    .setMayRun(handed.mayRun());
         } else if (note instanceof TakeOver take) {
             out.setTakeOver(take.serial());
         } else if (note instanceof TookOver took) {
-            out.getTookOverBuilder().setSerial(took.serial()).setAccepted(took.isTaken());
+            out.getTookOverBuilder()
+                    .setSerial(took.serial())
+                    .setAccepted(took.isTaken())
+                    .setOwnedBytes(took.ownedBytes());
         } else if (note instanceof Census census) {
             out.getCensusBuilder()
                     .setId(census.id())
@@ -130,9 +138,17 @@ final class JobNoteCodec {
             }
             case COPIED -> new Copied(in.getCopied().getSerial(), in.getCopied().getAccepted());
             case DISCARD -> new Discard();
+            case HANDED ->
+                new JobNote.Handed(
+                        in.getHanded().getSerial(),
+                        fromWire(in.getHanded().getJobs(), nowNs),
+                        in.getHanded().getMayRun());
             case TAKE_OVER -> new TakeOver(in.getTakeOver());
             case TOOK_OVER ->
-                new TookOver(in.getTookOver().getSerial(), in.getTookOver().getAccepted());
+                new TookOver(
+                        in.getTookOver().getSerial(),
+                        in.getTookOver().getAccepted(),
+                        in.getTookOver().getOwnedBytes());
             case CENSUS -> {
                 Wire.Census census = in.getCensus();
                 yield new Census(

@@ -38,7 +38,8 @@ public final class MemberCodec {
                 .setVersion(self.version())
                 .setStartedAtMs(self.startedAtMs())
                 .setCapabilities(self.capabilities())
-                .setCertificateName(self.certificateName());
+                .setCertificateName(self.certificateName())
+                .setZone(self.zone());
     }
 
     /** The identity in a hello. Links exist since protocol version 2, which is therefore the default. */
@@ -53,7 +54,8 @@ public final class MemberCodec {
                 hello.getVersion(),
                 hello.getStartedAtMs(),
                 hello.getCapabilities(),
-                hello.getCertificateName());
+                hello.getCertificateName(),
+                hello.getZone());
     }
 
     public static Members toProto(KnownMembers known) {

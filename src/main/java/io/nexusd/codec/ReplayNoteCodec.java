@@ -156,6 +156,7 @@ final class ReplayNoteCodec {
                 .setSilent(fact.isSilent())
                 .setOlder(fact.isOlder())
                 .setRefused(fact.isRefused())
+                .setLate(fact.isLate())
                 .addAllHeirs(fact.heirs().stream().map(NodeId::value).toList())
                 .build();
     }
@@ -195,7 +196,8 @@ final class ReplayNoteCodec {
                 in.getSilent(),
                 in.getOlder(),
                 in.getRefused(),
-                in.getHeirsList().stream().map(NodeId::new).toList());
+                in.getHeirsList().stream().map(NodeId::new).toList(),
+                in.getLate());
     }
 
     private static Bookmark fromWire(Wire.Bookmark in) {

@@ -3,6 +3,7 @@ package io.nexusd.frontend;
 import io.nexusd.core.session.Notice;
 import io.nexusd.model.Position;
 import io.nexusd.proto.sidecar.BackpressureWarning;
+import io.nexusd.proto.sidecar.Gap;
 import io.nexusd.proto.sidecar.Heartbeat;
 import io.nexusd.proto.sidecar.MessageEvent;
 import io.nexusd.proto.sidecar.ReplayComplete;
@@ -27,7 +28,7 @@ public final class NoticeMessages {
                     .setReplayedCount(complete.replayed())
                     .setLatestSequence(complete.latestSequence()));
         } else if (notice instanceof Notice.Gap gap) {
-            event.getGapBuilder().setReason(Meters.text(gap.reason()));
+            event.setGap(of(gap));
         } else if (notice instanceof Notice.Checkpoint checkpoint) {
             event.getHeartbeatBuilder()
                     .setTimestampMs(System.currentTimeMillis())
@@ -49,8 +50,18 @@ public final class NoticeMessages {
                 .setPosition(info.position().map(Position::text).orElse(""))
                 .setNodeId(info.node())
                 .setLeases(true)
+                .addAllGaps(info.gaps().stream().map(NoticeMessages::of).toList())
                 .setMembersTotal(info.members().total())
                 .setMembersInformed(info.members().informed());
+    }
+
+    private static Gap of(Notice.Gap gap) {
+        return Gap.newBuilder()
+                .setReason(Meters.text(gap.reason()))
+                .setSourceNodeId(gap.origin())
+                .setFromMs(gap.fromMs())
+                .setUntilMs(gap.untilMs())
+                .build();
     }
 
     private static BackpressureWarning.Builder of(Notice.BackpressureWarning warning) {

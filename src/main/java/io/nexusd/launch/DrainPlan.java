@@ -27,6 +27,9 @@ final class DrainPlan {
     /** The share of the whole time that the steps before the handover leave, since only the handover saves what they cannot deliver. */
     private static final double RESERVED = 0.3;
 
+    /** The most that the handover leaves for the steps after it. */
+    private static final int LEAVING_MS = 400;
+
     private final Vertx vertx;
     private final Bus bus;
     private final LongSupplier clockNs;
@@ -52,12 +55,18 @@ final class DrainPlan {
                 // Without a member to take them over, jobs are done here while there is time.
                 .compose(v -> logged("jobs", bus.request(Lifecycle.FLUSH_ROUTES, share(0.85, handoverNs))))
                 .compose(v -> logged("streams", bus.request(Lifecycle.FLUSH_STREAMS, share(1, handoverNs))))
-                .compose(v -> logged("handover", bus.request(Lifecycle.HAND_OVER, share(0.8, deadlineNs))))
+                .compose(v -> logged("handover", bus.request(Lifecycle.HAND_OVER, untilLeaving())))
                 .andThen(v -> bus.publish(Lifecycle.LEAVING))
                 .compose(v -> vertx.timer(PEERS_NOTICE_MS, TimeUnit.MILLISECONDS))
                 // Messages that members of groups have not processed are now sent to other nodes.
                 .compose(v -> logged("routes", bus.request(Lifecycle.FLUSH_ROUTES, share(0.5, deadlineNs))))
                 .compose(v -> logged("links", bus.request(Lifecycle.FLUSH_LINKS, share(1, deadlineNs))));
+    }
+
+    /** All the time but what the last steps need. */
+    private Flush untilLeaving() {
+        return new Flush(
+                Math.max(share(0.8, deadlineNs).withinMs(), share(1, deadlineNs).withinMs() - LEAVING_MS));
     }
 
     private Flush brief() {

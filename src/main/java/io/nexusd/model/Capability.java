@@ -12,14 +12,23 @@ public enum Capability {
     FLEET(512),
     /** The node serves calls for its subscriptions that other nodes forward. */
     CALLS(1024),
+    /** The node takes parcels of jobs from draining nodes, as far as it has room. */
+    TRANSFER(2048),
+
     /** The node answers surveys, and passes them on to its neighbours. */
     SURVEY(64),
     /** The node relays membership and interest, and needs lasting links to its neighbours only. */
     GOSSIP(8);
 
     /** The capabilities of this software. */
-    public static final long ALL =
-            CALLS.flag | SURVEY.flag | REPLAY.flag | JOBS.flag | ROAMING.flag | FLEET.flag | GOSSIP.flag;
+    public static final long ALL = TRANSFER.flag
+            | CALLS.flag
+            | SURVEY.flag
+            | REPLAY.flag
+            | JOBS.flag
+            | ROAMING.flag
+            | FLEET.flag
+            | GOSSIP.flag;
 
     private final long flag;
 

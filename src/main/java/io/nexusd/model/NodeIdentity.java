@@ -11,6 +11,7 @@ package io.nexusd.model;
  * @param startedAtMs its start on its own wall clock, milliseconds since the epoch; 0 when unknown
  * @param capabilities the flags of its {@link Capability capabilities}
  * @param certificateName the name that owns its id; empty unless it uses TLS between nodes
+ * @param zone its failure domain, {@code node.zone}; may be empty
  */
 public record NodeIdentity(
         NodeId id,
@@ -22,7 +23,8 @@ public record NodeIdentity(
         String version,
         long startedAtMs,
         long capabilities,
-        String certificateName) {
+        String certificateName,
+        String zone) {
     /** The protocol version of this software. */
     public static final int PROTOCOL_VERSION = 2;
 
@@ -37,7 +39,7 @@ public record NodeIdentity(
             String version,
             long startedAtMs,
             long capabilities) {
-        this(id, clusterId, name, mesh, appPort, protocolVersion, version, startedAtMs, capabilities, "");
+        this(id, clusterId, name, mesh, appPort, protocolVersion, version, startedAtMs, capabilities, "", "");
     }
 
     /** A node without capabilities. */

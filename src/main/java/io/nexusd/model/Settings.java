@@ -40,8 +40,9 @@ public record Settings(
      * Section {@code node}.
      *
      * @param advertise address that other nodes dial; empty: chosen from the bind address and the interfaces
+     * @param zone the failure domain; empty: not stated
      */
-    public record Node(String name, String advertise) {}
+    public record Node(String name, String advertise, String zone) {}
 
     /**
      * Section {@code mesh}.
@@ -288,7 +289,12 @@ public record Settings(
      * @param whenFull the policy of the declared groups
      */
     public record Jobs(
-            long backlogBytes, boolean standby, long groupLingerMs, List<String> groups, BacklogPolicy whenFull) {
+            long backlogBytes,
+            boolean standby,
+            int minCopies,
+            long groupLingerMs,
+            List<String> groups,
+            BacklogPolicy whenFull) {
         public Jobs {
             groups = List.copyOf(groups);
         }

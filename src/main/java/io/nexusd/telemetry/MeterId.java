@@ -34,6 +34,11 @@ public enum MeterId {
     MESSAGES_RECOVERED(
             "nexusd.messages.recovered", Kind.COUNTER, "Messages that subscriptions of this node got from origin logs"),
     GAPS("nexusd.gaps", Kind.COUNTER, "Reports to subscribers that messages cannot be recovered, by reason", "reason"),
+    DRAIN_UNPLACED(
+            "nexusd.drain.unplaced",
+            Kind.COUNTER,
+            "Jobs, MQTT sessions and logged messages that no member has taken over from this draining node",
+            "what"),
     ORIGIN_LOG_COVERED(
             "nexusd.origin.log.covered.seconds", Kind.GAUGE, "How far back the origin log is complete for every topic"),
     ORIGIN_LOG_BYTES(

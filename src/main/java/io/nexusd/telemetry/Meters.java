@@ -37,6 +37,13 @@ public final class Meters {
         PURGED
     }
 
+    /** What a drain has failed to hand over. */
+    public enum Unplaced {
+        JOBS,
+        SESSIONS,
+        MESSAGES
+    }
+
     /** The reason why a message is delivered again. */
     public enum Redelivered {
         /** The application has rejected it. */
@@ -131,6 +138,7 @@ public final class Meters {
 
     private final MeterRegistry registry;
     private final Counter published;
+    private final Map<Unplaced, Counter> unplaced;
     private final Counter targets;
     private final Timer latencyLocal;
     private final Timer latencyRemote;
@@ -172,6 +180,7 @@ public final class Meters {
         deadLettered = MeterId.MESSAGES_DEAD_LETTERED.counter(registry);
         recovered = MeterId.MESSAGES_RECOVERED.counter(registry);
         gaps = counters(MeterId.GAPS, Loss.class);
+        unplaced = counters(MeterId.DRAIN_UNPLACED, Unplaced.class);
         latencyLocal = latency("local");
         latencyRemote = latency("remote");
         messageSize = DistributionSummary.builder(MeterId.MESSAGE_SIZE.id())
@@ -308,6 +317,10 @@ public final class Meters {
     public void recovered(long messages) {
         recovered.increment(messages);
         targets(messages);
+    }
+
+    public void unplaced(Unplaced what, long count) {
+        unplaced.get(what).increment((double) count);
     }
 
     /** Counts a gap that is reported to a subscriber. */

@@ -35,6 +35,7 @@ class CheckConfigTest {
             cluster.id: blue  # flag --cluster
             node.name: h  # default
             node.advertise:   # default, first non-loopback address
+            node.zone:   # default, none
             mesh.bind: '::1'  # flag --bind
             mesh.port: 7000  # environment MESH_PORT
             mesh.full-mesh-limit: 32  # default
@@ -126,6 +127,7 @@ class CheckConfigTest {
             retained.max-bytes: 67108864  # default
             jobs.backlog-bytes: 67108864  # default
             jobs.standby: true  # default
+            jobs.min-copies: 1  # default
             jobs.group-linger-ms: 300000  # default
             jobs.groups:   # default, none
             jobs.when-full: refuse  # default

@@ -17,7 +17,7 @@ final class HelmSchema {
     static final Path FILE = Path.of("deploy", "helm", "nexusd", "values.schema.json");
 
     /** Keys that are set by the environment of the pod, which overrides the file. */
-    private static final Set<String> OF_THE_POD = Set.of("node.name", "node.advertise");
+    private static final Set<String> OF_THE_POD = Set.of("node.name", "node.advertise", "node.zone");
 
     /** Ports that Services and the pod spec refer to, so that 0 is not allowed. */
     private static final Set<String> PORTS = Set.of("mesh.port", "app.port", "admin.port");

@@ -116,7 +116,7 @@ class LiveEditsLabIT {
         Map<String, String> usual = file.values();
         Map<String, String> changes = KeyValues.changes(usual, PodKeys.fitting());
         Set<String> ofThePodSpec = PodKeys.setByThePodSpec(daemons.get(0));
-        assertThat(ofThePodSpec).containsExactlyInAnyOrder("node.name", "node.advertise");
+        assertThat(ofThePodSpec).containsExactlyInAnyOrder("node.name", "node.advertise", "node.zone");
         Map<String, String> live = new LinkedHashMap<>(changes);
         live.keySet().removeIf(PodKeys::needsVolume);
         live.keySet().removeAll(ofThePodSpec);

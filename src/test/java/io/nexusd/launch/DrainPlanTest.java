@@ -41,12 +41,12 @@ class DrainPlanTest {
     void shouldGiveRunningJobsMostOfTheTime(Vertx vertx) {
         assertThat(limitsMs(vertx, Set.of(Lifecycle.FLUSH_STREAMS)))
                 .containsEntry(Lifecycle.FLUSH_STREAMS, 7_000)
-                .containsEntry(Lifecycle.HAND_OVER, 2_400);
+                .containsEntry(Lifecycle.HAND_OVER, 2_600);
     }
 
     @Test
     void shouldGiveTheHandoverWhatOtherStepsLeave(Vertx vertx) {
-        assertThat(limitsMs(vertx, Set.of())).containsEntry(Lifecycle.HAND_OVER, 8_000);
+        assertThat(limitsMs(vertx, Set.of())).containsEntry(Lifecycle.HAND_OVER, 9_600);
     }
 
     /** Drains with some steps that use all of their time, and returns the last limit of each step. */

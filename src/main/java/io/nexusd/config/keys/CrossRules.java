@@ -48,6 +48,20 @@ public final class CrossRules {
         return problems;
     }
 
+    /** The warning for keys of which one overrules the other. */
+    public static Optional<Problem> warning(Values values) {
+        return values.find(JobKeys.MIN_COPIES)
+                .filter(copies -> copies.value() > 1)
+                .flatMap(copies -> values.find(JobKeys.STANDBY)
+                        .filter(standby -> !standby.value())
+                        .map(standby -> contradiction(
+                                JobKeys.STANDBY,
+                                standby,
+                                "has no effect, so remove it or lower",
+                                JobKeys.MIN_COPIES,
+                                copies)));
+    }
+
     private static void samePort(
             Values values,
             List<Problem> problems,

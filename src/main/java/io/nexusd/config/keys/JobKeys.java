@@ -29,6 +29,13 @@ public final class JobKeys {
                     "Whether another node gets a copy of each job before its publish is confirmed.")
             .defaultsTo(true);
 
+    static final Key<Integer> MIN_COPIES = Key.of(
+                    "jobs.min-copies",
+                    ValueTypes.integer(1, 2),
+                    "core.routing",
+                    "Nodes that must have a job before its publish is confirmed. With 2, it is refused otherwise, as is every publish before the node has joined its mesh.")
+            .defaultsTo(1);
+
     static final Key<Long> GROUP_LINGER_MS = Key.of(
                     "jobs.group-linger-ms",
                     longInteger(0, TEN_YEARS),

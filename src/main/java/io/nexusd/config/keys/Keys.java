@@ -52,6 +52,13 @@ public final class Keys {
             .flag("--advertise")
             .environment("POD_IP");
 
+    static final Key<String> NODE_ZONE = Key.of(
+                    "node.zone",
+                    ValueTypes.optionalText(253),
+                    "mesh.gossip",
+                    "Failure domain of this node, such as its host or rack. The second copy of a job goes to another one where there is one.")
+            .defaultIs("none");
+
     static final Key<String> MESH_BIND = Key.of(
                     "mesh.bind",
                     address(),

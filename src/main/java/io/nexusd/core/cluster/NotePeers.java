@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The members with which this node exchanges notes, and whether they can be expected to answer. In a sparse mesh, a note for a member that
@@ -39,6 +40,7 @@ public final class NotePeers {
         private boolean isGreeted;
         private boolean wasLinked;
         private boolean isSuspected;
+        private boolean isRefused;
         private boolean isDraining;
 
         Peer(NodeIdentity identity, long joinedNs) {
@@ -56,17 +58,13 @@ public final class NotePeers {
 
     /** The nodes with which notes were exchanged, also former members, and whether each took this node for a neighbour. */
     private final Map<NodeId, Boolean> correspondents = BoundedMap.leastRecentlyUsed(MAX_REMEMBERED);
-    /** Until this node is settled, the running nodes that a sparse mesh has named and that are no members yet. */
-    private final Set<NodeId> announced = new HashSet<>();
+
+    private final Joining joining = new Joining(this);
 
     private final Waves waves = new Waves(this);
     private Gossip.Neighbours neighbours = Gossip.Neighbours.ALL;
-    private boolean isInformed;
     private String host = "";
-    private long dialedNs;
-    private boolean hasDialed;
-    private boolean hasMet;
-    private boolean isSettled;
+    private String zone = "";
     private boolean isDraining;
 
     /** Creates an empty table whose notes go to {@code post}, which must not keep the bytes of their messages. */
@@ -84,14 +82,18 @@ public final class NotePeers {
         return clock;
     }
 
-    /** Sets the advertised host of this node. */
-    public void setHost(String newHost) {
-        host = newHost;
+    public Joining joining() {
+        return joining;
+    }
+
+    /** Sets the failure domain of this node. */
+    public void locate(NodeIdentity own) {
+        host = own.mesh().host();
+        zone = own.zone();
     }
 
     public void onUp(NodeIdentity peer) {
-        hasMet = true;
-        announced.remove(peer.id());
+        joining.onUp(peer);
         if (peer.has(Capability.REPLAY)) {
             Peer added = new Peer(peer, clock.nowNs());
             added.isOnDemand = !isNeighbour(peer.id());
@@ -204,31 +206,27 @@ public final class NotePeers {
     /** The member has stated all that it knows. */
     public void onGreeted(NodeId id) {
         find(id).ifPresent(peer -> peer.isGreeted = true);
-        isInformed = true;
+        joining.onGreeted();
     }
 
-    /** A greeting from a sparse mesh has named a running node, which gossip is about to name too. */
-    public void onAnnounced(NodeId id) {
-        if (!isSettled && !isMember(id) && announced.size() < MAX_REMEMBERED) {
-            announced.add(id);
-        }
+    /** The host of a member has refused a connection to it, or has accepted one. */
+    public void setRefused(NodeId id, boolean isRefused) {
+        find(id).ifPresent(peer -> peer.isRefused = isRefused);
     }
 
-    /** Whether this node has just joined a sparse mesh, and no neighbour has greeted it yet. */
-    public boolean awaitsGreeting() {
-        return isSparse() && !isInformed && !(hasDialed && clock.nowNs() - dialedNs >= PATIENCE_NS);
+    /** Whether the process of a member has probably ended. */
+    public boolean isRefused(NodeId id) {
+        return find(id).filter(peer -> peer.isRefused).isPresent();
+    }
+
+    boolean hasLinks() {
+        return !linked.isEmpty();
     }
 
     /** A member or this node has begun its drain. */
     public void onDraining(NodeId id) {
         isDraining |= id.equals(self);
         find(id).ifPresent(peer -> peer.isDraining = true);
-    }
-
-    /** Every configured peer was dialed once. */
-    public void onFirstRoundDone() {
-        hasDialed = true;
-        dialedNs = clock.nowNs();
     }
 
     /** Sends a note, unless the node is no member. */
@@ -298,22 +296,13 @@ public final class NotePeers {
                 : find(id).filter(peer -> peer.isDraining).isPresent();
     }
 
-    /** Whether this node has ever had a member. */
-    public boolean hasMet() {
-        return hasMet;
+    /** Whether a member that is not draining is out of reach at present. */
+    public boolean isAnyOutOfReach() {
+        return peers.values().stream().anyMatch(peer -> !peer.isDraining && !isReachable(peer));
     }
 
-    /**
-     * Whether this node has learned what its mesh knows.
-     *
-     * @param expectsPeers whether a node without members waits for some time until others dial it
-     */
-    public boolean isSettled(boolean expectsPeers) {
-        if (!isSettled && hasDialed) {
-            isSettled = clock.nowNs() - dialedNs >= PATIENCE_NS
-                    || (hasMet && announced.isEmpty() && !awaitsGreeting() && !isAnyArriving());
-        }
-        return isSettled || (hasDialed && !expectsPeers && !hasMet && linked.isEmpty());
+    public Optional<NodeIdentity> identity(NodeId id) {
+        return find(id).map(peer -> peer.identity);
     }
 
     public List<NodeId> members(Capability capability) {
@@ -343,20 +332,41 @@ public final class NotePeers {
         return isReachable(id) && !isDraining(id);
     }
 
-    public boolean isOnOtherHost(NodeId id) {
-        return find(id).filter(peer -> !peer.identity.mesh().host().equals(host))
-                .isPresent();
+    /** How unlikely it is that a member fails together with this node: 0 at its address, 1 at another one in its zone, 2 if a zone is unknown, 3 in another zone. */
+    public int distance(NodeId id) {
+        return find(id).map(peer -> {
+                    String other = peer.identity.zone();
+                    boolean isSameHost = peer.identity.mesh().host().equals(host);
+                    if (zone.isEmpty() || other.isEmpty()) {
+                        return isSameHost ? 0 : 2;
+                    }
+                    return !other.equals(zone) ? 3 : isSameHost ? 0 : 1;
+                })
+                .orElse(0);
     }
 
-    /** The standby among the suitable members: on another host if possible, then a neighbour, and the next one by id, so that each node serves about one other. */
+    /** The best of the {@link #standbys}. */
     public Optional<NodeId> standby(Predicate<NodeId> isSuitable) {
+        return available(isSuitable).min(preference());
+    }
+
+    /** The suitable members that can keep something for this node: distant ones first, then neighbours, then the next by id, so that each node serves about one other. */
+    Stream<NodeId> standbys(Predicate<NodeId> isSuitable) {
+        return available(isSuitable).sorted(preference());
+    }
+
+    private Stream<NodeId> available(Predicate<NodeId> isSuitable) {
         return peers.values().stream()
-                .filter(peer -> isReachable(peer) && !peer.isDraining && isSuitable.test(peer.identity.id()))
+                .filter(peer -> isReachable(peer) && !peer.isDraining)
                 .map(peer -> peer.identity.id())
-                .min(Comparator.comparing((NodeId id) -> !isOnOtherHost(id))
-                        .thenComparing(id -> !isNeighbour(id))
-                        .thenComparing(id -> id.compareTo(self) < 0)
-                        .thenComparing(Comparator.naturalOrder()));
+                .filter(isSuitable);
+    }
+
+    private Comparator<NodeId> preference() {
+        return Comparator.comparingInt((NodeId id) -> -distance(id))
+                .thenComparing(id -> !isNeighbour(id))
+                .thenComparing(id -> id.compareTo(self) < 0)
+                .thenComparing(Comparator.naturalOrder());
     }
 
     private Optional<Peer> find(NodeId id) {

@@ -92,6 +92,11 @@ public final class StartupReplay {
         }
     }
 
+    /** Restarts the time limit, because this node has not reached its mesh yet. */
+    public void extend(long nowNs) {
+        endNs = nowNs + KEEP_NS;
+    }
+
     public void setLimits(int messages, long byteCount) {
         maxMessages = messages;
         maxBytes = byteCount;

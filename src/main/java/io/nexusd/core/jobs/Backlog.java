@@ -35,6 +35,7 @@ final class Backlog {
     private final Set<GroupQueue> changed = new LinkedHashSet<>();
 
     private long bytes;
+    private long inheritedBytes;
     private int expiring;
 
     Backlog(NotePeers peers, GroupTable groups, JobEffects effects) {
@@ -80,6 +81,11 @@ final class Backlog {
         return bytes;
     }
 
+    /** The part of the {@link #bytes} that was published on other nodes. */
+    long inheritedBytes() {
+        return inheritedBytes;
+    }
+
     /** Adds a job that this node does not own yet. */
     Job add(JobCopy copy, State state) {
         Job job = new Job(copy);
@@ -95,21 +101,35 @@ final class Backlog {
     private void count(Job job, int sign) {
         long size = (long) sign * Job.bytes(job.message);
         bytes += size;
+        inheritedBytes += job.id.source().equals(self.value()) ? 0 : size;
         queues.get(job.id.group()).bytes += size;
         expiring += job.message.expiresNs() == Envelope.NEVER ? 0 : sign;
     }
 
     void move(Job job, State state, NodeId node, long dueNs) {
         GroupQueue queue = queues.get(job.id.group());
-        queue.move(job, state, node, dueNs);
+        queue.move(job, job.isLeaving && state != State.LEASED ? State.HELD : state, node, dueNs);
         changed.add(queue);
+    }
+
+    /** Keeps a job from the workers while it is on its way to another owner, or ends that. */
+    void setLeaving(Job job, boolean isLeaving) {
+        job.isLeaving = isLeaving;
+        if (job.state == State.WAITING
+                || job.state == State.DELAYED
+                || job.state == State.AVOIDING
+                || job.state == State.HELD) {
+            move(job, State.WAITING, null, 0);
+        }
     }
 
     /** Leases a job. Its publisher learns of a lease on another node at once, as it does for other messages. */
     void lease(Job job, NodeId node) {
         move(job, State.LEASED, node, 0);
         job.isInSession = node.equals(self);
-        if (!job.isInSession) {
+        if (job.isInSession) {
+            replication.onLeasedHere(job);
+        } else {
             settle(job, node, true);
         }
     }
@@ -158,7 +178,10 @@ final class Backlog {
             replication.onChanged(job, new Outcome(job.id, Result.RETURNED, deliveries, 0));
             GroupTable.Group group = groups.get(job.id.group());
             avoided = group != null && group.workers > 1 && group.workersOn(job.node) == 1 ? job.node : null;
+        } else if (job.isLeaseCopied) {
+            replication.onChanged(job, new Outcome(job.id, Result.RETURNED, job.deliveries, 0));
         }
+        job.isLeaseCopied = false;
         move(
                 job,
                 delayMs <= 0 && avoided == null ? State.WAITING : State.DELAYED,
@@ -215,7 +238,7 @@ final class Backlog {
     void purge(String group, Dropped reason) {
         GroupQueue queue = queues.get(group);
         if (queue != null) {
-            Stream.of(State.WAITING, State.DELAYED, State.UNCERTAIN)
+            Stream.of(State.WAITING, State.DELAYED, State.UNCERTAIN, State.HELD)
                     .forEach(state -> List.copyOf(queue.jobs(state)).forEach(job -> drop(job, reason)));
         }
     }

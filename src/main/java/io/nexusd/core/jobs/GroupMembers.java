@@ -1,10 +1,14 @@
 package io.nexusd.core.jobs;
 
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.jobs.GroupTable.Absence;
 import io.nexusd.core.jobs.GroupTable.Group;
 import io.nexusd.core.jobs.Workers.Worker;
 import io.nexusd.model.Capability;
+import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.RemovalReason;
 import io.nexusd.model.Settings.BacklogPolicy;
 import io.nexusd.model.note.JobNote.Confused;
 import io.nexusd.model.note.JobNote.GroupState;
@@ -20,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
@@ -28,10 +33,15 @@ import java.util.function.Predicate;
  */
 public final class GroupMembers {
     /** Notified when the state of a group on a node was set. */
-    @FunctionalInterface
     interface Observer {
         void onChanged(Group group, NodeId node, boolean isLearned);
+
+        /** A group that has begun here turns out to exist in the mesh since this earlier time. */
+        void onOlder(Group group, long since);
     }
+
+    /** For this time, a node that has failed counts as cut off, and its groups keep their jobs. */
+    private static final long ABSENCE_NS = TimeUnit.DAYS.toNanos(1);
 
     private final NotePeers peers;
     private final GroupTable groups;
@@ -122,7 +132,7 @@ public final class GroupMembers {
                 .or(() -> here.stream()
                         .flatMap(worker -> worker.whenFull.stream())
                         .findFirst());
-        long idleMs = group.isWanted() ? 0 : (peers.clock().nowNs() - group.idleSinceNs) / 1_000_000;
+        long idleMs = group.isWanted() ? 0 : (peers.clock().nowNs() - group.idleFromNs()) / 1_000_000;
         return new GroupState(
                 group.key,
                 here.size(),
@@ -208,10 +218,23 @@ public final class GroupMembers {
             announce(List.of(group.key));
         }
         observer.onChanged(group, node, isLearned);
+        if (!isLearned && state.since() != 0 && state.since() < group.since) {
+            observer.onOlder(group, state.since());
+        }
         group.since = state.since() == 0 ? group.since : Math.min(group.since, state.since());
     }
 
     void onUp(NodeId peer) {
+        Optional<Endpoint> endpoint = peers.identity(peer).map(NodeIdentity::mesh);
+        for (Group group : groups.all()) {
+            if (group.absent
+                    .entrySet()
+                    .removeIf(one -> one.getKey().equals(peer)
+                            || endpoint.equals(Optional.of(one.getValue().endpoint())))) {
+                group.idleSinceNs = peers.clock().nowNs();
+                group.isCutOff &= !group.absent.isEmpty();
+            }
+        }
         rosters.whole(peer).ifPresent(roster -> {
             apply(roster);
             if (peers.isSparse() && rosters.hasReturned(peer)) {
@@ -220,11 +243,27 @@ public final class GroupMembers {
         });
     }
 
-    void onDown(NodeId peer) {
+    void onDown(NodeId peer, RemovalReason reason) {
         greeted.remove(peer);
         askedToGreet.remove(peer);
         rosters.onDown(peer);
-        clear(peer);
+        Optional<NodeIdentity> failed = peers.identity(peer).filter(any -> reason == RemovalReason.DEAD);
+        for (Group group : groups.all()) {
+            GroupState state = group.nodes.get(peer);
+            boolean wanted = state != null && (state.workers() > 0 || state.isDeclared());
+            if (state != null) {
+                groups.update(group, peer, null);
+            }
+            // A worker that has left a silent node lately may have returned to it.
+            if (failed.isPresent()
+                    && (wanted
+                            || (!peers.isRefused(peer)
+                                    && rosters.state(peer, group.key).isPresent()))) {
+                group.absent.put(
+                        peer, new Absence(failed.get().mesh(), peers.clock().nowNs() + ABSENCE_NS));
+                group.isCutOff |= wanted && group.workers == 0 && !group.isDeclared && !peers.isRefused(peer);
+            }
+        }
     }
 
     private void clear(NodeId peer) {
@@ -244,6 +283,8 @@ public final class GroupMembers {
     /** To be called about once a second. */
     void tick() {
         rosters.trim();
+        long nowNs = peers.clock().nowNs();
+        groups.all().forEach(group -> group.absent.values().removeIf(absence -> absence.untilNs() - nowNs <= 0));
     }
 
     /** The members that have a group, or have recently had it. */

@@ -27,6 +27,7 @@ final class GroupQueue {
     private final Map<NodeId, Set<Job>> avoiding = new HashMap<>();
     private final Set<Job> uncertain = new LinkedHashSet<>();
     private final Set<Job> leased = new LinkedHashSet<>();
+    private final Set<Job> held = new LinkedHashSet<>();
 
     long bytes;
     long redelivered;
@@ -66,6 +67,7 @@ final class GroupQueue {
             case WAITING -> waiting;
             case DELAYED, AVOIDING -> timed;
             case UNCERTAIN -> uncertain;
+            case HELD -> held;
             case LEASED -> leased;
             case CLOSED -> Set.of();
         };
@@ -109,6 +111,6 @@ final class GroupQueue {
 
     /** The number of jobs without a lease. */
     int queued() {
-        return waiting.size() + timed.size() + uncertain.size();
+        return waiting.size() + timed.size() + uncertain.size() + held.size();
     }
 }

@@ -3,11 +3,13 @@ package io.nexusd.core.jobs;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.routing.TopicTrie;
 import io.nexusd.model.BoundedMap;
+import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings.BacklogPolicy;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.note.JobNote.GroupState;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,12 +25,21 @@ final class GroupTable {
 
     private static final int CACHED_TOPICS = 4096;
 
+    /** A node that has failed, where it was reached, and until when it is expected back. */
+    record Absence(Endpoint endpoint, long untilNs) {}
+
     /** One group. */
     static final class Group {
         final String key;
         final SharedFilter shared;
         /** The nodes that have members or declare it, this one included. */
         final Map<NodeId, GroupState> nodes = new TreeMap<>();
+
+        /** The nodes that have failed while they had members or declared it. They may be running behind a partition. */
+        final Map<NodeId, Absence> absent = new HashMap<>();
+
+        /** Whether its last workers have fallen silent with their node. */
+        boolean isCutOff;
 
         long since;
         long idleSinceNs;
@@ -61,6 +72,15 @@ final class GroupTable {
 
         boolean isWanted() {
             return workers > 0 || isDeclared;
+        }
+
+        /** When the time without workers began, or will begin if the absent nodes stay away. */
+        long idleFromNs() {
+            long fromNs = idleSinceNs;
+            for (Absence absence : absent.values()) {
+                fromNs = absence.untilNs() - fromNs > 0 ? absence.untilNs() : fromNs;
+            }
+            return fromNs;
         }
     }
 
@@ -110,6 +130,7 @@ final class GroupTable {
         group.hasPlainMembers = states.stream().anyMatch(one -> one.plainMembers() > 0);
         group.isDeclared = states.stream().anyMatch(GroupState::isDeclared);
         if (group.workers > 0) {
+            group.isCutOff = false;
             group.membersHash =
                     states.stream().mapToLong(GroupState::membersHash).sum();
         }
@@ -119,6 +140,11 @@ final class GroupTable {
                     .flatMap(one -> one.whenFull().stream())
                     .findFirst();
         }
+    }
+
+    /** The clock of the mesh when a group last ended here; 0 for never. */
+    long endedAt(String key) {
+        return ended.getOrDefault(key, 0L);
     }
 
     void remove(Group group) {

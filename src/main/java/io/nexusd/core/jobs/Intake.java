@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -44,6 +45,9 @@ public final class Intake {
     private final List<Slowed> slowed = new ArrayList<>();
 
     private Set<Group> slowing = new HashSet<>();
+
+    /** The jobs since the last {@link #whenConfirmed} that no worker gets before they have a second copy. */
+    private List<Job> unconfirmed = new ArrayList<>();
 
     Intake(MeshClock clock, GroupTable groups, Backlog backlog, JobEffects effects, Supplier<JobRules> rules) {
         this.clock = clock;
@@ -95,7 +99,9 @@ public final class Intake {
                 return Optional.of("the backlog of the group '" + group.shared.group() + "' on '"
                         + group.shared.filter() + "' is full: this node has " + backlog.bytes() + " bytes of jobs, and "
                         + rules.get().backlogBytes()
-                        + " are allowed (jobs.backlog-bytes); publish later, start more workers, or raise the limit");
+                        + " are allowed (jobs.backlog-bytes); publish later, start more workers, "
+                        + (group.isCutOff ? "delete the group if its unreachable workers are gone for good, " : "")
+                        + "or raise the limit");
             }
         }
         return Optional.empty();
@@ -107,12 +113,31 @@ public final class Intake {
      * @param isSoleReceiver whether slowing the publisher delays nobody else
      */
     public Admission add(String key, Packed message, boolean isSoleReceiver) {
+        return add(key, message, isSoleReceiver, rules.get().minCopies() > 1);
+    }
+
+    /** Adds a job whose publish was confirmed before its group was known. */
+    void addLate(String key, Packed message) {
+        add(key, message, false, false);
+    }
+
+    /** Whether a new job can be expected to get the required copies. */
+    public boolean hasEnoughNodes() {
+        return rules.get().minCopies() == 1 || backlog.replication().canCopy();
+    }
+
+    /** The size up to which the backlog drops nothing. Jobs that were taken over from another node do not displace any. */
+    public long capacityBytes() {
+        return rules.get().backlogBytes() + backlog.inheritedBytes();
+    }
+
+    private Admission add(String key, Packed message, boolean isSoleReceiver, boolean awaitsCopy) {
         Group group = groups.get(key);
         JobCopy job = new JobCopy(key, message, 0);
         BacklogPolicy policy = policy(group);
         Admission admission = group.workers == 0 ? Admission.UNATTENDED : Admission.QUEUED;
-        // Jobs that were taken over from another node may exceed the limit. A new job then displaces only its own size.
-        long limit = Math.max(rules.get().backlogBytes(), backlog.bytes());
+        // The backlog may be above a limit that was lowered. A new job then displaces only its own size.
+        long limit = Math.max(capacityBytes(), backlog.bytes());
         while (policy != BacklogPolicy.REFUSE && !makeRoom(group, Job.bytes(message), limit)) {
             GroupQueue queue = backlog.queue(key);
             if (policy == BacklogPolicy.DROP_NEWEST || queue == null || queue.oldest() == null) {
@@ -123,7 +148,10 @@ public final class Intake {
             backlog.drop(queue.oldest(), Meters.Dropped.QUEUE_FULL);
             admission = Admission.DISPLACING;
         }
-        backlog.add(job, Job.State.WAITING);
+        Job added = backlog.add(job, awaitsCopy ? Job.State.HELD : Job.State.WAITING);
+        if (awaitsCopy) {
+            unconfirmed.add(added);
+        }
         if ((isSoleReceiver || policy == BacklogPolicy.BLOCK) && isSlowing(group)) {
             slowing.add(group);
         }
@@ -163,8 +191,11 @@ public final class Intake {
     }
 
     private BacklogPolicy policy(Group group) {
-        return group == null
-                ? rules.get().whenFull()
+        if (group == null) {
+            return rules.get().whenFull();
+        }
+        return group.isCutOff
+                ? BacklogPolicy.REFUSE
                 : group.whenFull.orElse(rules.get().whenFull());
     }
 
@@ -177,15 +208,33 @@ public final class Intake {
                         || clock.nowNs() - backlog.queue(group.key).progressNs < STALLED_NS);
     }
 
-    /** Runs an action when the jobs added so far have their second copy, and workers that make progress have freed room for more. */
-    public void whenConfirmed(Runnable proceed) {
-        if (slowing.isEmpty()) {
-            backlog.replication().whenCopied(proceed);
-            return;
+    /**
+     * Runs an action when the jobs added so far have their second copy, and workers that make progress have freed room for more. It gets
+     * the number of nodes that have the jobs, or 0 if they were withdrawn because that is less than required.
+     */
+    public void whenConfirmed(IntConsumer proceed) {
+        Set<Group> slow = slowing.isEmpty() ? Set.of() : slowing;
+        slowing = slow.isEmpty() ? slowing : new HashSet<>();
+        List<Job> held = unconfirmed.isEmpty() ? List.of() : unconfirmed;
+        unconfirmed = held.isEmpty() ? unconfirmed : new ArrayList<>();
+        long untilNs = clock.nowNs() + rules.get().blockTimeoutNs();
+        backlog.replication().whenCopied(copies -> {
+            boolean isWithdrawn = copies == 1 && !held.isEmpty();
+            held.forEach(job -> settle(job, isWithdrawn));
+            if (slow.isEmpty() || isWithdrawn) {
+                proceed.accept(isWithdrawn ? 0 : copies);
+            } else {
+                slowed.add(new Slowed(slow, untilNs, () -> proceed.accept(copies)));
+            }
+        });
+    }
+
+    private void settle(Job job, boolean isWithdrawn) {
+        if (job.state == Job.State.HELD && isWithdrawn) {
+            backlog.drop(job, Meters.Dropped.SUPERSEDED);
+        } else if (job.state == Job.State.HELD) {
+            backlog.move(job, Job.State.WAITING, null, 0);
         }
-        Slowed wait = new Slowed(slowing, clock.nowNs() + rules.get().blockTimeoutNs(), proceed);
-        slowing = new HashSet<>();
-        backlog.replication().whenCopied(() -> slowed.add(wait));
     }
 
     /** Releases the publishers that need not wait any longer; returns whether others do. */

@@ -24,6 +24,8 @@ final class Job {
         AVOIDING,
         /** It was taken over, and may be running somewhere. */
         UNCERTAIN,
+        /** No worker gets it, because it waits for its second copy or is on its way to another owner. */
+        HELD,
         LEASED,
         CLOSED
     }
@@ -46,6 +48,15 @@ final class Job {
     boolean isProvisional;
     /** Whether it was sent to the present standby. */
     boolean isCopied;
+
+    /** Whether it was sent to any standby. */
+    boolean wasCopied;
+
+    /** Whether the standby counts its present lease as a delivery. */
+    boolean isLeaseCopied;
+
+    /** Whether it is on its way to another owner. */
+    boolean isLeaving;
 
     Job(JobCopy copy) {
         id = copy.id();

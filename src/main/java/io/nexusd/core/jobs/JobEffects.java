@@ -27,4 +27,7 @@ public interface JobEffects {
 
     /** The messages of this node that a group has missed, because they were published after {@code since} and before it was known here. */
     List<Packed> missedBy(String group, long since);
+
+    /** The same for a group that began here at {@code until}, before this node had joined a mesh in which it was older. */
+    List<Packed> missedBy(String group, long since, long until);
 }

@@ -28,7 +28,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -46,11 +45,13 @@ public final class JobNode {
     private final Workers workers;
     private final Leases leases;
     private final GroupMembers members;
-    private final Succession succession;
+    private final Adoption adoption;
+    private final JobParcels parcels;
+
     private final GroupCensus census;
     private final Deque<JobNote> toSelf = new ArrayDeque<>();
     private JobRules rules;
-    private long maxCopyBytes = Long.MAX_VALUE;
+    private long roomBytes = Long.MAX_VALUE;
 
     public JobNode(NotePeers peers, JobRules rules, JobEffects effects) {
         this.peers = peers;
@@ -60,9 +61,27 @@ public final class JobNode {
         intake = new Intake(peers.clock(), groups, backlog, effects, () -> this.rules);
         workers = new Workers(peers.clock(), this::post);
         leases = new Leases(peers, workers, backlog, effects);
-        members = new GroupMembers(peers, groups, workers, this::onGroupChanged);
+        members = new GroupMembers(peers, groups, workers, new GroupMembers.Observer() {
+            @Override
+            public void onChanged(Group group, NodeId node, boolean isLearned) {
+                grants.offerAgain(backlog.queue(group.key), node);
+                if (isLearned && !group.hasPlainMembers) {
+                    addMissed(group, effects.missedBy(group.key, group.since));
+                }
+            }
+
+            @Override
+            public void onOlder(Group group, long since) {
+                if (!group.hasPlainMembers) {
+                    addMissed(
+                            group,
+                            effects.missedBy(group.key, Math.max(since, groups.endedAt(group.key)), group.since));
+                }
+            }
+        });
         grants = new Grants(peers, groups, members, backlog, effects, this::post);
-        succession = new Succession(peers, groups, backlog, grants, effects);
+        adoption = new Adoption(peers, groups, backlog, grants);
+        parcels = new JobParcels(peers, backlog, grants, effects);
         census = new GroupCensus(peers, groups, backlog);
         setRules(rules);
     }
@@ -73,9 +92,9 @@ public final class JobNode {
         members.declare(changed.declared());
     }
 
-    /** Sets the memory from which no further copies for other nodes are kept, whatever the rules allow. */
-    public void limitCopies(long bytes) {
-        maxCopyBytes = bytes;
+    /** Sets the memory that is left for the jobs of other nodes, whatever the rules allow. */
+    public void setRoom(long bytes) {
+        roomBytes = bytes;
     }
 
     public Intake intake() {
@@ -98,16 +117,13 @@ public final class JobNode {
         }
     }
 
-    private void onGroupChanged(Group group, NodeId node, boolean isLearned) {
-        grants.offerAgain(backlog.queue(group.key), node);
-        if (isLearned && !group.hasPlainMembers) {
-            for (Packed message : effects.missedBy(group.key, group.since)) {
-                boolean isNew = backlog.get(new JobId(group.key, message.source(), message.number())) == null;
-                boolean hasTwin = groups.matching(message.topic()).stream()
-                        .anyMatch(other -> other != group && other.isTwinOf(group));
-                if (isNew && !hasTwin) {
-                    intake.add(group.key, message, false);
-                }
+    private void addMissed(Group group, List<Packed> messages) {
+        for (Packed message : messages) {
+            boolean isNew = backlog.get(new JobId(group.key, message.source(), message.number())) == null;
+            boolean hasTwin = groups.matching(message.topic()).stream()
+                    .anyMatch(other -> other != group && other.isTwinOf(group));
+            if (isNew && !hasTwin) {
+                intake.addLate(group.key, message);
             }
         }
     }
@@ -128,9 +144,9 @@ public final class JobNode {
             grant.jobs().forEach(job -> leases.accept(from, job));
         } else if (note instanceof Report report) {
             report.outcomes().forEach(outcome -> backlog.onOutcome(from, outcome));
-            succession.onReport(from, report);
+            parcels.onReport(from, report);
         } else if (note instanceof Copy copy) {
-            succession.onCopy(from, copy, rules.backlogBytes(), maxCopyBytes);
+            adoption.onCopy(from, copy, rules.backlogBytes(), roomBytes);
         } else if (note instanceof Copied copied) {
             backlog.replication().onCopied(from, copied);
         } else if (note instanceof Groups stated) {
@@ -148,11 +164,13 @@ public final class JobNode {
         } else if (note instanceof Holding holding) {
             grants.onHolding(from, holding);
         } else if (note instanceof Discard) {
-            succession.onDiscard(from);
+            adoption.onDiscard(from);
         } else if (note instanceof TakeOver request) {
-            succession.onTakeOver(from, request);
+            adoption.onTakeOver(from, request);
+        } else if (note instanceof JobNote.Handed parcel) {
+            adoption.onHanded(from, parcel, roomBytes);
         } else if (note instanceof TookOver answer) {
-            succession.onTookOver(from, answer);
+            parcels.onTookOver(from, answer);
         } else if (note instanceof Census asked) {
             peers.waves().answer(from, asked, census.answer(asked));
         } else if (note instanceof Counted counted) {
@@ -171,25 +189,43 @@ public final class JobNode {
         workers.onReset(peer);
         grants.onReset(peer);
         backlog.replication().onReset(peer);
+        parcels.onReset(peer);
     }
 
     /** A member was removed. To be called before the table of peers forgets it. */
     public void onDown(NodeId peer, RemovalReason reason) {
-        members.onDown(peer);
+        members.onDown(peer, reason);
         workers.onDown(peer);
-        succession.onDown(peer, reason);
+        adoption.onDown(peer, reason);
         grants.onDown(peer);
     }
 
-    /** Hands all jobs to the standby. {@code done} gets the number of those that no member could take. */
-    public void handOver(LongConsumer done) {
-        succession.handOver(done);
+    /** Hands over the running jobs too. The others leave a draining node as soon as a member takes them. */
+    public void handOver() {
+        parcels.includeRunning();
+    }
+
+    /** Takes the jobs of owners that are out of reach, because this draining node will not be there when they count as dead. */
+    public void adoptFromSilent() {
+        adoption.adoptFromSilent();
+    }
+
+    /** Whether this node has no job and no copy left, and its standby knows that. */
+    public boolean isHandedOver() {
+        return backlog.isEmpty() && !backlog.replication().isBehind() && copyBytes() == 0;
+    }
+
+    /** The number of jobs that this node owns. */
+    public long open() {
+        return backlog.select(job -> true).size();
     }
 
     /** Does what the last inputs allow; returns whether something waits for a timeout. */
     public boolean advance() {
         members.relay();
         leases.flush();
+        // Jobs that have got their second copy are offered in the same turn.
+        backlog.replication().release();
         boolean waits;
         do {
             while (!toSelf.isEmpty()) {
@@ -200,8 +236,8 @@ public final class JobNode {
         } while (!toSelf.isEmpty());
         leases.flush();
         waits |= grants.offerElsewhere();
+        waits |= parcels.advance();
         waits |= backlog.replication().advance();
-        waits |= succession.advance();
         waits |= intake.advance();
         return census.advance() || waits;
     }
@@ -212,7 +248,7 @@ public final class JobNode {
         backlog.removeExpired();
         backlog.replication().reconsider();
         for (Group group : List.copyOf(groups.all())) {
-            if (!group.isWanted() && peers.clock().nowNs() - group.idleSinceNs >= rules.groupLingerNs()) {
+            if (!group.isWanted() && peers.clock().nowNs() - group.idleFromNs() >= rules.groupLingerNs()) {
                 backlog.remove(group.key, Meters.Dropped.DISCONNECTED);
                 groups.remove(group);
             }
@@ -256,7 +292,7 @@ public final class JobNode {
 
     /** The memory of the copies that this node keeps for others. */
     public long copyBytes() {
-        return succession.copyBytes();
+        return adoption.copyBytes();
     }
 
     /** The number of nodes that have a job once it is confirmed. */

@@ -6,13 +6,14 @@ import java.util.Map;
 /**
  * The settings of jobs on one node.
  *
- * @param backlogBytes the limit for the jobs that the node owns, and again for the copies that it keeps
+ * @param backlogBytes the limit for the jobs that the node owns
  * @param whenFull the policy of groups that have chosen none
  * @param declared the declared groups with their policies
  */
 public record JobRules(
         long backlogBytes,
         boolean hasStandby,
+        int minCopies,
         long groupLingerNs,
         Settings.BacklogPolicy whenFull,
         long blockTimeoutNs,

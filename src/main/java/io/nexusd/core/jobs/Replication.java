@@ -9,6 +9,7 @@ import io.nexusd.model.note.JobNote.Copy;
 import io.nexusd.model.note.JobNote.Discard;
 import io.nexusd.model.note.JobNote.JobCopy;
 import io.nexusd.model.note.JobNote.Outcome;
+import io.nexusd.model.note.JobNote.Result;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntConsumer;
 
 /**
  * The owner's side of the second copy. Chooses the standby, sends it every open job and then the changes, and tells publishers when their
@@ -30,16 +32,22 @@ final class Replication {
     private static final long DECLINED_NS = 10_000_000_000L;
     private static final int MAX_FORMER = 64;
 
+    /** Most leases end sooner, and cost the standby nothing. */
+    private static final long LEASE_NS = 20_000_000L;
+
     /** A note that is not confirmed, and the number of jobs that were queued up to its last one. */
     private record Sent(long serial, long through, boolean isComplete) {}
 
-    private record Waiter(long through, Runnable proceed) {}
+    private record Waiter(long through, IntConsumer proceed) {}
+
+    private record Lease(Job job, long dueNs) {}
 
     private final NotePeers peers;
     private final Collection<Job> jobs;
     private final Deque<Job> unsent = new ArrayDeque<>();
     private final Deque<Sent> sent = new ArrayDeque<>();
     private final Deque<Waiter> waiters = new ArrayDeque<>();
+    private final Deque<Lease> leases = new ArrayDeque<>();
     private final Map<NodeId, Long> declinedUntilNs = new BoundedMap<>(MAX_FORMER);
     /** The nodes that may still have copies. They keep them until the present standby has all. */
     private final Set<NodeId> former = BoundedMap.newSet(MAX_FORMER);
@@ -59,7 +67,10 @@ final class Replication {
     private boolean isUsed;
     private boolean isFirst;
     private boolean isSynced;
-    private boolean isPinned;
+    private boolean areFormerReleased;
+
+    /** The open jobs that any standby has got. */
+    private int copiedJobs;
 
     /** Creates the replication of a live view of jobs. */
     Replication(NotePeers peers, Collection<Job> jobs) {
@@ -70,14 +81,52 @@ final class Replication {
     void setEnabled(boolean enabled) {
         if (isEnabled && !enabled) {
             abandon();
-            former.forEach(node -> peers.send(node, new Discard()));
+            releaseFormer();
         }
         isEnabled = enabled;
     }
 
-    /** While the standby is taking the jobs over, it gets no changes, and stays even if it begins to drain. */
-    void setPinned(boolean pinned) {
-        isPinned = pinned;
+    private void releaseFormer() {
+        if (!areFormerReleased) {
+            areFormerReleased = true;
+            former.forEach(node -> peers.send(node, new Discard()));
+        }
+    }
+
+    /** Stops sending copies to a member. */
+    void leave(NodeId node) {
+        if (node.equals(standby)) {
+            abandon();
+        }
+    }
+
+    /** A worker of this node has got a job. The standby counts that as a delivery, since a job may take down both worker and owner. */
+    void onLeasedHere(Job job) {
+        if (standby == null) {
+            job.isLeaseCopied = true;
+        } else if (job.deliveries > 0 || !job.id.source().equals(peers.self().value())) {
+            copyLease(job);
+        } else {
+            leases.add(new Lease(job, peers.clock().nowNs() + LEASE_NS));
+        }
+    }
+
+    private void copyLease(Job job) {
+        job.isLeaseCopied = true;
+        onChanged(job, new Outcome(job.id, Result.RETURNED, job.deliveries + 1, 0));
+    }
+
+    private void copyLeases() {
+        long nowNs = peers.clock().nowNs();
+        for (; !leases.isEmpty(); leases.remove()) {
+            Job job = leases.element().job();
+            if (job.state == Job.State.LEASED && job.isInSession && !job.isLeaseCopied) {
+                if (leases.element().dueNs() - nowNs > 0) {
+                    return;
+                }
+                copyLease(job);
+            }
+        }
     }
 
     void onAdded(Job job) {
@@ -89,17 +138,21 @@ final class Replication {
     }
 
     void onChanged(Job job, Outcome outcome) {
+        copiedJobs -= job.wasCopied && job.state == Job.State.CLOSED ? 1 : 0;
         if (standby != null && job.isCopied) {
             changes.add(outcome);
         }
     }
 
-    /** Runs an action when the standby has all jobs that were added so far, or there is none. */
-    void whenCopied(Runnable proceed) {
+    /** Runs an action when the standby has all jobs that were added so far, or there is none. It gets the number of nodes that have them. */
+    void whenCopied(IntConsumer proceed) {
         waiters.add(new Waiter(queued, proceed));
     }
 
     void onCopied(NodeId from, Copied copied) {
+        if (from.equals(standby) && copied.equals(Copied.WITHDRAWN)) {
+            decline();
+        }
         if (!from.equals(standby) || sent.isEmpty() || sent.peek().serial() != copied.serial()) {
             return;
         }
@@ -113,12 +166,12 @@ final class Replication {
         if (note.isComplete() && !isSynced) {
             isSynced = true;
             former.remove(standby);
-            former.forEach(node -> peers.send(node, new Discard()));
+            releaseFormer();
         }
     }
 
     /** The standby cannot serve, and is not asked again for some time. */
-    void decline() {
+    private void decline() {
         declinedUntilNs.put(standby, peers.clock().nowNs() + DECLINED_NS);
         abandon();
     }
@@ -127,40 +180,50 @@ final class Replication {
     void onReset(NodeId node) {
         if (node.equals(standby)) {
             begin(node);
-        } else if (former.contains(node) && (isSynced || !isEnabled)) {
+        } else if (former.contains(node) && areFormerReleased) {
             peers.send(node, new Discard());
         }
     }
 
-    /** Changes to a standby on another host, if one has appeared. */
+    /** Changes to a standby in another failure domain, if one has appeared. */
     void reconsider() {
-        if (standby != null && !isPinned && !peers.isOnOtherHost(standby)) {
-            choose().filter(peers::isOnOtherHost).ifPresent(this::begin);
+        if (standby != null && !peers.isDraining(peers.self())) {
+            choose().filter(node -> peers.distance(node) > peers.distance(standby))
+                    .ifPresent(this::begin);
         }
     }
 
     /** Sends what the window allows, and releases publishers; returns whether some still wait. */
     boolean advance() {
-        if (standby != null && !(isPinned ? peers.isReachable(standby) : peers.canStandBy(standby))) {
+        if (standby != null && !peers.canStandBy(standby)) {
             abandon();
         }
         if (!sent.isEmpty() && peers.clock().nowNs() - progressNs > 2 * NotePeers.PATIENCE_NS) {
             decline();
         }
-        if (standby == null && isEnabled && isUsed) {
+        // The jobs of a draining node go to new owners instead.
+        if (standby == null && isEnabled && isUsed && !(peers.isDraining(peers.self()) && waiters.isEmpty())) {
             choose().ifPresent(this::begin);
         }
-        while (standby != null
-                && !isPinned
-                && sent.size() < WINDOW
-                && (isFirst || !unsent.isEmpty() || !changes.isEmpty())) {
+        if (standby == null && copiedJobs == 0) {
+            releaseFormer();
+        }
+        copyLeases();
+        while (standby != null && sent.size() < WINDOW && (isFirst || !unsent.isEmpty() || !changes.isEmpty())) {
             sendNext();
         }
-        boolean isAlone = !waiters.isEmpty() && isAlone();
-        while (!waiters.isEmpty() && (isAlone || (isSynced && waiters.peek().through() <= confirmed))) {
-            waiters.remove().proceed().run();
+        release();
+        while (!waiters.isEmpty() && isAlone()) {
+            waiters.remove().proceed().accept(1);
         }
-        return !waiters.isEmpty();
+        return !waiters.isEmpty() || !leases.isEmpty();
+    }
+
+    /** Releases the publishers whose jobs the standby has confirmed. */
+    void release() {
+        while (!waiters.isEmpty() && isSynced && waiters.peek().through() <= confirmed) {
+            waiters.remove().proceed().accept(2);
+        }
     }
 
     private Optional<NodeId> choose() {
@@ -182,10 +245,11 @@ final class Replication {
     private void abandon() {
         if (standby != null) {
             former.add(standby);
+            areFormerReleased = false;
         }
         standby = null;
         isSynced = false;
-        isPinned = false;
+
         unsent.clear();
         sent.clear();
         changes.clear();
@@ -201,7 +265,9 @@ final class Replication {
                     break;
                 }
                 job.isCopied = true;
-                copies.add(job.copy());
+                copiedJobs += job.wasCopied ? 0 : 1;
+                job.wasCopied = true;
+                copies.add(new JobCopy(job.id.group(), job.message, job.deliveries + (job.isLeaseCopied ? 1 : 0)));
             }
         }
         long through = queued - unsent.size();
@@ -213,24 +279,18 @@ final class Replication {
     }
 
     /** Whether no member is the standby, or is about to become it. */
-    boolean isAlone() {
+    private boolean isAlone() {
         return standby == null && !(isEnabled && isUsed && peers.isAnyArriving());
     }
 
-    /** The standby, if it has confirmed every change. */
-    Optional<NodeId> upToDate() {
-        return isSynced && sent.isEmpty() && unsent.isEmpty() && changes.isEmpty()
-                ? Optional.of(standby)
-                : Optional.empty();
+    /** Whether a standby has yet to confirm a change. */
+    boolean isBehind() {
+        return standby != null && !(isSynced && sent.isEmpty() && unsent.isEmpty() && changes.isEmpty());
     }
 
-    boolean isPinned() {
-        return isPinned;
-    }
-
-    /** The serial of the last note. */
-    long serial() {
-        return serial;
+    /** Whether a new job can be expected to get a second copy. */
+    boolean canCopy() {
+        return isEnabled && (standby != null || peers.isAnyArriving() || choose().isPresent());
     }
 
     /** The number of nodes that have a job once it is confirmed. */

@@ -68,6 +68,18 @@ final class StandbyCopies {
         return byOwner.containsKey(owner) && byOwner.get(owner).serial == serial;
     }
 
+    boolean has(NodeId owner, JobId job) {
+        return byOwner.containsKey(owner) && byOwner.get(owner).jobs.containsKey(job);
+    }
+
+    /** Removes the copy of a job that this node is about to own, and returns the job. */
+    JobCopy take(NodeId owner, JobCopy job) {
+        if (byOwner.containsKey(owner)) {
+            uncount(byOwner.get(owner).jobs.remove(job.id()));
+        }
+        return job;
+    }
+
     /** Removes and returns the copies of an owner. */
     Collection<JobCopy> take(NodeId owner) {
         Kept kept = byOwner.remove(owner);

@@ -24,7 +24,7 @@ public enum Holder {
     RETAINED(0, 74),
     JOBS(0, 68),
     /** The copies of the jobs of other nodes. */
-    JOB_COPIES(0, 82);
+    JOB_COPIES(0, 80);
 
     /** For an elastic holder, its part of the elastic memory that no other one can take. */
     final int guaranteedPercent;

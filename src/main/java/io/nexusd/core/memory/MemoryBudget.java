@@ -82,7 +82,14 @@ public final class MemoryBudget {
 
     /** What a firm holder may still accept; negative if the others have gone beyond its threshold. */
     public long room(Holder firm) {
-        return threshold(firm) - firm();
+        long room = threshold(firm) - firm();
+        if (firm != Holder.CONNECTIONS && firm != Holder.SUBSCRIPTIONS) {
+            return room;
+        }
+        // Only workers can shrink a backlog, so what other nodes have added to it must not shut them out.
+        long reserved = Math.max(0, held(Holder.JOBS) + held(Holder.JOB_COPIES) - threshold(Holder.JOBS));
+        return Math.min(
+                room + reserved, percent(limitBytes, 100 - MIN_ELASTIC_PERCENT - MIN_REQUESTS_PERCENT) - firm());
     }
 
     /** How near the firm holders are to the first refusal, which comes at 1. */

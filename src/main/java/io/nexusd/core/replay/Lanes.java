@@ -62,7 +62,7 @@ public final class Lanes {
     /** Notified of each result after it was applied. */
     @FunctionalInterface
     public interface Observer {
-        void onFound(String origin, Found found, boolean isNewLoss);
+        void onFound(String origin, long after, Found found, boolean isNewLoss);
     }
 
     private final Map<String, Lane> lanes = new LinkedHashMap<>();
@@ -146,6 +146,7 @@ public final class Lanes {
         if (lanes.get(lane.origin) != lane) {
             return;
         }
+        long after = lane.through;
         boolean isNewLoss = found.loss().isPresent();
         boolean isFinal = !lane.isOutdated;
         if (found.progress() != Progress.AWAY && found.progress() != Progress.LOST) {
@@ -161,7 +162,7 @@ public final class Lanes {
         }
         lane.isReading = false;
         lane.state = !isFinal ? State.BEHIND : found.progress() == Progress.AWAY ? State.AWAY : State.CAUGHT_UP;
-        observer.onFound(lane.origin, found, isNewLoss);
+        observer.onFound(lane.origin, after, found, isNewLoss);
     }
 
     /** The number up to which no lane lacks a message; the largest one when all have caught up. */

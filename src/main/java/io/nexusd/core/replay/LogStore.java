@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
 /** The logs that this node holds, its own and inherited ones, and the fetches of other nodes from them. Does no I/O. Not thread-safe. */
 final class LogStore {
@@ -110,12 +111,18 @@ final class LogStore {
         return !waiting.isEmpty();
     }
 
-    /** Applies the limits of age and size. */
-    void trim(ReplayLimits limits) {
+    /** Applies the limits of age and size. The logs of origins that {@code keepsAge} accepts lose nothing by age. */
+    void trim(ReplayLimits limits, Predicate<String> keepsAge) {
         completed.removeIf(request -> request.untilNs() - clock.nowNs() <= 0);
         long oldest = clock.ago(limits.logAgeNs());
-        own.removeThrough(oldest);
-        inherited.values().forEach(log -> log.removeThrough(oldest));
+        if (!keepsAge.test(peers.self().value())) {
+            own.removeThrough(oldest);
+        }
+        inherited.forEach((origin, log) -> {
+            if (!keepsAge.test(origin)) {
+                log.removeThrough(oldest);
+            }
+        });
         shrink(limits);
     }
 

@@ -49,6 +49,9 @@ final class Origin {
     boolean isRefused;
 
     boolean isGivenUp;
+
+    /** Whether its log has been kept from its start, because it was late in joining the mesh. */
+    boolean isLate;
     /** Whether another member's report of it was acted on since it last had a holder. */
     boolean isVouchedFor;
 

@@ -168,7 +168,8 @@ final class Origins {
                 origin.isSilent,
                 origin.isOlder,
                 origin.isRefused,
-                origin.heirs);
+                origin.heirs,
+                origin.isLate);
     }
 
     /** Whether the log will probably be within reach in a moment. */
@@ -199,6 +200,11 @@ final class Origins {
         boolean isOfSender = fact.origin().equals(from.value());
         Origin origin = obtain(fact.origin());
         boolean isInterrupted = isGreeting && isOfSender;
+        if (fact.isLate() && !origin.isLate && origin.received == 0) {
+            // Its messages may be older than the floors of the subscriptions.
+            origin.absentSince = 0;
+        }
+        origin.isLate = isOfSender ? fact.isLate() : origin.isLate || fact.isLate();
         List<String> added = fact.topics().stream()
                 .map(topic -> origin.topics.add(topic, 1))
                 .filter(Objects::nonNull)
@@ -230,7 +236,7 @@ final class Origins {
                 && fact.whereabouts() == Whereabouts.REACHABLE
                 && fact.sealedAt() == 0
                 && !fact.isOlder()) {
-            peers.onAnnounced(new NodeId(origin.id));
+            peers.joining().onAnnounced(new NodeId(origin.id));
         }
         if (fact.whereabouts() == Whereabouts.REACHABLE && origin.holders.isEmpty() && !origin.isVouchedFor) {
             // A publisher may have moved from there to the sender, whose messages must not overtake the earlier ones.
@@ -453,6 +459,16 @@ final class Origins {
     /** Forgets the other origins, because this node has changed its cluster. */
     void clear() {
         origins.values().removeIf(origin -> origin != own);
+    }
+
+    /** Whether a node has fallen silent within this time, and may still run behind a partition. */
+    boolean isAnyCutOff(long withinNs) {
+        return origins.values().stream()
+                .anyMatch(origin -> origin.isRemoved
+                        && !origin.isRefused
+                        && origin.sealedAt == 0
+                        && !origin.isGivenUp
+                        && clock.nowNs() - origin.changedNs < withinNs);
     }
 
     /** Whether a running node that is not reachable yet will probably be so in a moment. */

@@ -6,13 +6,13 @@ import io.nexusd.bus.Recovery.LookUp;
 import io.nexusd.bus.Recovery.Read;
 import io.nexusd.bus.Recovery.Survey;
 import io.nexusd.bus.Recovery.Surveyed;
+import io.nexusd.core.cluster.Joining;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.store.Store;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
-import io.nexusd.model.Packed;
 import io.nexusd.model.Position;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.model.note.ReplayNote;
@@ -53,6 +53,9 @@ public final class ReplayNode {
     /** A longer time between two ticks means that the process was stopped. */
     private static final long PAUSE_NS = 2_000_000_000L;
 
+    /** A node that only listens for beacons is often meant to be alone, so it keeps just this part of its log for a mesh. */
+    private static final int UNNAMED_DIVISOR = 16;
+
     private record AfterStart(boolean expectsPeers, Runnable action) {}
 
     private final NotePeers peers;
@@ -62,7 +65,7 @@ public final class ReplayNode {
     private final LogReads reads;
     private final Bookmarks bookmarks = new Bookmarks();
     private final Claims claims;
-    private final LogHandover handover;
+    private final Estates estates;
     /** The members whose interest is known. */
     private final Set<NodeId> routed = new HashSet<>();
     /** The members that are no neighbours and have needed no greeting so far, with the time of their first interest. */
@@ -78,6 +81,11 @@ public final class ReplayNode {
     private long clockSentNs;
     private long sentOffsetNs;
     private long trimmedNs;
+
+    /** When this node last knew of no mesh that it may have. */
+    private long aloneNs;
+
+    private boolean isHandingOver;
 
     /**
      * Creates the state of a node that has just started.
@@ -99,10 +107,11 @@ public final class ReplayNode {
         logs = new LogStore(peers, store, isRouted);
         reads = new LogReads(peers, origins, logs, () -> this.limits);
         claims = new Claims(peers, bookmarks);
-        handover = new LogHandover(peers, origins, logs, bookmarks);
+        estates = new Estates(peers, origins, logs, bookmarks);
         clockSentNs = clock.nowNs();
         sentOffsetNs = clock.offsetNs();
         trimmedNs = clockSentNs;
+        aloneNs = clockSentNs;
     }
 
     /** Changes the limits. Logs that are larger lose messages at once. */
@@ -132,9 +141,8 @@ public final class ReplayNode {
     }
 
     /** The matching messages of this node after a number, as far as its log has them. */
-    public List<Packed> publishedAfter(long number, String filter) {
-        return logs.read(new Fetch(0, peers.self().value(), List.of(filter), number, Integer.MAX_VALUE), true)
-                .messages();
+    public Page publishedAfter(long number, String filter) {
+        return logs.read(new Fetch(0, peers.self().value(), List.of(filter), number, Integer.MAX_VALUE), true);
     }
 
     /** Notes the last numbered message of a burst that its origin has forwarded. */
@@ -156,6 +164,12 @@ public final class ReplayNode {
         return position(clock.next());
     }
 
+    /** Whether this node is missing its mesh or has only just found it, so that other origins may have old messages for its subscriptions. */
+    public boolean isLate() {
+        return origins.own().isLate
+                && (peers.joining().hasJoined() || peers.joining().isMissingItsMesh());
+    }
+
     /** The position before which a subscription that is up to date needs no entries. */
     public Position floor() {
         return position(clock.ago(limits.floorLagNs()));
@@ -168,7 +182,7 @@ public final class ReplayNode {
                 floor,
                 Map.of(),
                 Map.of(),
-                peers.hasMet() ? Set.of(Position.Flag.MESHED) : Set.of());
+                peers.joining().hasMet() ? Set.of(Position.Flag.MESHED) : Set.of());
     }
 
     public void survey(Survey survey, Consumer<Surveyed> reply) {
@@ -208,7 +222,7 @@ public final class ReplayNode {
         routed.remove(id);
         ungreeted.remove(id);
         origins.onDown(id, reason);
-        handover.onDown(id);
+        estates.onDown(id);
         claims.onDown(id);
     }
 
@@ -220,6 +234,7 @@ public final class ReplayNode {
 
     /** The host of a member has refused a connection to it, or has accepted one. */
     public void onDialed(NodeId id, boolean isRefused) {
+        peers.setRefused(id, isRefused);
         Optional.ofNullable(origins.get(id.value())).ifPresent(origin -> origin.isRefused = isRefused);
     }
 
@@ -250,7 +265,7 @@ public final class ReplayNode {
         }
         reads.onReset(id);
         claims.onReset(id);
-        handover.onReset(id);
+        estates.onReset(id);
     }
 
     public void onNote(NodeId from, ReplayNote note) {
@@ -280,9 +295,9 @@ public final class ReplayNode {
         } else if (note instanceof Page page) {
             reads.onPage(from, page);
         } else if (note instanceof Bequest part) {
-            handover.onBequest(from, part, limits);
+            estates.onBequest(from, part, limits);
         } else if (note instanceof Inherited inherited) {
-            handover.onInherited(from, inherited);
+            estates.onInherited(from, inherited);
         } else if (note instanceof Claim claim) {
             claims.onClaim(from, claim);
         } else if (note instanceof Claimed claimed) {
@@ -307,19 +322,42 @@ public final class ReplayNode {
         return unaware.stream().filter(peers::isReachable).count();
     }
 
-    /** Hands logs and bookmarks to a member. {@code done} learns whether one has taken them. */
-    public void handOver(Consumer<Boolean> done) {
+    /** Begins to hand logs and bookmarks to other members. */
+    public void handOver() {
         // Dead letters can follow the seal.
         if (lastNumber >= origins.own().sealedAt) {
             seal();
         }
-        handover.begin(done);
+        estates.handOver();
+        isHandingOver = true;
+    }
+
+    /** Whether logs or bookmarks are left, and a member can take them or may need them. */
+    public boolean isHandingOver() {
+        return isHandingOver
+                && !estates.isPlaced()
+                && (origins.expectsPeers()
+                        || peers.standby(any -> true).isPresent()
+                        || (unplacedMessages() > 0 && mayBeMissed()));
+    }
+
+    /** Whether nodes that this one does not reach may lack its messages. */
+    public boolean mayBeMissed() {
+        return peers.joining().isMissingItsMesh()
+                || !peers.joining().isSettled(false)
+                || peers.isAnyOutOfReach()
+                || origins.isAnyCutOff(limits.logAgeNs());
+    }
+
+    /** The number of messages in the logs that no heir has yet. */
+    public long unplacedMessages() {
+        return estates.unplacedMessages();
     }
 
     /** Does what the last inputs allow; returns whether something waits for a timeout. */
     public boolean advance() {
         afterStart.removeIf(waiting -> {
-            boolean isDue = peers.isSettled(waiting.expectsPeers());
+            boolean isDue = peers.joining().isSettled(waiting.expectsPeers());
             if (isDue) {
                 waiting.action().run();
             }
@@ -332,7 +370,7 @@ public final class ReplayNode {
         boolean waits = logs.answerDue();
         waits |= reads.advance();
         waits |= claims.advance(origins::expectsPeers);
-        waits |= handover.advance();
+        waits |= estates.advance();
         return waits || !afterStart.isEmpty();
     }
 
@@ -350,7 +388,23 @@ public final class ReplayNode {
 
     private void trim() {
         trimmedNs = clock.nowNs();
-        logs.trim(limits);
+        Joining joining = peers.joining();
+        boolean isAlone = joining.isMissingItsMesh()
+                || (joining.mayHaveMesh() && logs.own().bytes() <= limits.logBytes() / UNNAMED_DIVISOR);
+        if (isAlone) {
+            aloneNs = trimmedNs;
+        }
+        origins.own().isLate =
+                isAlone || (origins.own().isLate && joining.hasJoined() && trimmedNs - aloneNs < limits.logAgeNs());
+        logs.trim(limits, this::isAwaitedByMesh);
+    }
+
+    /** Whether subscribers may not yet have had their time to read a log, because its origin joined late. */
+    private boolean isAwaitedByMesh(String id) {
+        Origin origin = origins.get(id);
+        return origin != null
+                && origin.isLate
+                && (origin.sealedAt == 0 || clock.nowNs() - origin.endedNs < limits.logAgeNs());
     }
 
     private void announceClock() {
@@ -375,6 +429,6 @@ public final class ReplayNode {
 
     /** The size of the logs of other nodes, also of those that are still arriving. */
     public long inheritedBytes() {
-        return LogStore.bytes(logs.inherited().values()) + handover.arrivingBytes();
+        return LogStore.bytes(logs.inherited().values()) + estates.arrivingBytes();
     }
 }

@@ -4,6 +4,7 @@ import io.nexusd.bus.Roaming.Cause;
 import io.nexusd.bus.Roaming.Release;
 import io.nexusd.bus.Roaming.Released;
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.cluster.Transfer;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
@@ -12,29 +13,26 @@ import io.nexusd.model.note.RoamingNote.Testament;
 import io.nexusd.model.note.RoamingNote.Title;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /** The sessions that this node holds, and those on their way from it. Does no I/O. Not thread-safe. */
-final class Holdings implements Transfers.Listener {
+final class Holdings implements Transfer.Cargo<Parcel> {
     /** A search that has begun before a session moved asks for it within the time in which this many others move. */
     private static final int REMEMBERED_MOVES = 65_536;
 
     /** More than the windows of several senders. */
     private static final int REMEMBERED_ARRIVALS = 4096;
 
-    /** Each heir that is no neighbour needs a link. */
-    private static final int SPARSE_HEIRS = 8;
-
     private final NotePeers peers;
     private final RoamingNode.Frontend frontend;
-    private final Transfers transfers;
+    private final Transfer<Parcel> transfers;
     private final Map<String, Title> held = new HashMap<>();
     /** The sessions that the frontend was asked for or has given up, with the node that wants each. */
     private final Map<String, Optional<NodeId>> leaving = new HashMap<>();
@@ -55,10 +53,10 @@ final class Holdings implements Transfers.Listener {
     Holdings(NotePeers peers, RoamingNode.Frontend frontend) {
         this.peers = peers;
         this.frontend = frontend;
-        transfers = new Transfers(peers, this);
+        transfers = new Transfer<>(peers, this);
     }
 
-    Transfers transfers() {
+    Transfer<Parcel> transfers() {
         return transfers;
     }
 
@@ -147,18 +145,33 @@ final class Holdings implements Transfers.Listener {
         } else if (receiver.isPresent()) {
             transfers.send(receiver.get(), released.parcel().get());
         } else {
-            onFailed(released.parcel().get());
+            onReturned(released.parcel().get());
         }
     }
 
     @Override
-    public void onDelivered(Parcel parcel, NodeId to) {
+    public boolean suits(NodeId member) {
+        return peers.has(member, Capability.ROAMING);
+    }
+
+    @Override
+    public boolean isLost(NodeId receiver, long silentNs) {
+        return peers.isDraining(receiver) || silentNs > NotePeers.PATIENCE_NS;
+    }
+
+    @Override
+    public Iterator<Transfer.Piece> pieces(Parcel parcel, NodeId receiver, long id) {
+        return Parcels.cut(parcel, id).iterator();
+    }
+
+    @Override
+    public void onPlaced(Parcel parcel, NodeId to) {
         leaving.remove(parcel.title().key());
         moved.put(parcel.title().key(), to);
     }
 
     @Override
-    public void onFailed(Parcel parcel) {
+    public void onReturned(Parcel parcel) {
         if (peers.isDraining(peers.self())) {
             leaving.put(parcel.title().key(), Optional.empty());
             orphans.add(parcel);
@@ -170,19 +183,12 @@ final class Holdings implements Transfers.Listener {
 
     /** Continues the transfers; returns whether they last. */
     boolean advance() {
-        boolean isSending = transfers.advance();
-        if (orphans.isEmpty()) {
-            return isSending;
+        transfers.advance();
+        if (!orphans.isEmpty()) {
+            transfers.place(orphans::poll);
         }
-        // In turn, because each heir has a limit on its subscriptions.
-        List<NodeId> heirs = peers.members(Capability.ROAMING).stream()
-                .filter(peers::canStandBy)
-                .sorted(Comparator.comparing(node -> !peers.isNeighbour(node)))
-                .limit(peers.isSparse() ? SPARSE_HEIRS : Long.MAX_VALUE)
-                .toList();
-        for (int i = 0; !heirs.isEmpty() && !orphans.isEmpty(); i++) {
-            transfers.send(heirs.get(i % heirs.size()), orphans.remove());
-        }
-        return transfers.advance() || peers.isAnyArriving();
+        return transfers.isBusy()
+                || (!orphans.isEmpty()
+                        && (peers.isAnyArriving() || peers.standby(this::suits).isPresent()));
     }
 }

@@ -140,7 +140,7 @@ final class InheritedWills {
 
     /** Keeps a will of this node, or one that came too late for its takeover, until later connections would be known. */
     void postpone(Testament will) {
-        if (peers.hasMet()) {
+        if (peers.joining().hasMet()) {
             await(will, peers.self(), DOUBT_NS);
         } else {
             frontend.onWillDue(new DueWill(will, peers.self(), 0));

@@ -109,6 +109,7 @@ public final class RoamingNode {
     private final Frontend frontend;
     private final Holdings holdings;
     private final RivalTitles rivals;
+    private final Parcels parcels;
     private final WillCopies copies;
     private final InheritedWills wills;
     /** When members were first found out of reach. */
@@ -126,6 +127,7 @@ public final class RoamingNode {
         this.frontend = frontend;
         holdings = new Holdings(peers, frontend);
         rivals = new RivalTitles(peers, holdings);
+        parcels = new Parcels(peers);
         copies = new WillCopies(peers);
         wills = new InheritedWills(peers, frontend);
         startedNs = peers.clock().nowNs();
@@ -174,9 +176,9 @@ public final class RoamingNode {
             onSought(from, sought);
         } else if (note instanceof Piece piece) {
             peers.clock().observe(piece.content().title().stamp());
-            holdings.transfers().onPiece(from, piece).ifPresent(holdings::adopt);
+            parcels.onPiece(from, piece).ifPresent(holdings::adopt);
         } else if (note instanceof Taken taken) {
-            holdings.transfers().onTaken(from, taken);
+            holdings.transfers().onConfirmed(from, taken.serial());
         } else if (note instanceof Testaments changed) {
             wills.onCopies(from, changed);
         } else if (note instanceof Executed executed) {
@@ -272,7 +274,7 @@ public final class RoamingNode {
     /** A member was removed. It may have passed sessions to members that have answered already. */
     public void onDown(NodeId peer, RemovalReason reason) {
         wills.onDown(peer, reason);
-        holdings.transfers().onDown(peer);
+        parcels.onDown(peer);
         unanswered.removeIf(asked -> asked.by().equals(peer));
         for (Search search : searches.values()) {
             boolean hasAnswered = search.asked.contains(peer) && !search.awaited.contains(peer);
@@ -295,6 +297,7 @@ public final class RoamingNode {
     /** Does what the last inputs allow; returns whether something waits for a timeout. */
     public boolean advance() {
         isMoving = holdings.advance();
+        parcels.trim();
         noteArrivals();
         boolean isWaiting = advanceSearches();
         rivals.advance();
@@ -394,7 +397,9 @@ public final class RoamingNode {
         search.asked.addAll(asked);
         search.awaited.addAll(asked);
         // A new session need not wait for the start of this node: an earlier one ends when its node gets the titles.
-        return search.awaited.isEmpty() && isComplete && (search.claim.isClean() || peers.isSettled(false));
+        return search.awaited.isEmpty()
+                && isComplete
+                && (search.claim.isClean() || peers.joining().isSettled(false));
     }
 
     /**

@@ -6,6 +6,7 @@ import io.nexusd.bus.Routing.Incoming;
 import io.nexusd.bus.Routing.PeerMessages;
 import io.nexusd.bus.Routing.Receiver;
 import io.nexusd.bus.Routing.Redelivery;
+import io.nexusd.bus.Routing.Refused;
 import io.nexusd.core.compat.RecentMessageIds;
 import io.nexusd.core.compat.StartupReplay;
 import io.nexusd.core.retained.RetainedPublishes;
@@ -50,8 +51,11 @@ final class Dispatch {
         /** The shared filters for which a message on this topic is a job. */
         List<String> groupsOf(String topic);
 
-        /** The reason to refuse a message for these groups; empty if it may be published. */
-        Optional<String> refusal(List<String> groups, Envelope envelope);
+        /** Whether no message is accepted at present, because any might be a job of a group that is not known here. */
+        boolean refusesAll();
+
+        /** The refusal of the message with this index for these groups; empty if it may be published. */
+        Optional<Refused> refusal(List<String> groups, Envelope envelope, int index);
 
         /** Makes jobs of the numbered message with this index in the batch, and returns their number. */
         int add(List<String> groups, Envelope envelope, boolean hasOtherReceivers, int index, DispatchBatch batch);
@@ -93,12 +97,14 @@ final class Dispatch {
      */
     DispatchBatch publishes(List<Envelope> accepted, long nowNs, Spans.Maker spans) {
         DispatchBatch batch = new DispatchBatch(accepted.size());
+        boolean refusesAll = backlogs.refusesAll();
         for (int i = 0; i < accepted.size(); i++) {
             Envelope envelope = accepted.get(i);
             List<String> jobGroups = backlogs.groupsOf(envelope.topic());
-            Optional<String> refusal = jobGroups.isEmpty() ? Optional.empty() : backlogs.refusal(jobGroups, envelope);
+            Optional<Refused> refusal =
+                    jobGroups.isEmpty() && !refusesAll ? Optional.empty() : backlogs.refusal(jobGroups, envelope, i);
             if (refusal.isPresent()) {
-                batch.refuse(i, refusal.get());
+                batch.refuse(refusal.get());
                 continue;
             }
             Spans.Span span = spans == null ? null : spans.begin(Spans.Step.ROUTE, envelope);

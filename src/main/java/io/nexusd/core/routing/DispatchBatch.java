@@ -10,6 +10,7 @@ import io.nexusd.bus.Routing.Received;
 import io.nexusd.bus.Routing.Receiver;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.bus.Routing.SubscriberCount;
+import io.nexusd.core.jobs.Intake.Admission;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.note.JobNote;
 import java.util.ArrayList;
@@ -30,8 +31,12 @@ final class DispatchBatch {
 
     private List<Redelivery> unassigned = List.of();
     private final List<JobNote.JobId> jobs = new ArrayList<>(0);
+    /** The messages that a backlog has taken. */
+    private final List<Integer> jobIndexes = new ArrayList<>(0);
+
     private final List<OverflowCount> ofDispatch = new ArrayList<>(0);
     private final List<Routing.Refused> refused = new ArrayList<>(0);
+    private int copies;
     private long receipt;
     private long targets;
 
@@ -73,17 +78,33 @@ final class DispatchBatch {
     }
 
     /** Adds a job, which its backlog counts as a target. */
-    void addJob(int index, JobNote.JobId job, boolean hasDropped, boolean isUnattended) {
+    void addJob(int index, JobNote.JobId job, Admission admission) {
         jobs.add(job);
+        boolean hasDropped = admission == Admission.DROPPED || admission == Admission.DISPLACING;
+        boolean isUnattended = admission == Admission.UNATTENDED;
+        if (admission != Admission.DROPPED
+                && (jobIndexes.isEmpty() || jobIndexes.get(jobIndexes.size() - 1) != index)) {
+            jobIndexes.add(index);
+        }
         if (hasDropped || isUnattended) {
             ofDispatch.add(new OverflowCount(index, hasDropped ? 1 : 0, 0, isUnattended ? 1 : 0));
         }
     }
 
     /** Adds a publish that is not routed. */
-    void refuse(int index, String reason) {
+    void refuse(Routing.Refused refusal) {
         receivers.add(0);
-        refused.add(new Routing.Refused(index, reason));
+        refused.add(refusal);
+    }
+
+    /** Refuses the publishes whose jobs were taken back. */
+    void withdrawJobs(String reason) {
+        jobIndexes.forEach(index -> refused.add(new Routing.Refused(index, reason, true)));
+        jobIndexes.clear();
+    }
+
+    void setCopies(int nodes) {
+        copies = nodes;
     }
 
     List<JobNote.JobId> jobs() {
@@ -108,7 +129,9 @@ final class DispatchBatch {
                         : Stream.of(here, there, ofDispatch)
                                 .flatMap(List::stream)
                                 .toList(),
-                refused);
+                refused,
+                jobIndexes,
+                copies);
     }
 
     void countReceivers(int count) {

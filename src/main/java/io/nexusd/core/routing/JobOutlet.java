@@ -11,6 +11,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.note.JobNote.JobCopy;
+import io.nexusd.model.note.ReplayNote.Page;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.SafeText;
 import java.util.ArrayList;
@@ -119,8 +120,26 @@ final class JobOutlet implements JobEffects {
     @Override
     public List<Packed> missedBy(String group, long since) {
         // If its members were known before the group was, the messages have been pushed to them.
-        return routes.groups().hasNode(group, any -> true)
+        return routes.groups().hasNode(group, any -> true) ? List.of() : logged(group, since);
+    }
+
+    @Override
+    public List<Packed> missedBy(String group, long since, long until) {
+        long end = Math.min(until, peers.joining().joinedAt());
+        return since >= end
                 ? List.of()
-                : replay.publishedAfter(since, SharedFilter.filterOf(group));
+                : logged(group, since).stream()
+                        .filter(message -> message.number() <= end)
+                        .toList();
+    }
+
+    private List<Packed> logged(String group, long since) {
+        Page page = replay.publishedAfter(since, SharedFilter.filterOf(group));
+        if (page.evictedThrough() > since) {
+            LOG.error(
+                    "messages have left the origin log before their group was known here, and become no jobs group={}; declare the group in jobs.groups, or raise history.log-bytes",
+                    SafeText.excerpt(group));
+        }
+        return page.messages();
     }
 }

@@ -37,8 +37,16 @@ import java.util.function.Predicate;
 /** Connects the {@link JobNode} to publishers, sessions and the drain. Lives on the event loop of the router. */
 final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
 
+    private static final Future<?> NO_JOBS = Future.succeededFuture();
+
     /** Well within the queue of a subscription. */
     private static final int STRANDED_PER_TICK = 2000;
+
+    private static final String NOT_JOINED =
+            "this node has not joined its mesh, and jobs.min-copies is 2; publish again later, or check its peers and the network";
+
+    private static final String NO_STANDBY =
+            "no second node can keep a copy of the job, and jobs.min-copies is 2; publish again later, or start another node with free memory";
 
     private final MemoryBudget budget;
     private final Account ownMemory;
@@ -90,11 +98,16 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
                         declared.put(SharedFilter.declared(group).orElseThrow().interest(), jobs.whenFull()));
         return new JobRules(
                 Math.min(jobs.backlogBytes(), Shares.jobs(budget.limit())),
-                jobs.standby(),
+                jobs.standby() || jobs.minCopies() > 1,
+                jobs.minCopies(),
                 jobs.groupLingerMs() * 1_000_000,
                 BacklogPolicy.of(settings.delivery().backpressurePolicy()),
                 settings.delivery().blockTimeoutMs() * 1_000_000L,
                 declared);
+    }
+
+    JobNode node() {
+        return node;
     }
 
     void apply(Settings settings) {
@@ -121,8 +134,8 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
         });
         bus.answer(
                 Jobs.CONTINUES,
-                resumed -> notes.when(() -> resumed.wasHere() || peers.isSettled(true))
-                        .map(v -> (resumed.wasHere() || peers.hasMet())
+                resumed -> notes.when(() -> resumed.wasHere() || peers.joining().isSettled(true))
+                        .map(v -> (resumed.wasHere() || peers.joining().hasMet())
                                 && node.members().predate(resumed.handle(), this::isPulled)));
     }
 
@@ -172,10 +185,23 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     }
 
     @Override
-    public Optional<String> refusal(List<String> groups, Envelope envelope) {
+    public boolean refusesAll() {
+        return rules.minCopies() > 1 && peers.joining().mayHaveMesh();
+    }
+
+    @Override
+    public Optional<Routing.Refused> refusal(List<String> groups, Envelope envelope, int index) {
+        if (refusesAll() || !node.intake().hasEnoughNodes()) {
+            return Optional.of(new Routing.Refused(index, refusesAll() ? NOT_JOINED : NO_STANDBY, true));
+        }
+        return lackOfRoom(groups, envelope).map(reason -> new Routing.Refused(index, reason, false));
+    }
+
+    private Optional<String> lackOfRoom(List<String> groups, Envelope envelope) {
         long bytes = (long) envelope.memoryBytes() * groups.size();
         // A backlog at its own limit does not grow: its policy applies.
-        if (bytes > budget.room(Holder.JOBS) && node.bytes() + bytes <= rules.backlogBytes()) {
+        if (bytes > budget.room(Holder.JOBS)
+                && node.bytes() + bytes <= node.intake().capacityBytes()) {
             allMeters.memoryPressure(Meters.Pressure.REFUSED, 1);
             return Optional.of(budget.refusal("a further job"));
         }
@@ -188,11 +214,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
         Packed message = Packed.of(envelope);
         for (String group : distinct) {
             Admission admission = node.intake().add(group, message, !hasOtherReceivers && distinct.size() == 1);
-            batch.addJob(
-                    index,
-                    new JobId(group, envelope.source(), envelope.number()),
-                    admission == Admission.DROPPED || admission == Admission.DISPLACING,
-                    admission == Admission.UNATTENDED);
+            batch.addJob(index, new JobId(group, envelope.source(), envelope.number()), admission);
         }
         charge();
         return distinct.size();
@@ -212,21 +234,31 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
         }
     }
 
-    /** Delays the answer to publishes until their jobs are safe. */
-    <T> Future<T> confirmed(DispatchBatch batch, Future<T> answer) {
-        if (!peers.isSettled(true) && awaitsGroups()) {
-            // A node that has just become ready may still learn that these messages are jobs.
-            return notes.when(() -> !awaitsGroups()).compose(v -> copied()).compose(v -> answer);
+    /** Completes when the jobs of a batch are safe, and its outcome says how safe. To be called in the turn in which it was routed. */
+    Future<?> confirmed(DispatchBatch batch) {
+        Future<?> copied = batch.jobs().isEmpty()
+                ? NO_JOBS
+                : copied().onSuccess(copies -> {
+                    batch.setCopies(copies);
+                    if (copies == 0) {
+                        batch.withdrawJobs(NO_STANDBY);
+                    }
+                });
+        if (!peers.joining().isSettled(true) && awaitsGroups()) {
+            // A node that its peers have only just found may still learn that these messages are jobs.
+            return notes.when(() -> !awaitsGroups()).compose(v -> copied()).compose(v -> copied);
         }
-        return batch.jobs().isEmpty() ? answer : copied().compose(v -> answer);
+        return copied;
     }
 
-    private Future<Void> copied() {
-        return notes.ask(reply -> node.intake().whenConfirmed(() -> reply.accept(null)));
+    private Future<Integer> copied() {
+        return notes.ask(reply -> node.intake().whenConfirmed(reply::accept));
     }
 
-    private boolean awaitsGroups() {
-        return peers.awaitsGreeting() || peers.members(Capability.JOBS).stream().anyMatch(this::isAwaited);
+    /** Whether members are about to state their groups. */
+    boolean awaitsGroups() {
+        return peers.joining().awaitsGreeting()
+                || peers.members(Capability.JOBS).stream().anyMatch(this::isAwaited);
     }
 
     /** The number of jobs that a draining node should let its workers do, because no member can take them over. */
@@ -237,13 +269,11 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
                 : 0;
     }
 
-    /** Completes with the number of jobs that no member could take. */
-    Future<Long> handOver() {
-        // A node that has only just started learns of groups, and so of its jobs, from its peers.
-        return notes.when(() -> !awaitsGroups()).compose(v -> {
-            pushStranded(Integer.MAX_VALUE);
-            return notes.<Long>ask(reply -> node.handOver(reply::accept));
-        });
+    /** Hands over the running jobs too, and pushes those that no worker can pull. */
+    void handOver() {
+        pushStranded(Integer.MAX_VALUE);
+        node.handOver();
+        notes.wake();
     }
 
     private void pushStranded(int limit) {
@@ -259,7 +289,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     @Override
     public void onNote(NodeId from, Note note) {
         if (note instanceof JobNote job) {
-            node.limitCopies(node.copyBytes() + budget.room(Holder.JOB_COPIES));
+            node.setRoom(budget.room(Holder.JOB_COPIES));
             node.onNote(from, job);
             charge();
         }

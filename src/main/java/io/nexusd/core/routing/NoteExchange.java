@@ -13,7 +13,6 @@ import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.note.Note;
-import io.nexusd.model.note.ReplayNote;
 import io.nexusd.telemetry.RateLimitedLog;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
@@ -120,8 +119,9 @@ final class NoteExchange {
             }
             wake();
         });
-        bus.on(Links.LOCAL_HEARTBEAT, own -> peers.setHost(own.self().mesh().host()));
-        bus.on(Lifecycle.FIRST_ROUND_DONE, peers::onFirstRoundDone);
+        bus.on(Links.LOCAL_HEARTBEAT, own -> peers.locate(own.self()));
+        bus.on(Links.PROSPECT, peers.joining()::setProspect);
+        bus.on(Lifecycle.FIRST_ROUND_DONE, peers.joining()::onFirstRoundDone);
         vertx.setPeriodic(TICK_MS, timer -> {
             protocols.forEach(Protocol::tick);
             peers.waves().tick();
@@ -130,9 +130,7 @@ final class NoteExchange {
     }
 
     private void post(NodeId to, Note note) {
-        if (note instanceof ReplayNote.Fetch) {
-            bus.publish(Notes.PAGE_AWAITED, to);
-        }
+
         bus.publish(Notes.SEND, new Notes.Encoded(to, NoteCodec.encode(note, System.nanoTime())));
     }
 

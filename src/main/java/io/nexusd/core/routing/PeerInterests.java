@@ -5,6 +5,7 @@ import io.nexusd.bus.Gossip;
 import io.nexusd.bus.Interests;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Routing;
+import io.nexusd.core.cluster.Joining;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.compat.StartupReplay;
 import io.nexusd.core.memory.Account;
@@ -40,6 +41,11 @@ final class PeerInterests {
     private final Set<NodeId> unrouted = new HashSet<>();
     /** Interests with groups, which wait until their members have stated which of these pull jobs. */
     private final Map<NodeId, List<String>> deferred = new HashMap<>();
+    /** Interests of which only the filters without a group are applied. */
+    private final Map<NodeId, List<String>> withheld = new HashMap<>();
+
+    private boolean awaitsJoin;
+
     /** The revisions to confirm when a deferred interest is applied. */
     private final Map<NodeId, Long> unconfirmed = new HashMap<>();
 
@@ -75,6 +81,7 @@ final class PeerInterests {
         bus.on(Membership.PEER_DOWN, down -> {
             unrouted.remove(down.id());
             deferred.remove(down.id());
+            withheld.remove(down.id());
             unconfirmed.remove(down.id());
             routes.removePeer(down.id());
             memory.set(routes.peerInterestBytes());
@@ -83,7 +90,7 @@ final class PeerInterests {
         bus.on(Membership.PEER_INTEREST, changed -> onInterest(changed.id(), changed.filters()));
         bus.on(Membership.INTEREST_AWAITED, awaited -> {
             unconfirmed.put(awaited.id(), awaited.revision());
-            if (!deferred.containsKey(awaited.id())) {
+            if (!deferred.containsKey(awaited.id()) && !withheld.containsKey(awaited.id())) {
                 confirm(awaited.id());
             }
         });
@@ -100,6 +107,7 @@ final class PeerInterests {
     }
 
     private void onInterest(NodeId id, List<String> filters) {
+        withheld.remove(id);
         if (!awaitsGroups(id, filters)) {
             deferred.remove(id);
             apply(id, filters);
@@ -111,7 +119,28 @@ final class PeerInterests {
         }
     }
 
+    /** Before this node has joined, it would take a group of workers for one to which messages are pushed, without the promise of jobs. */
     private void apply(NodeId id, List<String> filters) {
+        Joining joining = notes.peers().joining();
+        if (joining.hasJoined() || filters.stream().noneMatch(SharedFilter::isShared)) {
+            route(id, filters);
+            replayStartup(id, filters);
+            confirm(id);
+            return;
+        }
+        route(
+                id,
+                filters.stream()
+                        .filter(element -> !SharedFilter.isShared(element))
+                        .toList());
+        withheld.put(id, filters);
+        if (!awaitsJoin) {
+            awaitsJoin = true;
+            notes.when(joining::hasJoined).onSuccess(v -> Map.copyOf(withheld).forEach(this::onInterest));
+        }
+    }
+
+    private void route(NodeId id, List<String> filters) {
         if (unrouted.remove(id)) {
             routes.addPeer(id);
         }
@@ -119,6 +148,9 @@ final class PeerInterests {
         memory.set(routes.peerInterestBytes());
         replay.onInterest(id, filters);
         bus.publish(Interests.PEER_ROUTES, new Interests.PeerRoutes(id, filters));
+    }
+
+    private void replayStartup(NodeId id, List<String> filters) {
         List<Routing.Forwarding> replayed = startupReplay.replayTo(
                 id, filters.stream().filter(element -> !jobs.isPulled(element)).toList(), System.nanoTime());
         if (!replayed.isEmpty()) {
@@ -126,6 +158,5 @@ final class PeerInterests {
             meters.targets(replayed.size());
             forwarder.forward(replayed);
         }
-        confirm(id);
     }
 }

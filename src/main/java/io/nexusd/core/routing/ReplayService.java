@@ -26,7 +26,6 @@ import io.nexusd.model.note.ReplayNote;
 import io.nexusd.model.note.ReplayNote.Bookmark;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,12 +33,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Connects the {@link ReplayNode} to the sessions, the drain and the meters. Lives on the event loop of the router. */
 final class ReplayService implements NoteExchange.Protocol {
-    private static final Logger LOG = LoggerFactory.getLogger(ReplayService.class);
 
     private static final int TICKS_PER_FLOOR = 5;
     private static final int TRAIL_MESSAGES = 4096;
@@ -62,6 +58,7 @@ final class ReplayService implements NoteExchange.Protocol {
     private long maxEventBytes;
     private long ticks;
     private boolean hasTrail;
+    private boolean isHandoverDue;
 
     /** Creates the service. {@code balance} sets the limits of its logs, and charges them to the budget. */
     ReplayService(
@@ -174,18 +171,24 @@ final class ReplayService implements NoteExchange.Protocol {
         }
     }
 
-    /** Completes when another node has the logs, or none can take them. */
-    Future<?> handOver(Vertx vertx, int withinMs) {
-        long delayMs = hasTrail && notes.peers().hasMet() && node.bytes() > SMALL_LOG_BYTES && withinMs >= 4 * RESUME_MS
+    /** Begins to hand over the logs. */
+    void handOver(Vertx vertx, int withinMs) {
+        long delayMs = hasTrail
+                        && notes.peers().joining().hasMet()
+                        && node.bytes() > SMALL_LOG_BYTES
+                        && withinMs >= 4 * RESUME_MS
                 ? RESUME_MS
-                : 0;
-        return vertx.timer(Math.max(1, delayMs), TimeUnit.MILLISECONDS)
-                .compose(v -> notes.ask(node::handOver))
-                .onSuccess(isTaken -> {
-                    if (!isTaken && notes.peers().hasMet()) {
-                        LOG.info("no member can take over the origin log bytes={}", node.bytes());
-                    }
-                });
+                : 1;
+        isHandoverDue = true;
+        vertx.setTimer(delayMs, timer -> {
+            isHandoverDue = false;
+            node.handOver();
+            notes.wake();
+        });
+    }
+
+    boolean isHandingOver() {
+        return isHandoverDue || node.isHandingOver();
     }
 
     @Override
@@ -223,7 +226,7 @@ final class ReplayService implements NoteExchange.Protocol {
         node.tick();
         balance.run();
         measure();
-        if (++ticks % TICKS_PER_FLOOR == 0) {
+        if (++ticks % TICKS_PER_FLOOR == 0 && !node.isLate()) {
             bus.publish(Recovery.FLOOR, node.floor());
         }
     }

@@ -11,7 +11,6 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.note.Note;
 import io.nexusd.model.note.RoamingNote;
-import io.vertx.core.Future;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,13 +56,13 @@ final class RoamingService implements NoteExchange.Protocol, RoamingNode.Fronten
         });
     }
 
-    /** Completes when other nodes have the sessions of this draining one, or none can take them. */
-    Future<Void> handOver() {
-        return notes.when(() -> !node.isMoving()).onSuccess(v -> {
-            if (node.undelivered() > 0) {
-                LOG.warn("no member can take over the MQTT sessions, they end sessions={}", node.undelivered());
-            }
-        });
+    /** Whether sessions are on their way to other nodes. */
+    boolean isMoving() {
+        return node.isMoving();
+    }
+
+    int undelivered() {
+        return node.undelivered();
     }
 
     @Override

@@ -36,7 +36,6 @@ import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The router. Owns the interest of the local subscriptions ({@link LocalSubscriptions}) and of every peer, the history and the retained
@@ -65,6 +64,7 @@ public final class RouterVerticle extends VerticleBase {
     private ReplayService replay;
     private StoreMemory storeMemory;
     private JobService jobs;
+    private PublishGate gate;
 
     private Confirmations confirmations;
     private GroupMessages groupMessages;
@@ -90,7 +90,7 @@ public final class RouterVerticle extends VerticleBase {
         topicMeters = new TopicMeters(meters.registry(), settings.metrics().topics());
         startupReplay = new StartupReplay(
                 startedAtMs,
-                () -> notes.peers().isSettled(false),
+                () -> notes.peers().joining().isSettled(false),
                 settings.mesh().outboundQueueLimit(),
                 waitingBytes(settings.mesh().outboundQueueBytes()));
     }
@@ -141,6 +141,7 @@ public final class RouterVerticle extends VerticleBase {
                 bus,
                 forwarder,
                 confirmations);
+        gate = new PublishGate(bus, notes, settings);
         listenToMessages();
         listenToMembership();
         bus.on(Lifecycle.CONFIG_CHANGED, changed -> apply(changed.after()));
@@ -153,21 +154,21 @@ public final class RouterVerticle extends VerticleBase {
                 Lifecycle.FLUSH_ROUTES,
                 flush -> DrainWait.until(vertx, () -> forwarder.inFlight() + jobs.unhandable(), flush.withinMs())
                         .map(Lifecycle.Flushed::new));
+        Departure departure = new Departure(notes, jobs, roaming, replay, meters);
         bus.answer(
                 Lifecycle.HAND_OVER,
-                flush -> jobs.handOver()
-                        .compose(left -> roaming.handOver().map(left))
-                        .compose(
-                                left -> replay.handOver(vertx, flush.withinMs()).map(new Lifecycle.Flushed(left)))
-                        .timeout(Math.max(1, flush.withinMs()), TimeUnit.MILLISECONDS));
+                flush -> departure
+                        .handOver(
+                                vertx, flush.withinMs(), !settings.peers().dns().isEmpty())
+                        .map(new Lifecycle.Flushed(0)));
         scheduleReaper(settings.delivery().ttlReaperIntervalMs());
         return Future.succeededFuture();
     }
 
     private void listenToMessages() {
         ReplayQuery replays = new ReplayQuery(history, retained::matching);
-        bus.answer(Routing.PUBLISH, this::onPublish);
-        bus.answer(Routing.PUBLISH_CONFIRMED, this::onPublishConfirmed);
+        bus.answer(Routing.PUBLISH, publish -> gate.pass(() -> onPublish(publish)));
+        bus.answer(Routing.PUBLISH_CONFIRMED, publish -> gate.pass(() -> onPublishConfirmed(publish)));
         bus.answer(Routing.PEER_MESSAGES, this::onPeerMessages);
         bus.on(Routing.REDELIVER, redeliver -> redeliver(redeliver.messages()));
         bus.answer(Interests.REPLAY, wanted -> Future.succeededFuture(replay(replays, wanted)));
@@ -188,6 +189,9 @@ public final class RouterVerticle extends VerticleBase {
     }
 
     private void balance() {
+        if (notes.peers().joining().isMissingItsMesh()) {
+            startupReplay.extend(System.nanoTime());
+        }
         startupMemory.set(startupReplay.bytes(System.nanoTime()));
         storeMemory.balance();
     }
@@ -284,8 +288,9 @@ public final class RouterVerticle extends VerticleBase {
     private Future<Published> send(DispatchBatch batch) {
         Future<List<OverflowCount>> atSubscribers = deliver(batch);
         Future<List<OverflowCount>> atLinks = forward(batch);
-        Future<Published> queued = atSubscribers.compose(here -> atLinks.map(there -> batch.published(here, there)));
-        return jobs.confirmed(batch, queued);
+        return jobs.confirmed(batch)
+                .compose(v -> atSubscribers)
+                .compose(here -> atLinks.map(there -> batch.published(here, there)));
     }
 
     private Future<List<OverflowCount>> deliver(DispatchBatch batch) {

@@ -22,6 +22,8 @@ import java.util.stream.Stream;
 final class AcknowledgedDeliveries {
     private static final int MAX_REFUSALS = 8;
 
+    private static final long SUSPECT_DELAY_MS = 100;
+
     private final Session session;
     private final AcknowledgementRules rules;
     private final boolean isShared;
@@ -134,8 +136,16 @@ final class AcknowledgedDeliveries {
             QueuedMessage job = jobs.remove();
             if (job.envelope().expiredAt(nowNs)) {
                 expired(job);
+            } else if (rules.maxDeliveries() > 0 && job.deliveries() >= rules.maxDeliveries()) {
+                // Its last worker has failed together with its node.
+                giveUp(job, Redelivered.DISCONNECTED);
             } else if (inFlight.freeSlots() <= 0) {
                 outlet.leaseEnded(job, Result.RETURNED, 0);
+            } else if (job.deliveries() > 0
+                    && job.deliveries() + 1 == rules.maxDeliveries()
+                    && inFlight.isBusyWithRepetition()) {
+                // It would lose its last delivery, unstarted, if the job before it takes down this node again.
+                outlet.leaseEnded(job, Result.RETURNED, SUSPECT_DELAY_MS);
             } else {
                 events.add(deliver(job, nowNs));
                 bytes += job.bytes();
@@ -149,6 +159,9 @@ final class AcknowledgedDeliveries {
         int now = Math.max(0, inFlight.freeSlots() + inFlight.jobs());
         // While memory is short, a worker with more than its share gets no further job.
         now = isCrowded() ? Math.min(now, inFlight.jobs()) : now;
+        // The loss of this node counts as a delivery of each job that it holds, so none with a single delivery waits
+        // here.
+        now = rules.maxDeliveries() == 1 ? Math.min(now, slots.running()) : now;
         if (isShared && now != credit) {
             credit = now;
             outlet.credit(session.handle(), now);

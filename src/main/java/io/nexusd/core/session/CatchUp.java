@@ -17,7 +17,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -77,7 +76,7 @@ final class CatchUp {
     /** Where the position moves when these events are written. */
     private final Map<String, Long> ends = new HashMap<>();
 
-    private final Set<Loss> unreported = EnumSet.noneOf(Loss.class);
+    private final Gaps unreported = new Gaps();
 
     /** Null for a member of a group, and until the router has added the subscription. */
     private Cursor cursor;
@@ -128,7 +127,7 @@ final class CatchUp {
             node = node.with(Position.Flag.MESHED);
         }
         if (position.is(Position.Flag.INEXACT)) {
-            unreported.add(Loss.UNKNOWN_POSITION);
+            addGap(Loss.UNKNOWN_POSITION);
         }
     }
 
@@ -143,7 +142,7 @@ final class CatchUp {
                     state = State.REPLAYING;
                     surveyed.origins().forEach(origin -> lanes.open(origin, cursor.from(origin)));
                     if (!surveyed.isComplete()) {
-                        unreported.add(Loss.UNKNOWN_POSITION);
+                        addGap(Loss.UNKNOWN_POSITION);
                     }
                     onProgress.run();
                 }
@@ -196,10 +195,10 @@ final class CatchUp {
         });
     }
 
-    private void onFound(String origin, Found found, boolean isNewLoss) {
+    private void onFound(String origin, long after, Found found, boolean isNewLoss) {
         boolean isLost = found.progress() == Progress.LOST;
         if (isNewLoss && !(isLost && cursor.isReported(origin))) {
-            unreported.add(found.loss().orElseThrow());
+            unreported.add(found.loss().orElseThrow(), origin, after, isLost ? found.through() : found.lostThrough());
             cursor.setReported(origin, isLost ? found.through() : 0);
         } else if (!found.messages().isEmpty()) {
             cursor.setReported(origin, 0);
@@ -293,17 +292,16 @@ final class CatchUp {
     }
 
     void addGap(Loss loss) {
-        unreported.add(loss);
+        unreported.add(loss, "", floor(), 0);
     }
 
     /** Removes and counts the gaps that the subscriber does not know yet. */
-    Set<Loss> takeGaps() {
+    List<Notice.Gap> takeGaps() {
         if (unreported.isEmpty()) {
-            return Set.of();
+            return List.of();
         }
-        Set<Loss> gaps = EnumSet.copyOf(unreported);
-        unreported.clear();
-        gaps.forEach(meters::gap);
+        List<Notice.Gap> gaps = unreported.take();
+        gaps.forEach(gap -> meters.gap(gap.reason()));
         hasNewPosition = true;
         if (replay != null) {
             replay.onGap();

@@ -83,8 +83,8 @@ final class DeadLetters {
         return access.rights(caller).flatMap(rights -> Access.publishing(caller, rights, topic, false));
     }
 
-    /** Publishes a message of a session on its dead letter topic, or drops it, and counts the outcome. */
-    Future<?> giveUp(Session session, QueuedMessage message, Redelivered reason) {
+    /** Publishes a message of a session on its dead letter topic, or drops it, and counts the outcome. The result is false for a job that has to stay, because its dead letter was refused for now. */
+    Future<Boolean> giveUp(Session session, QueuedMessage message, Redelivered reason) {
         String topic = session.options()
                 .acknowledgement()
                 .map(AcknowledgementRules::deadLetterTopic)
@@ -106,29 +106,42 @@ final class DeadLetters {
                 : Optional.empty();
         if (topic.isEmpty()) {
             meters.dropped(Dropped.UNDELIVERABLE, message.topic(), 1);
-            return Future.succeededFuture();
+            return Future.succeededFuture(true);
         }
         problem = problem.or(
                 () -> publisher.refusalOfDeadLetter(session.caller(), letter).map(PublishRefusal::text));
-        Future<Optional<String>> outcome = problem.isPresent()
-                ? Future.succeededFuture(problem)
-                : publisher
-                        .acceptOne(
-                                letter,
-                                envelope -> bus.request(Routing.PUBLISH, new Routing.Publish(List.of(envelope))))
-                        .map(DeadLetters::problem)
-                        .otherwise(Optional.of("the node is stopping"));
-        return outcome.onSuccess(failure -> failure.ifPresentOrElse(
-                why -> onLost(message, topic, why), () -> meters.deadLettered(message.topic())));
+        if (problem.isPresent()) {
+            onLost(message, topic, problem.get());
+            return Future.succeededFuture(true);
+        }
+        return publisher
+                .acceptOne(letter, envelope -> bus.request(Routing.PUBLISH, new Routing.Publish(List.of(envelope))))
+                .map(published -> published.refused().isEmpty()
+                        ? onPublished(message, topic, published)
+                        : onRefused(message, topic, published.refused().get(0).reason()))
+                .otherwise(e -> onRefused(message, topic, "the node is stopping"));
     }
 
-    private static Optional<String> problem(Routing.Published published) {
-        return published.receivers().get(0) > 0
-                ? Optional.empty()
-                : Optional.of(
-                        published.refused().isEmpty()
-                                ? "nobody subscribes to its topic; declare a group for it in jobs.groups"
-                                : published.refused().get(0).reason());
+    private boolean onPublished(QueuedMessage message, String topic, Routing.Published published) {
+        if (published.receivers().get(0) > 0) {
+            meters.deadLettered(message.topic());
+        } else {
+            onLost(message, topic, "nobody subscribes to its topic; declare a group for it in jobs.groups");
+        }
+        return true;
+    }
+
+    private boolean onRefused(QueuedMessage message, String topic, String why) {
+        if (message.lease() == 0) {
+            onLost(message, topic, why);
+        } else if (lossLog.tryAcquire()) {
+            LOG.warn(
+                    "dead letter refused, its job stays topic={} dead_letter_topic={}: {}",
+                    SafeText.excerpt(message.topic()),
+                    topic,
+                    why);
+        }
+        return message.lease() == 0;
     }
 
     private void onLost(QueuedMessage message, String topic, String why) {

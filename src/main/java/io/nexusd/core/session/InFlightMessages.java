@@ -121,6 +121,12 @@ final class InFlightMessages {
         count(message);
     }
 
+    /** Whether a further delivery would wait behind one that has failed before. */
+    boolean isBusyWithRepetition() {
+        return !(started == delivered.size() && hasFreeHandler())
+                && delivered.values().stream().anyMatch(delivery -> delivery.undelivered.deliveries() > 0);
+    }
+
     private boolean hasFreeHandler() {
         return started + overdue.size() < slots.running();
     }

@@ -17,6 +17,7 @@ public sealed interface Notice extends SubscriberEvent {
      * @param members the other nodes that know the subscription; none if the application did not wait for them
      * @param position where the stream begins, for a subscriber that keeps a position
      * @param node the instance of this node; may be empty
+     * @param gaps what is known about the missed messages
      */
     record SubscriptionInfo(
             String id,
@@ -26,35 +27,52 @@ public sealed interface Notice extends SubscriberEvent {
             boolean replayStarted,
             InformedMembers members,
             Optional<Position> position,
-            String node)
+            String node,
+            List<Gap> gaps)
             implements Notice {
         /** The value for an unknown number of missed messages. */
         public static final long UNKNOWN = -1;
 
         public SubscriptionInfo {
             filters = List.copyOf(filters);
+            gaps = List.copyOf(gaps);
         }
 
         public SubscriptionInfo(
                 String id, List<String> filters, boolean gapDetected, long missedMessages, boolean replayStarted) {
-            this(id, filters, gapDetected, missedMessages, replayStarted, InterestWait.NONE, Optional.empty(), "");
+            this(
+                    id,
+                    filters,
+                    gapDetected,
+                    missedMessages,
+                    replayStarted,
+                    InterestWait.NONE,
+                    Optional.empty(),
+                    "",
+                    List.of());
         }
 
         /** The same event with the other nodes that know the subscription. */
         SubscriptionInfo with(InformedMembers informed) {
             return new SubscriptionInfo(
-                    id, filters, gapDetected, missedMessages, replayStarted, informed, position, node);
+                    id, filters, gapDetected, missedMessages, replayStarted, informed, position, node, gaps);
         }
 
         /** The same event with another number of missed messages. */
         public SubscriptionInfo missing(long missed) {
-            return new SubscriptionInfo(id, filters, missed != 0, missed, replayStarted, members, position, node);
+            return new SubscriptionInfo(id, filters, missed != 0, missed, replayStarted, members, position, node, gaps);
+        }
+
+        /** The same event with the causes of its gap. */
+        SubscriptionInfo because(List<Gap> causes) {
+            return new SubscriptionInfo(
+                    id, filters, gapDetected, missedMessages, replayStarted, members, position, node, causes);
         }
 
         /** The same event with the place at which the stream begins. */
         public SubscriptionInfo at(Optional<Position> start, String instance) {
             return new SubscriptionInfo(
-                    id, filters, gapDetected, missedMessages, replayStarted, members, start, instance);
+                    id, filters, gapDetected, missedMessages, replayStarted, members, start, instance, gaps);
         }
     }
 
@@ -64,8 +82,12 @@ public sealed interface Notice extends SubscriberEvent {
     /** The position after all earlier events, for a subscriber that keeps one. */
     record Checkpoint(Position position) implements Notice {}
 
-    /** An unknown number of messages cannot be recovered. */
-    record Gap(Loss reason) implements Notice {
+    /**
+     * An unknown number of messages cannot be recovered. They were published between two times, each 0 if it is not known.
+     *
+     * @param origin the node on which they were published; empty if it is not known, or for several
+     */
+    record Gap(Loss reason, String origin, long fromMs, long untilMs) implements Notice {
         /** The form in which subscribers that do not know this event learn of the loss. */
         public BackpressureWarning asWarning() {
             return new BackpressureWarning(1, 0, 0, 0, BackpressureWarning.Cause.GAP, 0);

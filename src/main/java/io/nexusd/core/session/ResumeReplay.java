@@ -7,7 +7,6 @@ import io.nexusd.model.Topic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * The part of a {@link CatchUp} that follows a resume: the messages that the history of this node contributes, the events that mark the
@@ -93,13 +92,16 @@ final class ResumeReplay {
     }
 
     /** The first event of the stream, with the gaps that are known by then. */
-    Notice.SubscriptionInfo info(String id, Set<Loss> gaps) {
+    Notice.SubscriptionInfo info(String id, List<Notice.Gap> gaps) {
         long missed = isSurveyed ? 0 : missing;
         if (!gaps.isEmpty()) {
-            boolean isCounted = isSurveyed && isComplete && missing > recovered && gaps.equals(Set.of(Loss.EVICTED));
+            boolean isCounted = isSurveyed
+                    && isComplete
+                    && missing > recovered
+                    && gaps.stream().allMatch(gap -> gap.reason() == Loss.EVICTED);
             missed = isCounted ? missing - recovered : Notice.SubscriptionInfo.UNKNOWN;
         }
-        return new Notice.SubscriptionInfo(id, filters, missed != 0, missed, hasMessages);
+        return new Notice.SubscriptionInfo(id, filters, missed != 0, missed, hasMessages).because(gaps);
     }
 
     /** The memory of what is not merged yet. */

@@ -11,6 +11,8 @@ import java.util.function.Consumer;
 
 /** The destinations of messages that leave a session other than over its stream, and the source of missed ones. Shared by all sessions. */
 class SessionOutlet {
+
+    private static final long DEAD_LETTER_RETRY_MS = 1000;
     private static final int MIN_PAGE_BYTES = 1024;
     private static final int MAX_PAGE_BYTES = 256 * 1024;
     private static final int BYTES_OF_ALL_PAGES = 8 * 1024 * 1024;
@@ -58,9 +60,11 @@ class SessionOutlet {
     /** The session has delivered the message as often as its subscription allows. Counts the outcome of the message. */
     void giveUp(Session session, QueuedMessage message, Redelivered reason) {
         // The lease outlasts the publish, so that a kill in between loses neither the job nor its dead letter.
-        deadLetters.giveUp(session, message, reason).onComplete(done -> {
-            if (message.lease() != 0) {
+        deadLetters.giveUp(session, message, reason).onSuccess(isEnded -> {
+            if (message.lease() != 0 && isEnded) {
                 leaseEnded(message, Result.GIVEN_UP, 0);
+            } else if (message.lease() != 0) {
+                leaseEnded(message, Result.RETURNED, DEAD_LETTER_RETRY_MS);
             }
         });
     }

@@ -1,6 +1,5 @@
 package io.nexusd.core.session;
 
-import io.nexusd.model.Loss;
 import io.nexusd.model.Position;
 import io.nexusd.telemetry.Meters;
 import java.util.ArrayList;
@@ -88,8 +87,7 @@ final class SinkWriter {
 
     private void reportGaps(SubscriberSink sink, long nowNs) {
         if (sink.writable()) {
-            for (Loss loss : catchUp.takeGaps()) {
-                Notice.Gap gap = new Notice.Gap(loss);
+            for (Notice.Gap gap : catchUp.takeGaps()) {
                 notice(sink, keepsPosition ? gap : gap.asWarning(), nowNs);
             }
         }

@@ -224,6 +224,11 @@ public final class OriginLog {
         };
     }
 
+    /** The number of messages. */
+    public long size() {
+        return size;
+    }
+
     /** The memory of the messages and of their topics. */
     public long bytes() {
         return chain.bytes() + ringBytes + topics.loggedBytes();

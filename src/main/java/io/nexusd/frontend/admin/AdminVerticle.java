@@ -91,7 +91,7 @@ public final class AdminVerticle extends VerticleBase {
             readiness.bound(bound.listener());
             publishReadiness();
         });
-        bus.on(Lifecycle.FIRST_ROUND_DONE, () -> {
+        bus.on(Lifecycle.JOIN_ENDED, () -> {
             readiness.firstRoundDone();
             publishReadiness();
         });

@@ -39,6 +39,7 @@ final class PublishBurst implements Publisher.Accepted {
         private int dropped;
         private int blocked;
         private int waiting;
+        private int copies;
         /** The encoded field with the receipts; empty unless the publisher waits for them. */
         private byte[] receipts = NONE;
 
@@ -75,6 +76,7 @@ final class PublishBurst implements Publisher.Accepted {
                     + numberBytes(blocked)
                     + numberBytes(waiting)
                     + numberBytes(errorCode)
+                    + numberBytes(copies)
                     + receipts.length;
         }
 
@@ -102,7 +104,8 @@ final class PublishBurst implements Publisher.Accepted {
                 at += receipts.length;
             }
             at = number(target, at, PublishResponse.SUBSCRIBERS_WAITING_FIELD_NUMBER, waiting);
-            return number(target, at, PublishResponse.ERROR_CODE_FIELD_NUMBER, errorCode);
+            at = number(target, at, PublishResponse.ERROR_CODE_FIELD_NUMBER, errorCode);
+            return number(target, at, PublishResponse.COPIES_FIELD_NUMBER, copies);
         }
 
         /** The number of receivers that get the message at once. */
@@ -140,7 +143,7 @@ final class PublishBurst implements Publisher.Accepted {
     private long bytes;
     private int headers;
     private boolean settled;
-    private Optional<String> routerRefusal = Optional.empty();
+    private Optional<GrpcStatusException> routerRefusal = Optional.empty();
 
     /** Creates a burst of single requests or of batches; the responses have the same form. */
     PublishBurst(boolean batches) {
@@ -228,8 +231,12 @@ final class PublishBurst implements Publisher.Accepted {
             Result result = result(first + refused.index());
             result.messageId = "";
             result.error = refused.reason().getBytes(StandardCharsets.UTF_8);
-            result.errorCode = GrpcStatus.RESOURCE_EXHAUSTED.code;
-            routerRefusal = Optional.of(refused.reason());
+            GrpcStatus status = refused.isUnavailable() ? GrpcStatus.UNAVAILABLE : GrpcStatus.RESOURCE_EXHAUSTED;
+            result.errorCode = status.code;
+            routerRefusal = routerRefusal.or(() -> Optional.of(new GrpcStatusException(status, refused.reason())));
+        }
+        for (int job : published.jobs()) {
+            result(first + job).copies = published.copies();
         }
         for (OverflowCount overflow : published.overflows()) {
             result(first + overflow.index()).add(overflow);
@@ -240,7 +247,7 @@ final class PublishBurst implements Publisher.Accepted {
     }
 
     /** The reason for which the router has refused an accepted message, if it has. */
-    Optional<String> routerRefusal() {
+    Optional<GrpcStatusException> routerRefusal() {
         return routerRefusal;
     }
 

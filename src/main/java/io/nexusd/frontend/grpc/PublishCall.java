@@ -156,7 +156,9 @@ final class PublishCall {
         burst.settle();
         if (shape == Shape.UNARY && burst.routerRefusal().isPresent()) {
             burst.endSpans();
-            call.end(GrpcStatus.RESOURCE_EXHAUSTED, burst.routerRefusal().get());
+            call.end(
+                    burst.routerRefusal().get().status(),
+                    burst.routerRefusal().get().getMessage());
             return;
         }
         unsettledMessages -= burst.size();

@@ -9,7 +9,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Combines the messages of all unary publishes in one turn of the event loop into one bus message. In: messages of calls. Out: PUBLISH, and
@@ -69,8 +71,14 @@ final class PublishCoalescer {
                 ? List.of()
                 : published.refused().stream()
                         .filter(at -> at.index() >= part.first() && at.index() < end)
-                        .map(at -> new Routing.Refused(at.index() - part.first(), at.reason()))
+                        .map(at -> new Routing.Refused(at.index() - part.first(), at.reason(), at.isUnavailable()))
                         .toList();
-        return new Published(published.receivers().subList(part.first(), end), full, refused);
+        List<Integer> jobs = published.jobs().isEmpty()
+                ? List.of()
+                : IntStream.range(0, part.count())
+                        .filter(at -> Collections.binarySearch(published.jobs(), part.first() + at) >= 0)
+                        .boxed()
+                        .toList();
+        return new Published(published.receivers().subList(part.first(), end), full, refused, jobs, published.copies());
     }
 }

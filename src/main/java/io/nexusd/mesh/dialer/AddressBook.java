@@ -76,6 +76,14 @@ final class AddressBook {
         candidates.values().forEach(candidate -> candidate.limitWait(nowMonoMs + longestWaitMs));
     }
 
+    /** Makes every waiting endpoint due, but no sooner than this time after its last attempt began. */
+    void hurry(long spacingMs, long nowMonoMs) {
+        candidates.values().stream()
+                .filter(candidate -> !candidate.isSelf())
+                .forEach(candidate ->
+                        candidate.limitWait(Math.max(nowMonoMs, candidate.attemptStartedMonoMs() + spacingMs)));
+    }
+
     /** This node has changed its cluster: configured endpoints are due at once, all others are forgotten. */
     void clusterChanged(long nowMonoMs) {
         candidates.values().removeIf(candidate -> !candidate.isConfigured());
@@ -296,6 +304,15 @@ final class AddressBook {
                 candidate.inheritedBy(successor, nowMonoMs);
             }
         }
+    }
+
+    /** Whether the configuration names an endpoint at which another node than this one may answer. */
+    boolean namesOthers() {
+        return candidates.values().stream().anyMatch(candidate -> candidate.isConfigured() && !candidate.isSelf());
+    }
+
+    boolean hasAnyFrom(Source source) {
+        return candidates.values().stream().anyMatch(candidate -> candidate.isFrom(source));
     }
 
     int size() {

@@ -54,6 +54,9 @@ final class Candidate {
     private boolean inherited;
 
     private boolean everLinked;
+
+    /** Whether this node itself answered last. */
+    private boolean isSelf;
     /** Whether a member has named it, or its node has connected, since the last attempt. */
     private boolean named;
     /** The last refusal because of another cluster; empty when there was none. */
@@ -205,7 +208,12 @@ final class Candidate {
         return isNew;
     }
 
+    boolean isSelf() {
+        return isSelf;
+    }
+
     void answeredBySelf(long nextMonoMs) {
+        isSelf = true;
         failures = 0;
         peer = null;
         phase = Phase.WAITING;
@@ -223,6 +231,7 @@ final class Candidate {
         inherited = false;
         failures = 0;
         everLinked = true;
+        isSelf = false;
         lastGoodMonoMs = nowMonoMs;
         refusedCluster = "";
     }

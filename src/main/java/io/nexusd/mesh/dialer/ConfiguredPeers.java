@@ -137,7 +137,8 @@ final class ConfiguredPeers {
         }
     }
 
-    private void refreshDns() {
+    /** Looks up the names, unless that is being done. */
+    void refreshDns() {
         dnsPeers.refresh().onSuccess(endpoints -> {
             book.replaceAll(Source.DNS, endpoints, MonotonicClock.nowMs());
             initialRound.expectEndpoints(endpoints);

@@ -52,6 +52,9 @@ public final class DialerVerticle extends VerticleBase {
     /** In a sparse mesh, the sender of a beacon gets this time to become a member before it is dialed. */
     private static final int NEWCOMER_MS = 3_000;
 
+    /** The longest wait between two dials of a draining node, whose successors or peers may appear at any moment. */
+    private static final int DRAINING_RETRY_MS = 500;
+
     private final Bus bus;
     private Settings settings;
     private TlsSettings tls;
@@ -75,6 +78,7 @@ public final class DialerVerticle extends VerticleBase {
     /** Read by metrics scrapes on other threads. */
     private final AtomicLong waiting = new AtomicLong();
 
+    private Links.Prospect prospect = Links.Prospect.ALONE;
     private boolean stopping;
 
     public DialerVerticle(Bus bus, Settings settings, SecuritySettings security, NodeId self, Meters meters) {
@@ -85,7 +89,10 @@ public final class DialerVerticle extends VerticleBase {
         this.meters = meters;
         Settings.Peers peers = settings.peers();
         this.book = new AddressBook(backoff(peers), peers.retryMaxIntervalMs());
-        this.initialRound = new InitialDialRound(() -> bus.publish(Lifecycle.FIRST_ROUND_DONE));
+        this.initialRound = new InitialDialRound(() -> {
+            publishProspect();
+            bus.publish(Lifecycle.FIRST_ROUND_DONE);
+        });
     }
 
     private static DialSchedule backoff(Settings.Peers peers) {
@@ -126,6 +133,7 @@ public final class DialerVerticle extends VerticleBase {
         meters.gauge(MeterId.MESSAGES_QUEUED, waiting, "links");
         reapAfter(settings.delivery().ttlReaperIntervalMs());
         configured.start();
+        publishProspect();
         limitInitialRound();
         return Future.succeededFuture();
     }
@@ -155,12 +163,34 @@ public final class DialerVerticle extends VerticleBase {
         bus.on(
                 Lifecycle.CONFIG_CHANGED,
                 changed -> apply(changed.after(), changed.security().tls()));
+        bus.on(Lifecycle.DRAINING, draining -> vertx.setPeriodic(1, DRAINING_RETRY_MS, timer -> lookForHeirs()));
         bus.on(Lifecycle.LEAVING, () -> {
             stopping = true;
             scheduler.stop();
             memberLinks.leave();
             supervisor.stop();
         });
+    }
+
+    private void lookForHeirs() {
+        if (!stopping) {
+            book.hurry(DRAINING_RETRY_MS, MonotonicClock.nowMs());
+            if (!settings.peers().dns().isEmpty()) {
+                configured.refreshDns();
+            }
+            scheduler.dialDue();
+        }
+    }
+
+    private void publishProspect() {
+        boolean isNamed = book.namesOthers() || (!settings.peers().dns().isEmpty() && !book.hasAnyFrom(Source.DNS));
+        Links.Prospect now = isNamed
+                ? Links.Prospect.NAMED
+                : settings.multicastOn() ? Links.Prospect.POSSIBLE : Links.Prospect.ALONE;
+        if (now != prospect) {
+            prospect = now;
+            bus.publish(Links.PROSPECT, now);
+        }
     }
 
     private void answerQueries() {
@@ -279,6 +309,7 @@ public final class DialerVerticle extends VerticleBase {
         channels.links().forEach(link -> link.sendHeartbeat(local));
         supervisor.onLocalHeartbeat(local);
         memberLinks.tick();
+        publishProspect();
         if (before == null) {
             scheduler.dialDue();
         }

@@ -360,7 +360,8 @@ public final class GossipVerticle extends VerticleBase {
                 version,
                 startedAtMs,
                 Capability.ALL,
-                certificateName);
+                certificateName,
+                settings.node().zone());
     }
 
     private KnownMembers knownMembers() {

@@ -8,10 +8,13 @@ import io.nexusd.bus.Routing.Received;
 import io.nexusd.transport.grpc.ServerCall;
 import io.vertx.core.Future;
 import io.vertx.grpc.common.GrpcStatus;
+import java.util.ArrayDeque;
+import java.util.Deque;
 
 /**
- * Passes the messages of one call to the router and limits those that are not routed yet. Above the limit the call is not read,
- * and HTTP/2 flow control stops the sender. Runs on meshapi's event loop.
+ * Passes the messages of one call to the router and limits those that are not routed yet. Further ones wait here, so that the notes
+ * behind them, such as jobs, do not wait for a slow subscriber; their sender waits for the acknowledgements. Above a second limit the call
+ * is not read, and HTTP/2 flow control stops the sender. Runs on meshapi's event loop.
  */
 final class InboundFlowControl {
     private static final int MAX_BURSTS = 8;
@@ -21,8 +24,6 @@ final class InboundFlowControl {
     private static final int AHEAD_BURSTS = 10_000;
 
     private static final long AHEAD_BYTES = 24 * 1024 * 1024;
-    /** As long as a subscriber waits for a page. */
-    private static final long AHEAD_NS = 5_000_000_000L;
 
     /** Notified when messages are routed. */
     @FunctionalInterface
@@ -30,14 +31,20 @@ final class InboundFlowControl {
         void onRouted(Received received);
     }
 
+    private record Waiting(PeerMessages messages, long bytes, RoutedHandler onRouted) {}
+
     private final Bus bus;
     private final ServerCall call;
+    private final boolean hasNotes;
     private int bursts;
     private long bytes;
     private boolean paused;
-    private long aheadUntilNs = System.nanoTime();
+    private final Deque<Waiting> waiting = new ArrayDeque<>();
+    private long waitingBytes;
 
-    InboundFlowControl(Bus bus, ServerCall call) {
+    /** Creates the control of a call. One without notes is not read ahead. */
+    InboundFlowControl(Bus bus, ServerCall call, boolean hasNotes) {
+        this.hasNotes = hasNotes;
         this.bus = bus;
         this.call = call;
     }
@@ -48,60 +55,82 @@ final class InboundFlowControl {
      * @param onRouted runs when the messages are routed
      */
     void route(PeerMessages messages, long burstBytes, RoutedHandler onRouted) {
-        track(bus.request(Routing.PEER_MESSAGES, messages), burstBytes, onRouted);
+        if (hasNotes && (!waiting.isEmpty() || hasReached(1))) {
+            waiting.add(new Waiting(messages, burstBytes, onRouted));
+            waitingBytes += burstBytes;
+            pauseIfFull();
+        } else {
+            track(bus.request(Routing.PEER_MESSAGES, messages), burstBytes, onRouted);
+        }
     }
 
-    /** Passes a note to the router, in order with the messages. */
+    /** Passes a note to the router, ahead of the messages that wait here. */
     void route(Notes.Encoded note, RoutedHandler onRouted) {
         track(bus.request(Notes.RECEIVED, note), note.note().size(), onRouted);
     }
 
-    /**
-     * Raises the limits for some time, so that a note arrives behind messages that cannot be routed without it. The sender then waits for
-     * their acknowledgements instead.
-     */
-    void readAhead() {
-        aheadUntilNs = System.nanoTime() + AHEAD_NS;
-        resumeIfRoom();
+    /** Whether messages wait here. */
+    boolean isHolding() {
+        return !waiting.isEmpty();
     }
 
-    boolean readsAhead() {
-        return aheadUntilNs - System.nanoTime() > 0;
+    /** Passes all waiting messages to the router, so that those of a newer link of their sender follow them. */
+    void flush() {
+        while (!waiting.isEmpty()) {
+            routeNext();
+        }
     }
 
-    /** Whether what is not routed yet has reached one part in this many of the limits. */
+    private void routeNext() {
+        Waiting next = waiting.remove();
+        waitingBytes -= next.bytes();
+        track(bus.request(Routing.PEER_MESSAGES, next.messages()), next.bytes(), next.onRouted());
+    }
+
+    /** Whether what the router has not routed yet has reached one part in this many of the limits. */
     private boolean hasReached(int divisor) {
-        return (bursts >= MAX_BURSTS / divisor || bytes >= MAX_BYTES / divisor)
-                && (!readsAhead() || bursts >= AHEAD_BURSTS || bytes >= AHEAD_BYTES || !call.pendingBytes(bytes));
+        return bursts >= MAX_BURSTS / divisor || bytes >= MAX_BYTES / divisor;
     }
 
-    private void resumeIfRoom() {
-        if (paused && !hasReached(2)) {
-            paused = false;
-            call.resume();
+    private boolean isFull(int divisor) {
+        boolean isCrowded = !call.pendingBytes(bytes + waitingBytes);
+        if (!hasNotes || isCrowded) {
+            return hasReached(divisor) || !waiting.isEmpty() || (isCrowded && divisor == 1);
+        }
+        return bursts + waiting.size() >= AHEAD_BURSTS / divisor || bytes + waitingBytes >= AHEAD_BYTES / divisor;
+    }
+
+    private void pauseIfFull() {
+        if (isFull(1) && !paused) {
+            paused = true;
+            call.pause();
         }
     }
 
     private void track(Future<Received> routed, long burstBytes, RoutedHandler onRouted) {
         bursts++;
         bytes += burstBytes;
-        boolean crowded = !call.pendingBytes(bytes);
-        if (!paused && (crowded || hasReached(1))) {
-            paused = true;
-            call.pause();
-        }
+        pauseIfFull();
         routed.onComplete(result -> {
             bursts--;
             bytes -= burstBytes;
-            call.pendingBytes(bytes);
             if (result.failed()) {
+                waiting.clear();
+                waitingBytes = 0;
+                call.pendingBytes(bytes);
                 call.end(
                         GrpcStatus.UNAVAILABLE,
                         "messages could not be routed: " + result.cause().getMessage());
                 return;
             }
             onRouted.onRouted(result.result());
-            resumeIfRoom();
+            while (!waiting.isEmpty() && !hasReached(1)) {
+                routeNext();
+            }
+            if (!isFull(2) && paused) {
+                paused = false;
+                call.resume();
+            }
         });
     }
 }

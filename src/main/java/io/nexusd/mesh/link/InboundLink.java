@@ -41,6 +41,7 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -59,7 +60,7 @@ final class InboundLink {
     /** The limit for frames other than batches: hellos, heartbeats and queries. */
     private static final int MAX_CONTROL_BYTES = 64 * 1024;
 
-    /** The dependencies shared by all inbound links. */
+    /** The dependencies shared by all inbound links. {@code holding} has the link of each peer in which messages wait. */
     record Shared(
             Bus bus,
             Meters meters,
@@ -69,7 +70,8 @@ final class InboundLink {
             InstanceOwners owners,
             Audit audit,
             Supplier<LocalHeartbeat> localHeartbeat,
-            LongSupplier maxEventBytes) {}
+            LongSupplier maxEventBytes,
+            Map<NodeId, InboundFlowControl> holding) {}
 
     private final Shared shared;
     private final ServerCall call;
@@ -94,7 +96,7 @@ final class InboundLink {
         this.call = call;
         this.fromIp = fromIp;
         this.localIp = localIp;
-        this.flowControl = new InboundFlowControl(shared.bus(), call);
+        this.flowControl = new InboundFlowControl(shared.bus(), call, true);
         this.batches = new BatchReader(transit, shared.maxEventBytes(), this::onRefused);
         call.reuseMemory();
         call.onMessages(this::onFrames);
@@ -267,6 +269,12 @@ final class InboundLink {
         shared.sequences().record(peer.id(), first, count);
         LinkAck.Builder ack = LinkAck.newBuilder().setThroughSequence(first + count - 1);
         unroutedBatches++;
+        InboundFlowControl earlier =
+                shared.holding().isEmpty() ? null : shared.holding().get(peer.id());
+        if (earlier != null && !earlier.equals(flowControl)) {
+            shared.holding().remove(peer.id());
+            earlier.flush();
+        }
         flowControl.route(new PeerMessages(messages, false), bytes, received -> {
             for (SubscriberCount receipt : received.receipts()) {
                 ack.addReceipts(EnvelopeReceipt.newBuilder()
@@ -276,9 +284,15 @@ final class InboundLink {
             }
             write(LinkFrame.newBuilder().setAck(ack));
             unroutedBatches--;
+            if (unroutedBatches == 0) {
+                shared.holding().remove(peer.id(), flowControl);
+            }
             acknowledgeNotes();
             shared.rpcs().ended(RpcMeters.LINK_BATCH, GrpcStatus.OK, nowNs);
         });
+        if (flowControl.isHolding()) {
+            shared.holding().put(peer.id(), flowControl);
+        }
     }
 
     private void onNote(LinkNote note) {
@@ -302,15 +316,10 @@ final class InboundLink {
 
     private void onNoteRouted(long sequence) {
         acknowledgeNotes();
-        // The peer would keep every page until the subscriber has caught up.
-        if (unacknowledgedNote != 0 && flowControl.readsAhead()) {
+        // The peer would keep every note until a slow subscriber has caught up.
+        if (unacknowledgedNote != 0) {
             write(LinkFrame.newBuilder().setAck(LinkAck.newBuilder().setNotesThroughSequence(sequence)));
         }
-    }
-
-    /** A subscriber waits for a page from the peer. */
-    void onPageAwaited() {
-        flowControl.readAhead();
     }
 
     private void onRefused(Meters.Refused reason) {

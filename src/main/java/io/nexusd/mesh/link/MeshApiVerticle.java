@@ -8,7 +8,6 @@ import io.nexusd.bus.Lifecycle.ListenerRole;
 import io.nexusd.bus.Links;
 import io.nexusd.bus.Links.LocalHeartbeat;
 import io.nexusd.bus.Membership;
-import io.nexusd.bus.Notes;
 import io.nexusd.codec.EventSize;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.NodeId;
@@ -37,6 +36,7 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.common.GrpcStatus;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -108,7 +108,8 @@ public final class MeshApiVerticle extends VerticleBase {
                 new InstanceOwners(),
                 audit,
                 () -> heartbeat,
-                this::maxEventBytes);
+                this::maxEventBytes,
+                new HashMap<>());
     }
 
     @Override
@@ -118,12 +119,7 @@ public final class MeshApiVerticle extends VerticleBase {
         bus.on(Links.LINK_UP, up -> linkedBack.add(up.peer().id()));
         bus.on(Links.LINK_DOWN, down -> linkedBack.remove(down.id()));
         bus.on(Membership.PEER_DOWN, this::onPeerDown);
-        bus.on(
-                Notes.PAGE_AWAITED,
-                peer -> links.stream()
-                        .filter(link -> peer.equals(link.peerId()))
-                        .toList()
-                        .forEach(InboundLink::onPageAwaited));
+
         bus.on(
                 Links.PEER_REMOVED,
                 removed -> endLinks(

@@ -124,13 +124,13 @@ final class V1Calls {
 
     /** Accepts one message. */
     void pushMessage(Caller caller, ServerCall call) {
-        InboundFlowControl flowControl = new InboundFlowControl(bus, call);
+        InboundFlowControl flowControl = new InboundFlowControl(bus, call, false);
         call.onMessages(messages -> accept(call, flowControl, messages, () -> call.end(GrpcStatus.OK, "")));
     }
 
     /** Accepts a stream of messages. Their Acks are sent in order, those of one read together. */
     void pushMessageStream(Caller caller, ServerCall call) {
-        InboundFlowControl flowControl = new InboundFlowControl(bus, call);
+        InboundFlowControl flowControl = new InboundFlowControl(bus, call, false);
         Acks acks = new Acks(call);
         call.sendHeaders();
         call.onMessages(messages -> {

@@ -61,16 +61,26 @@ public sealed interface JobNote extends Note {
             implements JobNote {}
 
     /** Confirms a copy, or declines to be the standby. */
-    record Copied(long serial, boolean isKept) implements JobNote {}
+    record Copied(long serial, boolean isKept) implements JobNote {
+        /** The standby has given up its copies without being asked. */
+        public static final Copied WITHDRAWN = new Copied(0, false);
+    }
 
     /** Another node is the standby of the sender now. */
     record Discard() implements JobNote {}
 
-    /** Asks the standby to own the jobs, because the sender drains. */
+    /**
+     * Asks the receiver to own these jobs, because the sender drains.
+     *
+     * @param mayRun whether workers may have some of them
+     */
+    record Handed(long serial, List<JobCopy> jobs, boolean mayRun) implements JobNote {}
+
+    /** The same between nodes of which one is of release 0.2, for the jobs that the receiver has got as copies. */
     record TakeOver(long serial) implements JobNote {}
 
-    /** The answer of the standby. */
-    record TookOver(long serial, boolean isTaken) implements JobNote {}
+    /** The answer to both, with the size of all jobs that the sender owns. */
+    record TookOver(long serial, boolean isTaken, long ownedBytes) implements JobNote {}
 
     /**
      * Asks for the figures of groups, and then applies an action to them.
@@ -117,7 +127,7 @@ public sealed interface JobNote extends Note {
      * @param membersHash equal for two groups with the same workers
      * @param whenFull the policy that a declaration or a worker has chosen
      * @param since the clock of the mesh when the group began; 0 if it has never had a worker
-     * @param idleMs for how long the sender has known of no worker
+     * @param idleMs for how long the sender has known of no worker; negative while the group is kept for workers that are out of reach
      */
     record GroupState(
             String group,

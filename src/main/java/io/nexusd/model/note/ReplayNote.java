@@ -83,6 +83,7 @@ public sealed interface ReplayNote extends Note {
      * @param isOlder whether it is a node without a log
      * @param isRefused whether its host has refused a connection
      * @param heirs the nodes that have inherited its log
+     * @param isLate whether its log has been kept from its start, because it was late in joining the mesh
      */
     record Fact(
             String origin,
@@ -94,7 +95,8 @@ public sealed interface ReplayNote extends Note {
             boolean isSilent,
             boolean isOlder,
             boolean isRefused,
-            List<NodeId> heirs) {}
+            List<NodeId> heirs,
+            boolean isLate) {}
 
     /**
      * Some of what remains of an origin.

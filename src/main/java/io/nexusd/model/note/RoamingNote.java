@@ -85,7 +85,7 @@ public sealed interface RoamingNote extends Note {
     /**
      * A piece of a parcel. The last one has the state.
      *
-     * @param serial ascending for one sender
+     * @param serial the same for the pieces of one attempt, or ascending in release 0.2
      * @param offset the number of messages in the earlier pieces
      */
     record Piece(long serial, int offset, boolean isLast, Parcel content) implements RoamingNote {}

@@ -92,6 +92,8 @@ public final class CallDispatcher {
         }
         RequestHead head = RequestHead.of(request);
         if (head.refused(settings.get().connections().maxMetadataBytes()) || head.refusedAsCall()) {
+            // The calls of a client that has waited for room may all have expired when it reconnects.
+            admission.identify(request);
             return;
         }
         String path = request.path();

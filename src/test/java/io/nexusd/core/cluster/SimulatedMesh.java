@@ -151,7 +151,7 @@ public final class SimulatedMesh {
                     observe(node, shuffled);
                     List.copyOf(node.wanted).forEach(id -> carry(node, byId.get(id)));
                     if (nowNs - node.startedNs == SECOND) {
-                        node.peers.onFirstRoundDone();
+                        node.peers.joining().onFirstRoundDone();
                     }
                     node.step(nowNs % SECOND == 0);
                     node.peers.waves().advance();

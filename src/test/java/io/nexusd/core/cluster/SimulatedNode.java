@@ -46,7 +46,7 @@ public abstract class SimulatedNode {
 
     /** Whether a load balancer sends clients here. */
     public final boolean isReady() {
-        return isRunning() && !peers.isDraining(id) && peers.isSettled(true);
+        return isRunning() && !peers.isDraining(id) && peers.joining().isSettled(true);
     }
 
     final NodeIdentity identity() {

@@ -2,6 +2,7 @@ package io.nexusd.core.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.Assignment;
 import io.nexusd.bus.Routing.Delivery;
 import io.nexusd.bus.Routing.Forwarding;
@@ -45,7 +46,12 @@ class DispatchTest {
                 }
 
                 @Override
-                public Optional<String> refusal(List<String> groups, Envelope envelope) {
+                public boolean refusesAll() {
+                    return false;
+                }
+
+                @Override
+                public Optional<Routing.Refused> refusal(List<String> groups, Envelope envelope, int index) {
                     throw new AssertionError("no message is a job");
                 }
 

@@ -27,10 +27,19 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** In any order of events, an acknowledged message is not delivered again, and no other message is lost. */
 class AcknowledgedSessionTest {
+    private static final List<Settings.Delivery> POLICIES = Stream.of(BackpressurePolicy.values())
+            .map(policy -> {
+                TestSettings settings = new TestSettings();
+                settings.policy = policy;
+                return settings.build().delivery();
+            })
+            .toList();
+
     private static final int SEEDS = Rounds.of(3_000);
     private static final int STEPS = 120;
     private static final Caller CALLER = Caller.anonymous("127.0.0.1:1", true);
@@ -200,9 +209,7 @@ class AcknowledgedSessionTest {
         }
 
         private Settings.Delivery policy() {
-            TestSettings settings = new TestSettings();
-            settings.policy = BackpressurePolicy.values()[random.nextInt(BackpressurePolicy.values().length)];
-            return settings.build().delivery();
+            return POLICIES.get(random.nextInt(POLICIES.size()));
         }
 
         private void report() {

@@ -1,0 +1,115 @@
+package io.nexusd.core.cluster;
+
+import io.nexusd.bus.Links.Prospect;
+import io.nexusd.model.Capability;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Whether this node has joined its mesh. It has once a member has told it what the mesh knows. Until then it knows no group and no
+ * subscriber of another node, so it waits for a bounded time, and keeps what it accepts afterwards. Does no I/O. Not thread-safe.
+ */
+public final class Joining {
+
+    private static final int MAX_ANNOUNCED = 8192;
+
+    private final NotePeers peers;
+
+    /** Until this node is settled, the running nodes that a sparse mesh has named and that are no members yet. */
+    private final Set<NodeId> announced = new HashSet<>();
+
+    private Prospect prospect = Prospect.ALONE;
+    private long dialedNs;
+    private long joinedAt = Long.MAX_VALUE;
+    private boolean hasDialed;
+    private boolean hasMet;
+    private boolean isInformed;
+
+    private boolean isSettled;
+
+    Joining(NotePeers peers) {
+        this.peers = peers;
+    }
+
+    public void setProspect(Prospect changed) {
+        prospect = changed;
+    }
+
+    /** Every configured peer was dialed once. */
+    public void onFirstRoundDone() {
+        hasDialed = true;
+        dialedNs = peers.clock().nowNs();
+    }
+
+    void onUp(NodeIdentity peer) {
+        hasMet = true;
+        announced.remove(peer.id());
+        // A node of release 0.1 has nothing to tell.
+        if (!peer.has(Capability.REPLAY)) {
+            join();
+        }
+    }
+
+    void onGreeted() {
+        isInformed = true;
+        join();
+    }
+
+    private void join() {
+        joinedAt = hasJoined() ? joinedAt : peers.clock().next();
+    }
+
+    /** A greeting from a sparse mesh has named a running node, which gossip is about to name too. */
+    public void onAnnounced(NodeId id) {
+        if (!isSettled && !peers.isMember(id) && announced.size() < MAX_ANNOUNCED) {
+            announced.add(id);
+        }
+    }
+
+    /** Whether this node has ever had a member. */
+    public boolean hasMet() {
+        return hasMet;
+    }
+
+    public boolean hasJoined() {
+        return joinedAt != Long.MAX_VALUE;
+    }
+
+    /** The clock of the mesh when this node joined; the largest number until then. */
+    public long joinedAt() {
+        return joinedAt;
+    }
+
+    /** Whether this node has not joined, although it has met a peer or its configuration names one. */
+    public boolean isMissingItsMesh() {
+        return !hasJoined() && (hasMet || prospect == Prospect.NAMED);
+    }
+
+    /** Whether this node has not joined, and may have a mesh that it has not found. */
+    public boolean mayHaveMesh() {
+        return !hasJoined() && (hasMet || prospect != Prospect.ALONE);
+    }
+
+    /** Whether this node has just met a sparse mesh, and no neighbour has greeted it yet. */
+    public boolean awaitsGreeting() {
+        return peers.isSparse() && !isInformed && !isOverdue();
+    }
+
+    /**
+     * Whether the wait at the start is over: this node has learned what its mesh knows, or has tried for long enough.
+     *
+     * @param expectsPeers whether a node without members waits for some time until others dial it
+     */
+    public boolean isSettled(boolean expectsPeers) {
+        if (!isSettled && hasDialed) {
+            isSettled = isOverdue() || (hasMet && announced.isEmpty() && !awaitsGreeting() && !peers.isAnyArriving());
+        }
+        return isSettled || (hasDialed && !expectsPeers && !hasMet && !peers.hasLinks());
+    }
+
+    private boolean isOverdue() {
+        return hasDialed && peers.clock().nowNs() - dialedNs >= NotePeers.PATIENCE_NS;
+    }
+}

@@ -1,0 +1,163 @@
+package io.nexusd.core.jobs;
+
+import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.model.BoundedMap;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.RemovalReason;
+import io.nexusd.model.note.JobNote.Copied;
+import io.nexusd.model.note.JobNote.Copy;
+import io.nexusd.model.note.JobNote.Handed;
+import io.nexusd.model.note.JobNote.JobCopy;
+import io.nexusd.model.note.JobNote.TakeOver;
+import io.nexusd.model.note.JobNote.TookOver;
+import io.nexusd.telemetry.Meters;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The jobs of other owners. This node keeps copies as their standby, and becomes the owner when one dies or hands its jobs over. Does no
+ * I/O. Not thread-safe.
+ */
+final class Adoption {
+
+    /** An owner may have taken over a backlog beside its own, and each may exceed the limit by the margin for small groups. */
+    private static final double COPIED_BACKLOGS = 2.25;
+
+    private final NotePeers peers;
+    private final GroupTable groups;
+    private final Backlog backlog;
+    private final Grants grants;
+    private final StandbyCopies copies = new StandbyCopies();
+
+    /** The origins whose jobs were taken over without their consent. */
+    private final Set<NodeId> presumedDead = BoundedMap.newSet(1024);
+
+    Adoption(NotePeers peers, GroupTable groups, Backlog backlog, Grants grants) {
+        this.peers = peers;
+        this.groups = groups;
+        this.backlog = backlog;
+        this.grants = grants;
+    }
+
+    /** Applies changes of copies, which may take {@code roomBytes} more. */
+    void onCopy(NodeId owner, Copy note, long backlogBytes, long roomBytes) {
+        if (!peers.isMember(owner)) {
+            return;
+        }
+        long allowed = (long) (backlogBytes * COPIED_BACKLOGS);
+        boolean isKept = copies.apply(owner, note, copies.bytes() + Math.min(roomBytes, allowed - copies.bytes()));
+        if (isKept && note.isComplete()) {
+            giveBack(owner);
+        }
+        peers.send(owner, new Copied(note.serial(), isKept));
+    }
+
+    long copyBytes() {
+        return copies.bytes();
+    }
+
+    void onDiscard(NodeId owner) {
+        copies.take(owner);
+        giveBack(owner);
+    }
+
+    /** An origin that was presumed dead is alive, and its jobs have a second copy again. */
+    private void giveBack(NodeId origin) {
+        if (presumedDead.remove(origin)) {
+            backlog.select(job -> job.isProvisional && job.id.source().equals(origin.value()))
+                    .forEach(job -> backlog.drop(job, Meters.Dropped.SUPERSEDED));
+        }
+    }
+
+    void onDown(NodeId owner, RemovalReason reason) {
+        if (reason == RemovalReason.DEAD || reason == RemovalReason.REPLACED || peers.isDraining(owner)) {
+            adoptCopies(owner);
+        } else {
+            copies.take(owner);
+        }
+    }
+
+    /** Takes the jobs of owners that are out of reach, because this node will not be there when they count as dead. */
+    void adoptFromSilent() {
+        copies.owners().stream().filter(owner -> !peers.isReachable(owner)).forEach(this::adoptCopies);
+    }
+
+    private void adoptCopies(NodeId owner) {
+        Collection<JobCopy> jobs = copies.take(owner);
+        if (!jobs.isEmpty()) {
+            presumedDead.add(owner);
+        }
+        adopt(jobs, true, owner);
+    }
+
+    /** Takes jobs of a draining owner if they fit into {@code roomBytes}, if need be in the place of second copies. */
+    void onHanded(NodeId owner, Handed parcel, long roomBytes) {
+        long bytes = parcel.jobs().stream()
+                .filter(job -> !copies.has(owner, job.id()) && backlog.get(job.id()) == null)
+                .mapToLong(job -> Job.bytes(job.message()))
+                .sum();
+        if (peers.isDraining(peers.self()) || !peers.isMember(owner) || !makeRoom(bytes, roomBytes, owner)) {
+            peers.send(owner, new TookOver(parcel.serial(), false, backlog.bytes()));
+            return;
+        }
+        adopt(parcel.jobs().stream().map(job -> copies.take(owner, job)).toList(), parcel.mayRun(), null);
+        confirm(owner, parcel.serial());
+    }
+
+    /** An owner that is in reach has its jobs without these copies, and looks for another standby. */
+    private boolean makeRoom(long bytes, long roomBytes, NodeId sender) {
+        if (bytes == 0 || bytes <= roomBytes) {
+            return true;
+        }
+        long allowed = copies.bytes() - (bytes - roomBytes);
+        List<NodeId> owners = copies.owners().stream()
+                .filter(peers::isReachable)
+                .sorted(Comparator.comparing(owner -> !owner.equals(sender)))
+                .toList();
+        for (NodeId owner : owners) {
+            if (allowed >= 0 && copies.bytes() > allowed) {
+                copies.take(owner);
+                peers.send(owner, Copied.WITHDRAWN);
+            }
+        }
+        return copies.bytes() <= allowed;
+    }
+
+    /** A node of release 0.2 hands all its jobs to its standby. */
+    void onTakeOver(NodeId owner, TakeOver request) {
+        if (peers.isDraining(peers.self()) || !copies.isAt(owner, request.serial())) {
+            peers.send(owner, new TookOver(request.serial(), false, backlog.bytes()));
+            return;
+        }
+        adopt(copies.take(owner), true, null);
+        confirm(owner, request.serial());
+    }
+
+    private void confirm(NodeId owner, long serial) {
+        backlog.replication().whenCopied(held -> peers.send(owner, new TookOver(serial, true, backlog.bytes())));
+    }
+
+    /**
+     * Becomes the owner of jobs.
+     *
+     * @param mayRun whether workers may have some, so that they are asked first
+     * @param presumed the owner that has not consented, or null
+     */
+    private void adopt(Collection<JobCopy> jobs, boolean mayRun, NodeId presumed) {
+        for (JobCopy copy : jobs) {
+            boolean isProvisional = presumed != null && copy.message().source().equals(presumed.value());
+            Job known = backlog.get(copy.id());
+            if (known == null) {
+                groups.obtain(copy.group(), peers.clock().next(), 0);
+                backlog.add(copy, mayRun ? Job.State.UNCERTAIN : Job.State.WAITING).isProvisional = isProvisional;
+            } else {
+                known.isProvisional &= isProvisional;
+            }
+        }
+        if (mayRun && !jobs.isEmpty()) {
+            grants.inquireOfAll();
+        }
+    }
+}

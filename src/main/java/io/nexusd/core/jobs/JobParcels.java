@@ -1,0 +1,176 @@
+package io.nexusd.core.jobs;
+
+import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.cluster.Transfer;
+import io.nexusd.core.jobs.Job.State;
+import io.nexusd.model.Capability;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.note.JobNote.Copy;
+import io.nexusd.model.note.JobNote.Handed;
+import io.nexusd.model.note.JobNote.JobCopy;
+import io.nexusd.model.note.JobNote.Report;
+import io.nexusd.model.note.JobNote.Result;
+import io.nexusd.model.note.JobNote.TakeOver;
+import io.nexusd.model.note.JobNote.TookOver;
+import io.nexusd.model.note.Note;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The jobs of a draining owner as cargo. Those that wait leave as soon as a member takes them; running ones follow when their workers have
+ * had their time. Does no I/O. Not thread-safe.
+ */
+final class JobParcels implements Transfer.Cargo<List<Job>> {
+
+    private static final int PARCEL_BYTES = 256 * 1024;
+
+    private final NotePeers peers;
+    private final Backlog backlog;
+    private final Grants grants;
+    private final JobEffects effects;
+    private final Transfer<List<Job>> transfer;
+
+    /** The members that have got jobs which workers may have. */
+    private final Set<NodeId> heirsOfLeases = new LinkedHashSet<>();
+
+    private boolean isFinal;
+
+    JobParcels(NotePeers peers, Backlog backlog, Grants grants, JobEffects effects) {
+        this.peers = peers;
+        this.backlog = backlog;
+        this.grants = grants;
+        this.effects = effects;
+        transfer = new Transfer<>(peers, this);
+    }
+
+    /** Hands over the running jobs too. */
+    void includeRunning() {
+        isFinal = true;
+        grants.stop();
+        if (!backlog.select(job -> job.state == State.LEASED).isEmpty()) {
+            // The answers prove that every grant has arrived, so the next owner will learn of all leases.
+            grants.inquireOfAll();
+        }
+    }
+
+    /** Sends what the windows allow; returns whether jobs remain on a draining node. */
+    boolean advance() {
+        if (!peers.isDraining(peers.self())) {
+            return false;
+        }
+        transfer.advance();
+        if (!backlog.isEmpty()) {
+            transfer.place(this::nextParcel);
+        }
+        return !backlog.isEmpty();
+    }
+
+    /** Null if no job can leave at present. */
+    private List<Job> nextParcel() {
+        List<Job> parcel = collect(List.of(State.WAITING, State.DELAYED));
+        if (parcel.isEmpty() && isFinal && !grants.awaitsAnswers()) {
+            parcel = collect(List.of(State.LEASED, State.UNCERTAIN));
+        }
+        parcel.forEach(job -> backlog.setLeaving(job, true));
+        return parcel.isEmpty() ? null : parcel;
+    }
+
+    private List<Job> collect(List<State> states) {
+        List<Job> parcel = new ArrayList<>();
+        int room = PARCEL_BYTES;
+        for (GroupQueue queue : backlog.queues()) {
+            for (State state : states) {
+                for (Job job : queue.jobs(state)) {
+                    if (job.isLeaving) {
+                        continue;
+                    }
+                    room -= Job.bytes(job.message);
+                    if (room < 0 && !parcel.isEmpty()) {
+                        return parcel;
+                    }
+                    parcel.add(job);
+                }
+            }
+        }
+        return parcel;
+    }
+
+    @Override
+    public boolean suits(NodeId member) {
+        // A node of release 0.2 takes jobs whether it has room or not.
+        return peers.has(member, Capability.TRANSFER)
+                || (peers.has(member, Capability.JOBS)
+                        && peers.standby(other -> peers.has(other, Capability.TRANSFER))
+                                .isEmpty());
+    }
+
+    /** A receiver in reach answers in any case, and a second receiver would run the jobs a second time. */
+    @Override
+    public boolean isLost(NodeId receiver, long silentNs) {
+        return !peers.isReachable(receiver);
+    }
+
+    @Override
+    public Iterator<Transfer.Piece> pieces(List<Job> parcel, NodeId receiver, long id) {
+        List<Job> open =
+                parcel.stream().filter(job -> job.state != State.CLOSED).toList();
+        List<JobCopy> jobs = open.stream().map(Job::copy).toList();
+        boolean mayRun = open.stream().anyMatch(job -> job.state != State.HELD);
+        if (mayRun) {
+            heirsOfLeases.add(receiver);
+        }
+        List<Note> notes = List.of(new Handed(id, jobs, mayRun));
+        if (!peers.has(receiver, Capability.TRANSFER)) {
+            backlog.replication().leave(receiver);
+            notes = List.of(new Copy(id, true, true, jobs, List.of()), new TakeOver(id));
+        }
+        int bytes = jobs.stream().mapToInt(job -> Job.bytes(job.message())).sum();
+        return List.of(new Transfer.Piece(notes, bytes)).iterator();
+    }
+
+    @Override
+    public void onPlaced(List<Job> parcel, NodeId receiver) {
+        List<Job> open =
+                parcel.stream().filter(job -> job.state != State.CLOSED).toList();
+        effects.forwarded(receiver, (int)
+                open.stream().filter(job -> job.state != State.LEASED).count());
+        open.forEach(backlog::close);
+    }
+
+    @Override
+    public void onReturned(List<Job> parcel) {
+        parcel.forEach(job -> backlog.setLeaving(job, false));
+    }
+
+    void onTookOver(NodeId from, TookOver answer) {
+        if (answer.isTaken()) {
+            transfer.onConfirmed(from, answer.serial());
+        } else {
+            transfer.onDeclined(from, answer.serial());
+        }
+        if (peers.has(from, Capability.TRANSFER)) {
+            transfer.setLoad(from, answer.ownedBytes());
+        }
+    }
+
+    /** Passes on to the next owners what workers have completed while the jobs were on their way. */
+    void onReport(NodeId from, Report report) {
+        for (NodeId heir : heirsOfLeases) {
+            if (!heir.equals(from)) {
+                peers.send(
+                        heir,
+                        new Report(report.outcomes().stream()
+                                .filter(outcome -> outcome.result() != Result.RETURNED)
+                                .toList()));
+            }
+        }
+    }
+
+    /** Notes to or from a member may have been lost. */
+    void onReset(NodeId member) {
+        transfer.onReset(member);
+    }
+}

@@ -1,0 +1,194 @@
+package io.nexusd.core.replay;
+
+import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.cluster.Transfer;
+import io.nexusd.core.store.OriginLog;
+import io.nexusd.core.store.Store;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.note.ReplayNote.Bequest;
+import io.nexusd.model.note.ReplayNote.Estate;
+import io.nexusd.model.note.ReplayNote.Inherited;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Logs and bookmarks as the cargo of a draining node, and their arrival at an heir. A node that drains itself inherits nothing more; the
+ * sender learns of its drain and starts again with another one. Does no I/O. Not thread-safe.
+ */
+final class Estates implements Transfer.Cargo<Estates.Parcel> {
+
+    private static final int PART_BYTES = 512 * 1024;
+
+    /** What goes to one heir. */
+    record Parcel(List<Estate> bookmarks, List<OriginLog> logs) {}
+
+    /** The logs of a parcel that is not complete. */
+    private static final class Arriving {
+        private final Map<String, OriginLog> logs = new LinkedHashMap<>();
+        private long attempt;
+        private int parts;
+    }
+
+    private final NotePeers peers;
+    private final Origins origins;
+    private final LogStore logs;
+    private final Bookmarks bookmarks;
+    private final Transfer<Parcel> transfer;
+    private final Map<NodeId, Arriving> arriving = new HashMap<>();
+    private final Deque<Parcel> unsent = new ArrayDeque<>();
+    private final List<Parcel> unplaced = new ArrayList<>();
+
+    Estates(NotePeers peers, Origins origins, LogStore logs, Bookmarks bookmarks) {
+        this.peers = peers;
+        this.origins = origins;
+        this.logs = logs;
+        this.bookmarks = bookmarks;
+        transfer = new Transfer<>(peers, this);
+    }
+
+    void handOver() {
+        Parcel own = new Parcel(
+                bookmarks.estates(peers.self().value(), PART_BYTES),
+                origins.own().topics.isEmpty() ? List.of() : List.of(logs.own()));
+        if (!own.bookmarks().isEmpty() || !own.logs().isEmpty()) {
+            unsent.add(own);
+        }
+        logs.inherited().values().forEach(log -> unsent.add(new Parcel(List.of(), List.of(log))));
+        unplaced.addAll(unsent);
+    }
+
+    /** Sends what the windows allow; returns whether a parcel is on its way. */
+    boolean advance() {
+        transfer.advance();
+        if (!unsent.isEmpty()) {
+            transfer.place(unsent::poll);
+        }
+        return transfer.isBusy();
+    }
+
+    boolean isPlaced() {
+        return unplaced.isEmpty();
+    }
+
+    /** The number of messages in the logs that no heir has yet. */
+    long unplacedMessages() {
+        return unplaced.stream()
+                .flatMap(parcel -> parcel.logs().stream())
+                .mapToLong(OriginLog::size)
+                .sum();
+    }
+
+    @Override
+    public boolean suits(NodeId member) {
+        return true;
+    }
+
+    @Override
+    public boolean isLost(NodeId receiver, long silentNs) {
+        return !peers.canStandBy(receiver) || silentNs > NotePeers.PATIENCE_NS;
+    }
+
+    @Override
+    public Iterator<Transfer.Piece> pieces(Parcel parcel, NodeId receiver, long id) {
+        Deque<Iterator<Estate>> sources = new ArrayDeque<>();
+        if (!parcel.bookmarks().isEmpty()) {
+            sources.add(parcel.bookmarks().iterator());
+        }
+        // On the wire, each message repeats its topic.
+        parcel.logs().forEach(log -> sources.add(log.estates(PART_BYTES / 2)));
+        return new Iterator<>() {
+            private int index;
+
+            @Override
+            public boolean hasNext() {
+                return !sources.isEmpty();
+            }
+
+            @Override
+            public Transfer.Piece next() {
+                Estate part = sources.element().next();
+                if (!sources.element().hasNext()) {
+                    sources.remove();
+                }
+                int bytes = part.blocks().stream()
+                        .mapToInt(block -> block.records().size())
+                        .sum();
+                return new Transfer.Piece(
+                        List.of(new Bequest(id, index++, sources.isEmpty(), part)),
+                        part.blocks().isEmpty() ? PART_BYTES / 8 : bytes);
+            }
+        };
+    }
+
+    @Override
+    public void onPlaced(Parcel parcel, NodeId receiver) {
+        unplaced.remove(parcel);
+    }
+
+    @Override
+    public void onReturned(Parcel parcel) {
+        unsent.add(parcel);
+    }
+
+    void onInherited(NodeId from, Inherited note) {
+        transfer.onConfirmed(from, note.attempt());
+    }
+
+    /** Notes to or from a node were lost. */
+    void onReset(NodeId peer) {
+        transfer.onReset(peer);
+    }
+
+    void onDown(NodeId peer) {
+        arriving.remove(peer);
+    }
+
+    /** The size of the logs of parcels that are not complete. */
+    long arrivingBytes() {
+        long bytes = 0;
+        for (Arriving bequest : arriving.values()) {
+            bytes += LogStore.bytes(bequest.logs.values());
+        }
+        return bytes;
+    }
+
+    void onBequest(NodeId from, Bequest part, ReplayLimits limits) {
+        if (part.index() == 0) {
+            arriving.put(from, new Arriving());
+            arriving.get(from).attempt = part.attempt();
+        }
+        Arriving bequest = arriving.get(from);
+        if (bequest == null
+                || bequest.attempt != part.attempt()
+                || bequest.parts != part.index()
+                || peers.isDraining(peers.self())
+                || !peers.isMember(from)) {
+            arriving.remove(from);
+            return;
+        }
+        bequest.parts++;
+        Estate estate = part.estate();
+        estate.bookmarks().forEach(bookmarks::add);
+        bookmarks.addTrail(estate.origin(), estate.trail());
+        if (estate.bookmarks().isEmpty() && estate.trail().isEmpty()) {
+            bequest.logs
+                    .computeIfAbsent(estate.origin(), origin -> new OriginLog(new Store(origin)))
+                    .inherit(estate, limits.inheritedBytes());
+            List<OriginLog> all = new ArrayList<>(logs.inherited().values());
+            arriving.values().forEach(other -> all.addAll(other.logs.values()));
+            LogStore.shrink(all, limits.inheritedBytes());
+        }
+        if (part.isLast()) {
+            arriving.remove(from);
+            logs.inherited().putAll(bequest.logs);
+            origins.onInherited(bequest.logs.keySet());
+        }
+        peers.send(from, new Inherited(part.attempt()));
+    }
+}

@@ -1,0 +1,94 @@
+package io.nexusd.core.routing;
+
+import io.nexusd.core.cluster.Joining;
+import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.telemetry.Meters;
+import io.nexusd.telemetry.Meters.Unplaced;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The handover of a draining node. It lasts until other members have its jobs, sessions and logs, or its time is over, and reports what is
+ * left. Lives on the event loop of the router.
+ */
+final class Departure {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Departure.class);
+
+    private final NoteExchange notes;
+    private final NotePeers peers;
+    private final JobService jobs;
+    private final RoamingService roaming;
+    private final ReplayService replay;
+    private final Meters meters;
+
+    Departure(NoteExchange notes, JobService jobs, RoamingService roaming, ReplayService replay, Meters meters) {
+        this.notes = notes;
+        this.peers = notes.peers();
+        this.jobs = jobs;
+        this.roaming = roaming;
+        this.replay = replay;
+        this.meters = meters;
+    }
+
+    /**
+     * Hands everything over.
+     *
+     * @param looksUpPeers whether DNS may name a successor although this node has been alone
+     */
+    Future<Void> handOver(Vertx vertx, int withinMs, boolean looksUpPeers) {
+        long beganNs = peers.clock().nowNs();
+        long limitNs = withinMs * 1_000_000L;
+        jobs.handOver();
+        replay.handOver(vertx, withinMs);
+        return notes.when(() -> {
+                    long passedNs = peers.clock().nowNs() - beganNs;
+                    if (passedNs >= limitNs / 2) {
+                        jobs.node().adoptFromSilent();
+                    }
+                    return passedNs >= limitNs || !lasts(looksUpPeers);
+                })
+                .onSuccess(v -> report());
+    }
+
+    private boolean lasts(boolean looksUpPeers) {
+        Joining joining = peers.joining();
+        boolean mayGetHeir =
+                looksUpPeers || joining.hasMet() || joining.isMissingItsMesh() || !joining.isSettled(false);
+        // The copies for other owners stay until these have another standby, or no longer need one.
+        return replay.isHandingOver()
+                || roaming.isMoving()
+                || jobs.awaitsGroups()
+                || (mayGetHeir && (!jobs.node().isHandedOver() || roaming.undelivered() > 0));
+    }
+
+    private void report() {
+        report(Unplaced.JOBS, jobs.node().open(), "they are lost unless a standby has them");
+        report(Unplaced.SESSIONS, roaming.undelivered(), "these MQTT sessions end");
+        long messages = replay.node().unplacedMessages();
+        if (replay.node().mayBeMissed()) {
+            report(Unplaced.MESSAGES, messages, "subscribers and workers that are out of reach miss them");
+        } else if (messages > 0 && peers.joining().hasMet()) {
+            LOG.info("no member can take over the origin log messages={}", messages);
+        }
+        if (jobs.node().copyBytes() > 0) {
+            LOG.warn(
+                    "jobs of other nodes lose their second copy bytes={}",
+                    jobs.node().copyBytes());
+        }
+    }
+
+    private void report(Unplaced what, long count, String consequence) {
+        if (count > 0) {
+            meters.unplaced(what, count);
+            LOG.error(
+                    "no member has taken over what={} count={}: {}; keep another node with free memory in reach, or raise"
+                            + " delivery.drain-timeout-ms",
+                    Meters.text(what),
+                    count,
+                    consequence);
+        }
+    }
+}

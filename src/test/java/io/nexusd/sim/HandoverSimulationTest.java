@@ -1,0 +1,170 @@
+package io.nexusd.sim;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.core.memory.Heap;
+import io.nexusd.sim.load.Simulated;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What a draining node has confirmed reaches other nodes, or is reported. */
+@Simulated
+class HandoverSimulationTest {
+
+    private static final int JOB_BYTES = 8192;
+
+    private static void fill(Simulation sim, double share, int... nodes) {
+        int jobs = (int) (share * sim.node(nodes[0]).metric("nexusd_jobs_limit_bytes") / (JOB_BYTES + 400));
+        for (int node : nodes) {
+            Publisher publisher = sim.publisher(node);
+            for (int left = jobs; left > 0; left -= 500) {
+                publisher.publish("j/x", Math.min(500, left), JOB_BYTES).awaitConfirmed();
+            }
+        }
+    }
+
+    private static void rollOut(Simulation sim) {
+        for (SimNode node : sim.nodes()) {
+            node.stop().start();
+            sim.awaitMesh().run(ofSeconds(2));
+        }
+    }
+
+    @Test
+    void shouldKeepBacklogsThroughRollingRestarts() {
+        Simulation sim = new Simulation(1, 3)
+                .memory(Heap.MIN_LIMIT_BYTES)
+                .declare("w", "j/#")
+                .up();
+        fill(sim, 0.6, 0, 1, 2);
+        rollOut(sim);
+        rollOut(sim);
+        Worker worker = sim.worker("w", "j/#", 0);
+
+        sim.checkNothingLost();
+        assertThat(worker.done()).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void shouldKeepFullBacklogsInThePlaceOfTheirCopies() {
+        Simulation sim = new Simulation(2, 3)
+                .memory(Heap.MIN_LIMIT_BYTES)
+                .declare("w", "j/#")
+                .up();
+        fill(sim, 1, 0, 1, 2);
+        rollOut(sim);
+        sim.worker("w", "j/#", 0);
+
+        sim.checkNothingLost();
+    }
+
+    @Test
+    void shouldDivideABacklogSoThatTheOthersEndAlike() {
+        Simulation sim = new Simulation(3, 3)
+                .set("jobs.backlog-bytes", 8 << 20)
+                .declare("w", "j/#")
+                .up();
+        fill(sim, 0.9, 0);
+        fill(sim, 0.3, 1);
+
+        sim.node(0).stop();
+        sim.run(ofSeconds(2));
+
+        assertThat(List.of(1, 2))
+                .allSatisfy(heir -> assertThat(sim.node(heir).metric("nexusd_jobs_bytes"))
+                        .isBetween(0.45 * (8 << 20), 0.7 * (8 << 20)));
+    }
+
+    @Test
+    void shouldDropNoInheritedJobForANewOne() {
+        Simulation sim = new Simulation(4, 2)
+                .set("jobs.backlog-bytes", 2 << 20)
+                .set("jobs.when-full", "drop-oldest")
+                .declare("w", "j/#")
+                .up();
+        fill(sim, 0.6, 0, 1);
+        sim.node(0).stop();
+        fill(sim, 0.3, 1);
+        sim.worker("w", "j/#", 1);
+
+        sim.checkNothingLost();
+    }
+
+    @Test
+    void shouldUseTheWholeTimeOfADrain() {
+        Simulation sim = new Simulation(1, 3).declare("w", "j").up(0, 1);
+        sim.publisher(0).publish("j", 100).awaitConfirmed();
+        sim.up(2).run(ofSeconds(1));
+        sim.isolate(2).endAfter(ofSeconds(4));
+        sim.run(ofMillis(2500));
+        sim.node(0).drain();
+        sim.node(1).drain();
+        sim.run(ofSeconds(10));
+        sim.worker("w", "j", 2);
+
+        sim.checkNothingLost();
+    }
+
+    @Test
+    void shouldHandOverToSuccessorsThatStartDuringTheDrain() {
+        Simulation sim =
+                new Simulation(5, 5).set("mqtt.port", 1883).declare("w", "j").up(0, 1, 2);
+        List.of(0, 1, 2).forEach(node -> sim.publisher(node).publish("j", 200).awaitConfirmed());
+        MqttDevice device = sim.mqtt(0);
+        device.connect("sleeper");
+        device.subscribe("cmd");
+        device.disconnect();
+
+        sim.select(0, 1, 2).forEach(SimNode::drain);
+        sim.run(ofSeconds(5));
+        sim.select(3, 4).forEach(SimNode::start);
+        sim.run(ofSeconds(10));
+        Worker worker = sim.worker("w", "j", 3);
+
+        sim.checkNothingLost();
+        assertThat(worker.done()).doesNotHaveDuplicates();
+        assertThat(sim.mqtt(4).connect("sleeper").isSessionPresent()).isTrue();
+    }
+
+    @Test
+    void shouldKeepCopiesUntilTheirOwnerHasAnotherStandby() {
+        Simulation sim = new Simulation(6, 3).declare("w", "j").up(0, 1);
+        sim.publisher(0).publish("j", 100).awaitConfirmed();
+
+        sim.node(1).drain();
+        sim.run(ofSeconds(2));
+        sim.node(0).kill();
+        sim.node(2).start();
+        sim.run(ofSeconds(10));
+        sim.worker("w", "j", 2);
+
+        sim.checkNothingLost();
+    }
+
+    @Test
+    void shouldReportWhatNoMemberHasTaken() {
+        Simulation sim = new Simulation(7, 2).declare("w", "j").up();
+        sim.node(1).stop();
+        sim.publisher(0).publish("j", 30).awaitConfirmed();
+        Duration began = sim.now();
+
+        sim.node(0).stop();
+
+        assertThat(sim.now().minus(began)).isBetween(ofSeconds(9), ofSeconds(10));
+        assertThat(sim.node(0).log()).anyMatch(line -> line.contains("ERROR") && line.contains("what=jobs count=30"));
+    }
+
+    @Test
+    void shouldStopASingleNodeAtOnce() {
+        Simulation sim = new Simulation(8, 1).declare("w", "j").up();
+        sim.publisher(0).publish("j", 30).awaitConfirmed();
+        Duration began = sim.now();
+
+        sim.node(0).stop();
+
+        assertThat(sim.now().minus(began)).isLessThan(ofSeconds(1));
+    }
+}

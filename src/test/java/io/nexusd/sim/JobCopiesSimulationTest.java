@@ -1,0 +1,124 @@
+package io.nexusd.sim;
+
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.client.Subscribe;
+import io.nexusd.sim.load.Simulated;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a confirmation is worth when nodes are cut off or die. */
+@Simulated
+class JobCopiesSimulationTest {
+
+    @Test
+    void shouldStateTheCopiesOfEachMessage() {
+        Simulation sim = new Simulation(1, 2).declare("w", "j").up();
+        Publisher publisher = sim.publisher(0).publish("m", 1).publish("j", 1).awaitConfirmed();
+        sim.isolate(1);
+        publisher.publish("j", 1).awaitConfirmed();
+
+        assertThat(publisher.confirmed()).map(one -> one.receipt().copies()).containsExactly(0, 2, 1);
+    }
+
+    @Test
+    void shouldRefuseAndWithdrawAJobThatGetsNoSecondCopy() {
+        Simulation sim = new Simulation(2, 2).set("jobs.min-copies", 2).up();
+        Worker worker = sim.worker("w", "j", 0);
+        sim.publisher(0).publish("j", 1).awaitConfirmed();
+        sim.run(ofSeconds(1));
+        sim.node(1).vanish();
+
+        Publisher publisher = sim.publisher(0)
+                .publish("j", 10)
+                .awaitAnswers()
+                .publish("j", 10)
+                .awaitAnswers();
+        sim.publisher(0).publish("m", 1).awaitConfirmed();
+
+        assertThat(publisher.publications())
+                .allSatisfy(job -> assertThat(job.failure()).hasMessageContaining("jobs.min-copies is 2"));
+        sim.checkNothingLost();
+        assertThat(worker.done()).hasSize(1);
+    }
+
+    @Test
+    void shouldKeepTheCopyInAnotherZone() {
+        Simulation sim = new Simulation(3, 5).declare("w", "j");
+        sim.select(0, 1, 2, 3).forEach(node -> node.set("node.zone", "a"));
+        sim.node(4).set("node.zone", "b");
+        sim.up(0, 1, 2, 3).publisher(0).publish("j", 50).awaitConfirmed();
+        sim.up(4).run(ofSeconds(2));
+        sim.publisher(1).publish("j", 50).awaitConfirmed();
+
+        sim.select(0, 1, 2, 3).forEach(SimNode::vanish);
+        sim.worker("w", "j", 4);
+
+        sim.checkNothingLost();
+    }
+
+    @Test
+    void shouldKeepOrRefuseJobsWhileTheirWorkersAreCutOff() {
+        Simulation sim = new Simulation(4, 2).set("jobs.backlog-bytes", 100_000).up();
+        sim.worker("w", "j", 1);
+        Fault cut = sim.isolate(1);
+        Publisher publisher = sim.publisher(0).every(ofSeconds(1), "j");
+
+        sim.run(ofMinutes(8));
+        publisher.stop();
+        cut.end();
+
+        sim.checkNothingLost();
+        assertThat(publisher.confirmed().size())
+                .isBetween(250, publisher.publications().size() - 50);
+    }
+
+    @ParameterizedTest(name = "published on node {0}")
+    @ValueSource(ints = {0, 1})
+    void shouldMakeADeadLetterOfAJobThatKillsItsPods(int origin) {
+        Simulation sim = new Simulation(5, 5).up();
+        List<String> letters = new ArrayList<>();
+        sim.application(0)
+                .await(client -> client.subscribeAsync(
+                        Subscribe.to("failed").awaitInterest(ofSeconds(5)),
+                        letter -> letters.add(letter.text().trim())));
+        Map<Worker, SimNode> pods = new LinkedHashMap<>();
+        for (int node = 1; node <= 3; node++) {
+            pods.put(
+                    sim.worker("w", "j", options -> options.giveUpAfter(2, "failed"), node)
+                            .takes(ofHours(1)),
+                    sim.node(node));
+        }
+        Publication poison = sim.publisher(origin)
+                .publish("j", 1)
+                .awaitConfirmed()
+                .confirmed()
+                .get(0);
+
+        for (int i = 0; i < 2; i++) {
+            sim.await("a start of the job", () -> busy(pods.keySet()).isPresent());
+            sim.run(ofSeconds(1));
+            Worker worker = busy(pods.keySet()).orElseThrow();
+            worker.application().kill();
+            pods.remove(worker).kill();
+        }
+
+        sim.await("the dead letter", () -> !letters.isEmpty());
+        assertThat(letters).containsExactly(poison.text());
+        assertThat(busy(pods.keySet())).isEmpty();
+    }
+
+    private static Optional<Worker> busy(Set<Worker> workers) {
+        return workers.stream().filter(worker -> !worker.started().isEmpty()).findAny();
+    }
+}

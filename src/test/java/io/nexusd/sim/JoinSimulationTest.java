@@ -1,0 +1,103 @@
+package io.nexusd.sim;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.sim.load.Simulated;
+import org.junit.jupiter.api.Test;
+
+/** What a node accepts before it has joined its mesh reaches the groups and subscribers that were there. */
+@Simulated
+class JoinSimulationTest {
+
+    private static Publisher startAndConnect(Simulation sim) {
+        sim.node(1).start();
+        sim.await("the port", sim.node(1)::isStarted);
+        return sim.publisher(1);
+    }
+
+    @Test
+    void shouldKeepWhatIsPublishedBetweenAStartAndAStop() {
+        Simulation sim = new Simulation(1, 2).up(0);
+        sim.worker("w", "j", 0);
+        sim.subscriber("m", 0);
+        sim.slow(sim.select(0), sim.select(1), ofMillis(150));
+
+        Publisher publisher = startAndConnect(sim).publish("j", 20).awaitConfirmed();
+        assertThat(publisher.confirmed()).allMatch(job -> job.receipt().copies() == 2);
+        publisher.publish("m", 20).awaitConfirmed();
+        sim.node(1).stop();
+
+        sim.checkNothingLost();
+    }
+
+    @Test
+    void shouldRouteWhatWasAcceptedLongBeforeAOneWayJoin() {
+        Simulation sim = new Simulation(2, 2).up(0);
+        sim.worker("w", "j", 0);
+        Subscriber subscriber = sim.subscriber("m", 0);
+        Fault cut = sim.isolate(1);
+        Fault dials = sim.blockDials(sim.select(0), sim.select(1));
+        Publisher publisher = startAndConnect(sim).publish("m", 20);
+        for (int i = 0; i < 3; i++) {
+            publisher.publish("j", 4000).awaitConfirmed();
+        }
+
+        sim.run(ofMinutes(3));
+        cut.end();
+        sim.await("a member", () -> sim.node(1).members() == 1);
+        dials.endAfter(ofSeconds(7));
+        sim.run(ofSeconds(10));
+
+        sim.checkNothingLost();
+        assertThat(subscriber.gaps()).isEmpty();
+    }
+
+    @Test
+    void shouldMakeJobsOfEarlyMessagesAlthoughALocalWorkerHasBegunTheGroup() {
+        Simulation sim = new Simulation(3, 2).up(0);
+        sim.worker("w", "j", 0);
+        Fault cut = sim.isolate(1);
+        startAndConnect(sim).publish("j", 20).awaitConfirmed();
+        sim.worker("w", "j", 1);
+
+        cut.end();
+
+        sim.checkNothingLost();
+    }
+
+    @Test
+    void shouldWaitForTheMeshInTheDrainOfANodeThatHasNeverReachedIt() {
+        Simulation sim = new Simulation(4, 2).up(0);
+        sim.worker("w", "j", 0);
+        Subscriber subscriber = sim.subscriber("m", 0);
+        Fault cut = sim.isolate(1);
+        startAndConnect(sim).publish("j", 20).publish("m", 20).awaitConfirmed();
+        sim.run(ofMinutes(2));
+
+        cut.endAfter(ofSeconds(3));
+        sim.node(1).stop();
+
+        sim.checkNothingLost();
+        assertThat(subscriber.gaps()).isEmpty();
+    }
+
+    @Test
+    void shouldRefuseEverythingBeforeTheJoinIfTwoCopiesAreRequired() {
+        Simulation sim = new Simulation(5, 2).set("jobs.min-copies", 2).up(0);
+        Worker worker = sim.worker("w", "j", 0);
+        Fault cut = sim.isolate(1);
+
+        Publisher publisher = startAndConnect(sim).publish("j", 5).awaitAnswers();
+        assertThat(publisher.publications())
+                .allSatisfy(job -> assertThat(job.failure()).hasMessageContaining("has not joined its mesh"));
+        cut.end();
+        sim.awaitMesh().run(ofSeconds(1));
+        publisher.publish("j", 3).awaitAnswers();
+
+        sim.checkNothingLost();
+        assertThat(worker.done()).hasSize(3).isEqualTo(publisher.confirmed());
+    }
+}
