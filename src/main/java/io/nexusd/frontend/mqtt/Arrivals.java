@@ -19,7 +19,7 @@ final class Arrivals {
     private static final long MAX_BYTES = 12 * 1024 * 1024;
 
     private static final int OVERHEAD_BYTES = 300;
-    private static final long PAUSE_NS = 500_000_000L;
+    private static final long PAUSE_NS = 2_000_000_000L;
 
     /** Well within the time for which origin logs keep messages by default. */
     private static final long MAX_WAIT_NS = 10_000_000_000L;

@@ -29,10 +29,10 @@ class ArrivalsTest {
     void shouldDeferUntilTheBurstPauses() {
         assertThat(defer("a", 0, 0)).isTrue();
 
-        assertThat(arrivals.due(SECOND / 10)).isEmpty();
-        assertThat(arrivals.due(SECOND)).containsExactly("a");
+        assertThat(arrivals.due(SECOND)).isEmpty();
+        assertThat(arrivals.due(2 * SECOND)).containsExactly("a");
         assertThat(arrivals.take("a")).isPresent();
-        assertThat(defer("b", 0, SECOND)).isFalse();
+        assertThat(defer("b", 0, 2 * SECOND)).isFalse();
     }
 
     @Test
