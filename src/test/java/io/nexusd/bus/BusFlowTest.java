@@ -6,15 +6,29 @@ import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares the declared senders and receivers of each address of the bus with the compiled code, and the table of addresses in
- * ARCHITECTURE.md with the declarations. A new address, sender or receiver makes this test fail until it is declared and in the table.
+ * Compares the declared senders and receivers of each address of the bus with the compiled code, and docs/bus.md with the
+ * declarations. A new address, sender or receiver makes this test fail until it is declared and the page is written again.
  */
 class BusFlowTest {
+    private static final Path PAGE = Path.of("docs", "bus.md");
+    private static final String INTRODUCTION = """
+            # The bus
+
+            <!-- Generated: mvn -B test -Dtest=BusFlowTest -Dnexusd.bus.write=true -->
+
+            Records are deeply immutable and passed by reference. A one-way address has any number of senders and receivers; a query is
+            answered by one component. Calls in shared packages count for the component that makes them.
+
+            Each address is a constant in [`io.nexusd.bus`](../src/main/java/io/nexusd/bus), whose comment states order and possible loss.
+            `BusFlowTest` holds its `@Flow` declaration to the byte code, and this page to the declarations.
+
+            | address | kind | from | to |
+            |---|---|---|---|
+            """;
+
     private final FlowCheck check = new FlowCheck(compiled(Bus.class), "io.nexusd");
 
     @Test
@@ -28,20 +42,15 @@ class BusFlowTest {
     }
 
     @Test
-    void shouldHaveARowForEveryAddressInTheArchitecture() throws IOException {
-        List<String> documented = Files.readAllLines(Path.of("ARCHITECTURE.md")).stream()
-                .filter(line -> line.matches("\\| `\\w+\\.[A-Z0-9_]+` \\|.*"))
-                .map(BusFlowTest::withoutNote)
-                .toList();
-        List<String> differences = new ArrayList<>();
-        check.rows().stream()
-                .filter(row -> !documented.contains(row))
-                .forEach(row -> differences.add("ARCHITECTURE.md lacks the row " + row));
-        documented.stream()
-                .filter(row -> !check.rows().contains(row))
-                .forEach(row -> differences.add("ARCHITECTURE.md has the wrong row " + row));
-        assertThat(differences).isEmpty();
-        assertThat(documented).doesNotHaveDuplicates();
+    void shouldHaveAPageWithEveryAddress() throws IOException {
+        String page =
+                INTRODUCTION + String.join("\n", check.rows().stream().sorted().toList()) + "\n";
+        if (Boolean.getBoolean("nexusd.bus.write")) {
+            Files.writeString(PAGE, page);
+        }
+        assertThat(PAGE)
+                .as("run this test with -Dnexusd.bus.write=true to write it")
+                .hasContent(page);
     }
 
     /** The directory of compiled classes from which a class was loaded. */
@@ -52,10 +61,5 @@ class BusFlowTest {
         } catch (URISyntaxException e) {
             throw new IllegalStateException(e);
         }
-    }
-
-    private static String withoutNote(String row) {
-        String[] cells = row.split("\\|", 6);
-        return "|" + cells[1] + "|" + cells[2] + "|" + cells[3] + "|" + cells[4] + "|";
     }
 }
