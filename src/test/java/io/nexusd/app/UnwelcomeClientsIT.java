@@ -455,4 +455,29 @@ class UnwelcomeClientsIT {
             default -> Integer.parseInt(of.adminAddress().replaceFirst(".*:", ""));
         };
     }
+
+    @Test
+    void shouldNotTakeCallsThatHaveExpiredInTheirClientForAFlood() throws IOException {
+        String publish = "/nexusd.sidecar.SidecarService/Publish";
+        int expired = 300;
+        ByteArrayOutputStream calls = new ByteArrayOutputStream();
+        for (int i = 0; i < expired; i++) {
+            calls.writeBytes(RawHttp2.frame(
+                    RawHttp2.HEADERS, RawHttp2.END_HEADERS, 1 + 2 * i, RawHttp2.call(publish, "grpc-timeout", "1n")));
+        }
+        try (RawHttp2 client = RawHttp2.greeted(daemon.appPort())) {
+            client.write(calls.toByteArray());
+            for (int i = 0; i < expired; i++) {
+                client.read(RawHttp2.HEADERS);
+            }
+
+            client.write(RawHttp2.frame(
+                    RawHttp2.HEADERS,
+                    RawHttp2.END_HEADERS | RawHttp2.END_STREAM,
+                    1 + 2 * expired,
+                    RawHttp2.call(publish)));
+
+            assertThat(client.read(RawHttp2.HEADERS).stream()).isEqualTo(1 + 2 * expired);
+        }
+    }
 }

@@ -1,12 +1,14 @@
 package io.nexusd.sim;
 
 import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.client.Subscribe;
 import io.nexusd.sim.load.Simulated;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -120,5 +122,31 @@ class JobCopiesSimulationTest {
 
     private static Optional<Worker> busy(Set<Worker> workers) {
         return workers.stream().filter(worker -> !worker.started().isEmpty()).findAny();
+    }
+
+    @Test
+    void shouldNotDelayJobsBehindTheMessagesOfASlowSubscriber() {
+        Simulation sim = new Simulation(6, 2).up();
+        Worker worker = sim.worker("w", "j", 1);
+        Subscribe slow = Subscribe.to("m").manual().concurrency(1).awaitInterest(ofSeconds(5));
+        Application reader = sim.application(1);
+        reader.await(client -> client.subscribeAsync(
+                slow, message -> reader.host.after(ofMillis(5).toNanos(), message::acknowledge)));
+        Publisher jobs = sim.publisher(0).publish("other", 1).awaitConfirmed();
+        Publisher flood = sim.publisher(0);
+        for (int i = 0; i < 4; i++) {
+            flood.publish("m", 4000, 1000);
+            sim.run(ofMillis(500));
+        }
+
+        Duration began = sim.now();
+        for (int i = 1; i <= 10; i++) {
+            int count = i;
+            jobs.publish("j", 1).awaitConfirmed();
+            sim.await("the job", () -> worker.done().size() == count);
+        }
+
+        assertThat(flood.isAnswered()).as("the subscriber has caught up").isFalse();
+        assertThat(sim.now().minus(began)).isLessThan(ofSeconds(1));
     }
 }

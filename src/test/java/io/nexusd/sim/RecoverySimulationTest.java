@@ -5,6 +5,7 @@ import static java.time.Duration.ofNanos;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.client.SubscriptionEvent;
 import io.nexusd.sim.load.Simulated;
 import java.time.Duration;
 import java.util.List;
@@ -141,6 +142,12 @@ class RecoverySimulationTest {
 
         sim.check();
         assertThat(subscriber.gaps()).isNotEmpty();
+        assertThat(subscriber.gaps()).map(SubscriptionEvent.Gap.class::cast).allSatisfy(gap -> {
+            assertThat(gap.reason()).isEqualTo("evicted");
+            assertThat(gap.sourceNode()).isEqualTo(sim.node(2).id());
+            assertThat(Duration.between(gap.from().orElseThrow(), gap.until().orElseThrow()))
+                    .isBetween(ofSeconds(1), ofSeconds(25));
+        });
     }
 
     @Test

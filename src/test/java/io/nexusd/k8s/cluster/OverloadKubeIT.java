@@ -12,7 +12,8 @@ class OverloadKubeIT {
         try (Kube kube = new Kube(Workloads.NAMESPACE)) {
             Workloads.installMesh(kube);
             kube.run("kubectl scale statefulset nexusd --replicas=1");
-            Workloads.install(kube, "overload", "mqtt: {port: 1883}", "jobs: {groups: [workers/jobs]}");
+            kube.awaitPods("nexusd", 1);
+            Workloads.install(kube, "overload", "mqtt: {port: 1883}", "jobs.groups: [workers/jobs]");
 
             kube.awaitOutput("kubectl get job overload -o jsonpath='{.status.conditions[*].status}'", "True");
 
