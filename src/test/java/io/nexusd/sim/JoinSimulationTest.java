@@ -100,4 +100,16 @@ class JoinSimulationTest {
         sim.checkNothingLost();
         assertThat(worker.done()).hasSize(3).isEqualTo(publisher.confirmed());
     }
+
+    @Test
+    void shouldKeepServingOnTheFirstNodeWhileASecondOneJoinsIt() {
+        Simulation sim = new Simulation(6, 2).set("jobs.min-copies", 2);
+        sim.node(0).peers(0);
+        Publisher publisher = sim.up(0).publisher(0).every(ofMillis(10), "m");
+        sim.slow(sim.select(0), sim.select(1), ofMillis(100));
+
+        sim.up(1).check();
+
+        assertThat(publisher.publications()).isNotEmpty().allMatch(Publication::isConfirmed);
+    }
 }

@@ -29,18 +29,23 @@ public final class Joining {
 
     private boolean isSettled;
 
+    /** Whether this node has found that it is the whole mesh, so that later members join it. */
+    private boolean isFounder;
+
     Joining(NotePeers peers) {
         this.peers = peers;
     }
 
     public void setProspect(Prospect changed) {
         prospect = changed;
+        isFounder |= hasDialed && !hasMet && prospect == Prospect.ALONE;
     }
 
     /** Every configured peer was dialed once. */
     public void onFirstRoundDone() {
         hasDialed = true;
         dialedNs = peers.clock().nowNs();
+        setProspect(prospect);
     }
 
     void onUp(NodeIdentity peer) {
@@ -90,6 +95,11 @@ public final class Joining {
     /** Whether this node has not joined, and may have a mesh that it has not found. */
     public boolean mayHaveMesh() {
         return !hasJoined() && (hasMet || prospect != Prospect.ALONE);
+    }
+
+    /** Whether this node may be ignorant of groups that existed before it started. */
+    public boolean mayLackGroups() {
+        return mayHaveMesh() && !isFounder;
     }
 
     /** Whether this node has just met a sparse mesh, and no neighbour has greeted it yet. */

@@ -186,7 +186,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
 
     @Override
     public boolean refusesAll() {
-        return rules.minCopies() > 1 && peers.joining().mayHaveMesh();
+        return rules.minCopies() > 1 && peers.joining().mayLackGroups();
     }
 
     @Override
