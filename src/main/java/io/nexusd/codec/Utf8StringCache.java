@@ -9,10 +9,12 @@ import java.util.Arrays;
 
 /**
  * A cache of strings that are repeated in a stream, such as topics, by their bytes, so that each is decoded once. It has a fixed
- * number of slots; a new string replaces the one in its slot. Not thread-safe.
+ * number of slots; a new string replaces the one in its slot after a few attempts. Not thread-safe.
  */
 public final class Utf8StringCache {
     private static final int SLOTS = 64;
+
+    private static final int REPLACED_ONE_IN = 17;
 
     /** Longer strings are not cached. */
     private static final int MAX_BYTES = 256;
@@ -37,6 +39,7 @@ public final class Utf8StringCache {
     }
 
     private final Utf8String[] slots;
+    private int conflicts;
 
     public Utf8StringCache() {
         this(SLOTS);
@@ -79,10 +82,16 @@ public final class Utf8StringCache {
             return null;
         }
         Utf8String text = new Utf8String(string, Arrays.copyOfRange(bytes, from, to));
-        if (length <= MAX_BYTES) {
+        // With more strings than slots, each replacement would only keep another young object alive.
+        if (length <= MAX_BYTES && (cached == null || ++conflicts % REPLACED_ONE_IN == 0)) {
             slots[slot] = text;
         }
         return text;
+    }
+
+    /** Whether the cache keeps this instance. */
+    public boolean has(Utf8String text) {
+        return text.equals(slots[hash(text.utf8, 0, text.utf8.length) & (slots.length - 1)]);
     }
 
     /** Decodes a range of bytes without the cache; null when the bytes are not UTF-8. */

@@ -25,6 +25,8 @@ public final class RouteTable {
     /** The number of slots of the cache. A topic has one, by its hash. */
     static final int MAX_CACHED = 8192;
 
+    private static final int REPLACED_ONE_IN = 17;
+
     private final TopicTrie<Long> subscriptions = new TopicTrie<>();
     private final TopicTrie<NodeId> peers = new TopicTrie<>();
     private final GroupAssignment groups = new GroupAssignment();
@@ -37,6 +39,7 @@ public final class RouteTable {
     private final String[] cachedTopics = new String[MAX_CACHED];
     private final Route[] cachedRoutes = new Route[MAX_CACHED];
     private boolean isCacheEmpty = true;
+    private int conflicts;
 
     /** Many topics have the same receivers, and then share the route. */
     private Route lastRoute = new Route(List.of(), List.of(), List.of());
@@ -76,9 +79,12 @@ public final class RouteTable {
             lastRoute = new Route(
                     List.copyOf(matchedSubscriptions), List.copyOf(matchedPeers), List.copyOf(matchedSharedFilters));
         }
-        cachedTopics[slot] = topic;
-        cachedRoutes[slot] = lastRoute;
-        isCacheEmpty = false;
+        // With more topics than slots, each replacement would only keep another young object alive.
+        if (cached == null || ++conflicts % REPLACED_ONE_IN == 0) {
+            cachedTopics[slot] = topic;
+            cachedRoutes[slot] = lastRoute;
+            isCacheEmpty = false;
+        }
         return lastRoute;
     }
 

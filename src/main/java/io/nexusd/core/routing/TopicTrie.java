@@ -38,7 +38,9 @@ public final class TopicTrie<T> {
 
     /** Adds the holders of all matching filters to the set. */
     public void match(String topic, Set<T> matched) {
-        match(root, topic, 0, topic.charAt(0) != '$', matched);
+        if (size > 0) {
+            match(root, topic, 0, topic.charAt(0) != '$', matched);
+        }
     }
 
     /** The number of pairs of a filter and a holder. */

@@ -115,9 +115,10 @@ public final class OriginLog {
             topic = topics.at(records.topic(address));
         } while (topic.logBytes < share && ++skipped <= size);
         displacedThrough = Math.max(displacedThrough, records.number(address));
-        for (int older = records.logIndex(address) - topic.logFirst; older >= 0; older--) {
+        for (int older = records.logIndex(address) - topic.logFirst; older > 0; older--) {
             removeOldest(topic);
         }
+        removeOldest(topic, address);
     }
 
     /** Removes the messages up to this number, and some of the topics that have had none since. */
@@ -126,7 +127,7 @@ public final class OriginLog {
             long address = chain.firstRecord();
             while (address != Records.NONE && records.number(address) <= number) {
                 long next = chain.recordAfter(address);
-                removeOldest(topics.at(records.topic(address)));
+                removeOldest(topics.at(records.topic(address)), address);
                 address = next;
             }
         } else {
@@ -149,7 +150,11 @@ public final class OriginLog {
     }
 
     private void removeOldest(StoredTopic topic) {
-        long address = topic.logged(topic.logFirst);
+        removeOldest(topic, topic.logged(topic.logFirst));
+    }
+
+    /** For callers that know the address. With many topics, reading it from the ring is a cache miss. */
+    private void removeOldest(StoredTopic topic, long address) {
         onEvicted(topic, records.number(address));
         count(topic, -records.contentBytes(address));
         ringBytes += topic.removeLogged();

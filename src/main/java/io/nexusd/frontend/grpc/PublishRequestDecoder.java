@@ -90,7 +90,7 @@ public final class PublishRequestDecoder implements Publication {
             return Optional.empty();
         }
         Optional<String> problem = Topic.problemWithTopic(topic.string());
-        if (problem.isEmpty()) {
+        if (problem.isEmpty() && texts.has(topic)) {
             validTopics[slot] = topic;
         }
         return problem;
