@@ -21,7 +21,7 @@ public final class DiscoveryKeys {
     public static final Key<Switch> MULTICAST_ENABLED = Key.of(
                     "discovery.multicast.enabled",
                     oneOf(Switch.class, ValueTypes::lowerCase),
-                    "mesh.dialer, mesh.discovery",
+                    "core.routing, mesh.dialer, mesh.discovery",
                     "Whether nodes discover each other by multicast; auto means only if neither static nor DNS peers are configured.")
             .defaultsTo("auto")
             .flag("--multicast");
@@ -81,7 +81,7 @@ public final class DiscoveryKeys {
     public static final Key<List<Endpoint>> PEERS_STATIC = Key.of(
                     "peers.static",
                     endpoints(),
-                    "mesh.dialer, mesh.discovery, mesh.gossip",
+                    "core.routing, mesh.dialer, mesh.discovery, mesh.gossip",
                     "Nodes that are always dialed; of two nodes, one needs to list the other.")
             .defaultIs("none")
             .flag("--peers")
@@ -91,7 +91,7 @@ public final class DiscoveryKeys {
     static final Key<List<PeerName>> PEERS_DNS = Key.of(
                     "peers.dns",
                     peerNames(),
-                    "mesh.dialer, mesh.discovery",
+                    "core.routing, mesh.dialer, mesh.discovery",
                     "DNS names, such as a headless Service, whose addresses are all dialed; names starting with _ are looked up as SRV records. They are resolved periodically.")
             .defaultIs("none")
             .flag("--peers-dns")
