@@ -38,10 +38,12 @@ class RequestsAtStartIT {
                 CompletableFuture<ReceivedMessage> reply = requester
                         .requestAsync(Message.of("price", "apple"), LIMIT)
                         .toCompletableFuture();
-                await().until(() -> starting.metric("nexusd_messages_published_total") > 0);
-                Receipt ofNoRequest = requester.publish("price", "pear");
-                assertThat(ofNoRequest.receivers() + ofNoRequest.waiting()).isZero();
+                CompletableFuture<Receipt> ofNoRequest =
+                        requester.publishAsync(Message.of("weight", "pear")).toCompletableFuture();
+                await().during(Duration.ofSeconds(2)).until(() -> !reply.isDone());
                 old.thaw();
+                assertThat(ofNoRequest.join().receivers() + ofNoRequest.join().waiting())
+                        .isZero();
                 assertThat(reply.join().text()).isEqualTo("42");
                 starting.awaitReady();
                 await().untilAsserted(() -> assertThatThrownBy(

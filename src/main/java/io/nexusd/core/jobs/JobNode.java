@@ -37,7 +37,6 @@ import java.util.function.Predicate;
  */
 public final class JobNode {
     private final NotePeers peers;
-    private final JobEffects effects;
     private final GroupTable groups;
     private final Backlog backlog;
     private final Intake intake;
@@ -55,7 +54,6 @@ public final class JobNode {
 
     public JobNode(NotePeers peers, JobRules rules, JobEffects effects) {
         this.peers = peers;
-        this.effects = effects;
         groups = new GroupTable(peers.clock());
         backlog = new Backlog(peers, groups, effects);
         intake = new Intake(peers.clock(), groups, backlog, effects, () -> this.rules);
