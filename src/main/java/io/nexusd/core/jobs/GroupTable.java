@@ -1,12 +1,12 @@
 package io.nexusd.core.jobs;
 
 import io.nexusd.core.cluster.MeshClock;
-import io.nexusd.core.routing.TopicTrie;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings.BacklogPolicy;
 import io.nexusd.model.SharedFilter;
+import io.nexusd.model.TopicTrie;
 import io.nexusd.model.note.JobNote.GroupState;
 import java.util.Collection;
 import java.util.HashMap;

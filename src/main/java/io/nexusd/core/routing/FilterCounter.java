@@ -1,6 +1,7 @@
 package io.nexusd.core.routing;
 
 import io.nexusd.bus.Inspection.FilterCounts;
+import io.nexusd.model.TopicTrie;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

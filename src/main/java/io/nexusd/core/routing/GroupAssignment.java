@@ -2,6 +2,7 @@ package io.nexusd.core.routing;
 
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
+import io.nexusd.model.TopicTrie;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

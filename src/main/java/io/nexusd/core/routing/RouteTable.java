@@ -5,6 +5,7 @@ import io.nexusd.bus.Routing.Receiver;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
+import io.nexusd.model.TopicTrie;
 import io.nexusd.model.Utf8Order;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package io.nexusd.core.store;
 
-import io.nexusd.core.routing.TopicTrie;
 import io.nexusd.model.Packed;
+import io.nexusd.model.TopicTrie;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

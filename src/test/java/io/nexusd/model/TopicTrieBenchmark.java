@@ -1,4 +1,4 @@
-package io.nexusd.core.routing;
+package io.nexusd.model;
 
 import java.util.HashSet;
 import java.util.Set;

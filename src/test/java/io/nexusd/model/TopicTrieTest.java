@@ -1,4 +1,4 @@
-package io.nexusd.core.routing;
+package io.nexusd.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
