@@ -26,6 +26,7 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.SecurityOptions;
+import io.nexusd.core.routing.RouterVerticle;
 import io.nexusd.frontend.admin.AdminCalls;
 import io.nexusd.frontend.http.ApplicationCalls;
 import io.nexusd.frontend.http.HttpFrontend;
@@ -143,6 +144,17 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.nexusd.core.routing..", "io.nexusd.core.store..", "io.nexusd.core.retained..");
+
+    /** The message path does not name what only released nodes and clients without positions need. */
+    @ArchTest
+    static final ArchRule ONLY_WIRING_KNOWS_THE_COMPAT_CLASSES_OF_THE_CORE = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.nexusd.core.compat..")
+            .and()
+            .doNotBelongToAnyOf(RouterVerticle.class)
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.nexusd.core.compat..");
 
     /** The package is shared by subscribers and peers. */
     @ArchTest

@@ -2,6 +2,7 @@ package io.nexusd.core.compat;
 
 import io.nexusd.bus.Routing.Forwarding;
 import io.nexusd.bus.Routing.Receiver;
+import io.nexusd.core.cluster.Latecomers;
 import io.nexusd.model.Capability;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
@@ -24,7 +25,7 @@ import java.util.function.BooleanSupplier;
  * log get only the messages for their groups. Bounded by time, messages and
  * bytes; the oldest publish is removed first. Not thread-safe.
  */
-public final class StartupReplay {
+public final class StartupReplay implements Latecomers {
     /** Within this time, a starting node learns the interest of the others: twice the time after which a silent node counts as dead. */
     static final long KEEP_NS = 10_000_000_000L;
 
@@ -103,7 +104,8 @@ public final class StartupReplay {
         removeExcess();
     }
 
-    /** Called for each new member. A node that does not state its start counts as newer than this one. */
+    /** A node that does not state its start counts as newer than this one. */
+    @Override
     public void onMember(NodeIdentity peer) {
         boolean older = peer.startedAtMs() > 0 && peer.startedAtMs() < startedAtMs;
         if (!ended && met.add(peer.id()) && older) {
@@ -111,18 +113,13 @@ public final class StartupReplay {
         }
     }
 
-    /** Whether a publish may have receivers of which this node has yet to learn. */
+    @Override
     public boolean mayFindReceivers(long nowNs) {
         return !knowsMembers.getAsBoolean() || (!hasEnded(nowNs) && !awaited.isEmpty());
     }
 
-    /**
-     * Keeps a publish. The lists must not change afterwards.
-     *
-     * @param receivers the peers that receive it now
-     * @param sharedFilters the shared filters for which a member was found
-     */
-    public void add(Envelope envelope, List<Receiver> receivers, List<String> sharedFilters, long nowNs) {
+    @Override
+    public void keep(Envelope envelope, List<Receiver> receivers, List<String> sharedFilters, long nowNs) {
         if (hasEnded(nowNs)) {
             return;
         }
@@ -132,7 +129,7 @@ public final class StartupReplay {
         removeExcess();
     }
 
-    /** Called with the first interest of a peer; returns the earlier publishes for it, in order. */
+    @Override
     public List<Forwarding> replayTo(NodeId peer, List<String> interest, long nowNs) {
         NodeIdentity identity = awaited.remove(peer);
         if (hasEnded(nowNs) || identity == null) {

@@ -5,12 +5,12 @@ import io.nexusd.bus.Retention;
 import io.nexusd.bus.Routing;
 import io.nexusd.codec.EventSize;
 import io.nexusd.core.cluster.NotePeers;
-import io.nexusd.core.compat.RecentMessageIds;
 import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.core.memory.Shares;
 import io.nexusd.core.routing.RouteTable;
+import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Topic;
@@ -61,7 +61,7 @@ public final class RetainedMessages implements RetainedPublishes {
     /** Handles of the subscriptions that get retained messages. */
     private final Set<Long> wanting = new HashSet<>();
     /** Messages that the subscriptions in {@link #wanting} got when they were fetched from a peer. */
-    private final RecentMessageIds fetchedIds = new RecentMessageIds(RECENT_IDS);
+    private final Set<String> fetchedIds = BoundedMap.newSet(RECENT_IDS);
     /** Read by scrapes on another thread. */
     private final AtomicLong count = new AtomicLong();
 
@@ -268,7 +268,9 @@ public final class RetainedMessages implements RetainedPublishes {
             // The topic was cleared before any subscription got its message.
             return;
         }
-        fetchedIds.isNew(envelope.messageId());
+        if (!envelope.messageId().isEmpty()) {
+            fetchedIds.add(envelope.messageId());
+        }
         List<Long> receivers = new ArrayList<>();
         for (Long handle : routes.route(envelope.topic()).subscriptions()) {
             if (wanting.contains(handle)) {

@@ -8,7 +8,7 @@ import io.nexusd.bus.Retention.FetchMessages;
 import io.nexusd.bus.Retention.Messages;
 import io.nexusd.bus.Retention.PeerRetained;
 import io.nexusd.bus.Retention.Version;
-import io.nexusd.core.compat.RecentMessageIds;
+import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.FetchAttempts;
@@ -46,7 +46,7 @@ final class RetainedSync {
     private final SplittableRandom random = new SplittableRandom();
     private final Map<NodeId, Comparison> comparisons = new HashMap<>();
     private final Map<NodeId, FetchAttempts> attempts = new HashMap<>();
-    private RecentMessageIds ignored = new RecentMessageIds(MAX_IGNORED);
+    private final Set<String> ignored = BoundedMap.newSet(MAX_IGNORED);
     private boolean busy;
     /** The peer of the current transfer. Null without a transfer, and after that peer was removed. */
     private NodeId current;
@@ -98,12 +98,14 @@ final class RetainedSync {
 
     /** Excludes a message that this node rejects from later fetches. */
     void ignore(String messageId) {
-        ignored.isNew(messageId);
+        if (!messageId.isEmpty()) {
+            ignored.add(messageId);
+        }
     }
 
     /** Includes all rejected messages in later fetches again. */
     void clearIgnored() {
-        ignored = new RecentMessageIds(MAX_IGNORED);
+        ignored.clear();
         // The hashes of the peers are unchanged; without this, no comparison would follow.
         comparisons.clear();
     }

@@ -7,12 +7,10 @@ import io.nexusd.bus.Routing.PeerMessages;
 import io.nexusd.bus.Routing.Receiver;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.bus.Routing.Refused;
-import io.nexusd.core.compat.RecentMessageIds;
-import io.nexusd.core.compat.StartupReplay;
+import io.nexusd.core.cluster.Latecomers;
 import io.nexusd.core.retained.RetainedPublishes;
 import io.nexusd.core.store.History;
 import io.nexusd.model.Envelope;
-import io.nexusd.model.NodeId;
 import io.nexusd.telemetry.Spans;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,9 +21,6 @@ import java.util.Optional;
  * carries out the decisions. Not thread-safe.
  */
 final class Dispatch {
-    /** Message ids remembered from protocol-1 peers: minutes of their traffic, about 10 MB at most. */
-    private static final int RECENT_IDS = 65_536;
-
     /** The header of a request. */
     private static final String REPLY_TO = "reply-to";
 
@@ -61,31 +56,27 @@ final class Dispatch {
         int add(List<String> groups, Envelope envelope, boolean hasOtherReceivers, int index, DispatchBatch batch);
     }
 
-    private final NodeId self;
     private final Backlogs backlogs;
     private final Log log;
     private final RouteTable routes;
     private final History history;
-    private final StartupReplay startupReplay;
+    private final Latecomers latecomers;
     private final RetainedPublishes retained;
     private final Listener listener;
-    private final RecentMessageIds recentIds = new RecentMessageIds(RECENT_IDS);
 
     Dispatch(
-            NodeId self,
             RouteTable routes,
             History history,
             Log log,
             Backlogs backlogs,
-            StartupReplay startupReplay,
+            Latecomers latecomers,
             RetainedPublishes retained,
             Listener listener) {
-        this.self = self;
         this.routes = routes;
         this.history = history;
         this.log = log;
         this.backlogs = backlogs;
-        this.startupReplay = startupReplay;
+        this.latecomers = latecomers;
         this.retained = retained;
         this.listener = listener;
     }
@@ -139,7 +130,7 @@ final class Dispatch {
                 ? 0
                 : backlogs.add(jobGroups, envelope, subscriptions + interestedPeers > 0, index, batch);
         int known = subscriptions + interestedPeers + jobs;
-        if (known == 0 && envelope.headers().containsKey(REPLY_TO) && startupReplay.mayFindReceivers(nowNs)) {
+        if (known == 0 && envelope.headers().containsKey(REPLY_TO) && latecomers.mayFindReceivers(nowNs)) {
             // Its client would report that there is no responder, although one may still get the request.
             batch.countUnknownReceiver(index);
         } else {
@@ -149,7 +140,7 @@ final class Dispatch {
             batch.deliver(
                     index, new Delivery(envelope, history.record(envelope), route.subscriptions(), assignments, false));
         }
-        startupReplay.add(envelope, receivers, route.sharedFilters(), nowNs);
+        latecomers.keep(envelope, receivers, route.sharedFilters(), nowNs);
         batch.forward(index, envelope, receivers);
         if (span != null) {
             span.put("nexusd.subscriptions", subscriptions);
@@ -187,21 +178,13 @@ final class Dispatch {
         DispatchBatch batch = new DispatchBatch(received.messages().size());
         GroupNumbers numbers = new GroupNumbers(history, routes);
         for (int i = 0; i < received.messages().size(); i++) {
-            Incoming incoming = received.messages().get(i);
-            if (!received.fromV1Peer() || recentIds.isNew(incoming.envelope().messageId())) {
-                peerMessage(i, incoming, received.fromV1Peer(), numbers, spans, batch);
-            }
+            peerMessage(i, received.messages().get(i), numbers, spans, batch);
         }
         return batch;
     }
 
     private void peerMessage(
-            int index,
-            Incoming incoming,
-            boolean fromV1Peer,
-            GroupNumbers numbers,
-            Spans.Maker spans,
-            DispatchBatch batch) {
+            int index, Incoming incoming, GroupNumbers numbers, Spans.Maker spans, DispatchBatch batch) {
         Envelope envelope = incoming.envelope();
         Spans.Span span = spans == null ? null : spans.begin(Spans.Step.ROUTE, envelope);
         RouteTable.Route route = routes.route(envelope.topic());
@@ -209,7 +192,7 @@ final class Dispatch {
         if (envelope.retain()) {
             subscriptions = retained.onPeerMessage(envelope, subscriptions);
         }
-        List<String> sharedFilters = fromV1Peer ? responsibleFor(route) : incoming.sharedFilters();
+        List<String> sharedFilters = incoming.sharedFilters();
         List<Assignment> assignments = sharedFilters.isEmpty() ? List.of() : new ArrayList<>();
         for (String sharedFilter : sharedFilters) {
             Optional<Long> member = routes.groups().assignMember(sharedFilter);
@@ -232,14 +215,5 @@ final class Dispatch {
             span.end();
         }
         listener.onRouted(envelope, true, targets, 0);
-    }
-
-    /** The groups for which this node delivers a message of a protocol-1 peer, which sends it to every node. */
-    private List<String> responsibleFor(RouteTable.Route route) {
-        return route.sharedFilters().isEmpty()
-                ? List.of()
-                : route.sharedFilters().stream()
-                        .filter(sharedFilter -> routes.groups().isResponsible(sharedFilter, self))
-                        .toList();
     }
 }

@@ -6,8 +6,8 @@ import io.nexusd.bus.Interests;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Routing;
 import io.nexusd.core.cluster.Joining;
+import io.nexusd.core.cluster.Latecomers;
 import io.nexusd.core.cluster.NotePeers;
-import io.nexusd.core.compat.StartupReplay;
 import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.replay.ReplayNode;
@@ -31,7 +31,7 @@ final class PeerInterests {
     private final Bus bus;
     private final Meters meters;
     private final RouteTable routes;
-    private final StartupReplay startupReplay;
+    private final Latecomers latecomers;
     private final Forwarder forwarder;
     private final NoteExchange notes;
     private final ReplayNode replay;
@@ -53,7 +53,7 @@ final class PeerInterests {
             Bus bus,
             Meters meters,
             RouteTable routes,
-            StartupReplay startupReplay,
+            Latecomers latecomers,
             Forwarder forwarder,
             NoteExchange notes,
             ReplayNode replay,
@@ -61,7 +61,7 @@ final class PeerInterests {
         this.bus = bus;
         this.meters = meters;
         this.routes = routes;
-        this.startupReplay = startupReplay;
+        this.latecomers = latecomers;
         this.forwarder = forwarder;
         this.notes = notes;
         this.replay = replay;
@@ -76,7 +76,7 @@ final class PeerInterests {
             } else {
                 routes.addPeer(up.peer().id());
             }
-            startupReplay.onMember(up.peer());
+            latecomers.onMember(up.peer());
         });
         bus.on(Membership.PEER_DOWN, down -> {
             unrouted.remove(down.id());
@@ -151,7 +151,7 @@ final class PeerInterests {
     }
 
     private void replayStartup(NodeId id, List<String> filters) {
-        List<Routing.Forwarding> replayed = startupReplay.replayTo(
+        List<Routing.Forwarding> replayed = latecomers.replayTo(
                 id, filters.stream().filter(element -> !jobs.isPulled(element)).toList(), System.nanoTime());
         if (!replayed.isEmpty()) {
             LOG.info("replaying startup publishes to peer peer={} messages={}", id, replayed.size());

@@ -281,4 +281,11 @@ public final class RouteTable {
             peers.remove(interest, id);
         }
     }
+
+    /** The shared filters for which this node delivers a message that every interested node receives. */
+    List<String> responsibilities(String topic, NodeId self) {
+        return route(topic).sharedFilters().stream()
+                .filter(sharedFilter -> groups().isResponsible(sharedFilter, self))
+                .toList();
+    }
 }

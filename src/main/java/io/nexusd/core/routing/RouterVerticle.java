@@ -18,6 +18,7 @@ import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.codec.EventSize;
 import io.nexusd.core.compat.ReplayQuery;
 import io.nexusd.core.compat.StartupReplay;
+import io.nexusd.core.compat.V1Messages;
 import io.nexusd.core.flow.DrainWait;
 import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
@@ -121,8 +122,7 @@ public final class RouterVerticle extends VerticleBase {
         roaming.listen();
         jobs.listen(bus);
         replay.listen(vertx, history);
-        dispatch = new Dispatch(
-                self, routes, history, replay.node()::append, jobs, startupReplay, retained, this::onRouted);
+        dispatch = new Dispatch(routes, history, replay.node()::append, jobs, startupReplay, retained, this::onRouted);
         LocalSubscriptions subscriptions =
                 new LocalSubscriptions(vertx, bus, meters, routes, retained, replay.node()::start, jobs);
         subscriptions.listen();
@@ -169,7 +169,8 @@ public final class RouterVerticle extends VerticleBase {
         ReplayQuery replays = new ReplayQuery(history, retained::matching);
         bus.answer(Routing.PUBLISH, publish -> gate.pass(() -> onPublish(publish)));
         bus.answer(Routing.PUBLISH_CONFIRMED, publish -> gate.pass(() -> onPublishConfirmed(publish)));
-        bus.answer(Routing.PEER_MESSAGES, this::onPeerMessages);
+        V1Messages v1 = new V1Messages(topic -> routes.responsibilities(topic, self));
+        bus.answer(Routing.PEER_MESSAGES, messages -> onPeerMessages(v1.translate(messages)));
         bus.on(Routing.REDELIVER, redeliver -> redeliver(redeliver.messages()));
         bus.answer(Interests.REPLAY, wanted -> Future.succeededFuture(replay(replays, wanted)));
     }

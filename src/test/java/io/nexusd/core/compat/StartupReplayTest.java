@@ -55,7 +55,7 @@ class StartupReplayTest {
         replay.onMember(identity(OLDER, 1));
         replay.onMember(identity(OTHER, 1));
         publish("1", "a");
-        replay.add(envelope("2", "a", Envelope.NEVER), List.of(), List.of("$share/g/a"), 0);
+        replay.keep(envelope("2", "a", Envelope.NEVER), List.of(), List.of("$share/g/a"), 0);
         assertThat(replay.replayTo(OLDER, List.of("$share/g/a"), 1))
                 .extracting(Forwarding::receivers)
                 .containsExactly(List.of(new Receiver(OLDER, false, List.of("$share/g/a"), 0)));
@@ -65,8 +65,8 @@ class StartupReplayTest {
     @Test
     void shouldLeaveOutSentAndExpiredPublishes() {
         replay.onMember(identity(OLDER, 1));
-        replay.add(envelope("1", "a", Envelope.NEVER), List.of(new Receiver(OLDER, true, List.of(), 0)), List.of(), 0);
-        replay.add(envelope("2", "a", 5), List.of(), List.of(), 0);
+        replay.keep(envelope("1", "a", Envelope.NEVER), List.of(new Receiver(OLDER, true, List.of(), 0)), List.of(), 0);
+        replay.keep(envelope("2", "a", 5), List.of(), List.of(), 0);
         publish("3", "a");
         assertThat(ids(replay.replayTo(OLDER, List.of("a"), 6))).containsExactly("3");
     }
@@ -85,7 +85,7 @@ class StartupReplayTest {
     }
 
     private void publish(String id, String topic) {
-        replay.add(envelope(id, topic, Envelope.NEVER), List.of(), List.of(), 0);
+        replay.keep(envelope(id, topic, Envelope.NEVER), List.of(), List.of(), 0);
     }
 
     private static List<String> ids(List<Forwarding> forwardings) {

@@ -12,6 +12,7 @@ import io.nexusd.bus.Routing.PeerMessages;
 import io.nexusd.bus.Routing.Receiver;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.core.compat.StartupReplay;
+import io.nexusd.core.compat.V1Messages;
 import io.nexusd.core.retained.RetainedPublishes;
 import io.nexusd.core.store.History;
 import io.nexusd.core.store.Store;
@@ -30,12 +31,12 @@ class DispatchTest {
     private static final String SHARED = "$share/g/a/+";
 
     private final RouteTable routes = new RouteTable();
+    private final V1Messages v1 = new V1Messages(topic -> routes.responsibilities(topic, SELF));
     private final List<String> routed = new ArrayList<>();
     /** Subscriptions that have received every retained message. */
     private final List<Long> upToDate = new ArrayList<>();
 
     private final Dispatch dispatch = new Dispatch(
-            SELF,
             routes,
             new History(new Store("self"), 10, 1_000_000),
             (envelope, nowNs) -> envelope,
@@ -82,7 +83,7 @@ class DispatchTest {
     }
 
     private DispatchBatch receive(boolean fromV1Peer, Incoming... messages) {
-        return dispatch.peerMessages(new PeerMessages(List.of(messages), fromV1Peer), null);
+        return dispatch.peerMessages(v1.translate(new PeerMessages(List.of(messages), fromV1Peer)), null);
     }
 
     private static Receiver direct(NodeId id) {
