@@ -36,7 +36,9 @@ final class MessageDecoder {
     /** The wire types of the fields of a message, by their numbers. A field of another type counts as unknown. */
     private static final int[] WIRE_TYPES = wireTypes();
 
-    private final Utf8StringCache texts = new Utf8StringCache();
+    private static final int CACHED_TEXTS = 4096;
+
+    private final Utf8StringCache texts = new Utf8StringCache(CACHED_TEXTS);
     private final ProtoFieldReader event = new ProtoFieldReader();
     private final ProtoFieldReader batch = new ProtoFieldReader();
     private final ProtoFieldReader fields = new ProtoFieldReader();

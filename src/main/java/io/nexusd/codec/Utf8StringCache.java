@@ -1,6 +1,7 @@
 package io.nexusd.codec;
 
 import com.google.protobuf.ByteString;
+import io.nexusd.model.CacheSlots;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -13,8 +14,6 @@ import java.util.Arrays;
  */
 public final class Utf8StringCache {
     private static final int SLOTS = 64;
-
-    private static final int REPLACED_ONE_IN = 17;
 
     /** Longer strings are not cached. */
     private static final int MAX_BYTES = 256;
@@ -38,8 +37,9 @@ public final class Utf8StringCache {
         }
     }
 
-    private final Utf8String[] slots;
-    private int conflicts;
+    private final CacheSlots slots;
+    private final Utf8String[] texts;
+    private int lastSlot = CacheSlots.NONE;
 
     public Utf8StringCache() {
         this(SLOTS);
@@ -47,22 +47,25 @@ public final class Utf8StringCache {
 
     /** Creates a cache with this number of slots, a power of two. */
     public Utf8StringCache(int slotCount) {
-        slots = new Utf8String[slotCount];
+        slots = new CacheSlots(slotCount);
+        texts = new Utf8String[slotCount];
     }
 
-    /** Hashes the end and the middle, where topics mostly differ. */
     private static int hash(byte[] bytes, int from, int to) {
         int length = to - from;
+        long mixed = length;
         if (length < Long.BYTES) {
-            int hash = 0;
             for (int i = from; i < to; i++) {
-                hash = 31 * hash + bytes[i];
+                mixed = mixed << Byte.SIZE | Byte.toUnsignedLong(bytes[i]);
             }
-            return hash;
+        } else {
+            // A longer string is not cached, so its beginning does not matter.
+            for (int i = Math.max(from, to - MAX_BYTES); i < to - Long.BYTES; i += Long.BYTES) {
+                mixed = Long.rotateLeft((mixed + (long) LONG.get(bytes, i)) * GOLDEN_RATIO, Integer.SIZE);
+            }
+            mixed += (long) LONG.get(bytes, to - Long.BYTES);
         }
-        long end = (long) LONG.get(bytes, to - Long.BYTES);
-        long middle = (long) LONG.get(bytes, from + (length - Long.BYTES) / 2);
-        long mixed = (end * GOLDEN_RATIO + middle + length) * GOLDEN_RATIO;
+        mixed *= GOLDEN_RATIO;
         return (int) (((mixed ^ (mixed >>> Integer.SIZE)) * GOLDEN_RATIO) >>> Integer.SIZE);
     }
 
@@ -70,28 +73,29 @@ public final class Utf8StringCache {
     public Utf8String get(byte[] bytes, int from, int to) {
         int length = to - from;
         if (length == 0) {
+            lastSlot = CacheSlots.NONE;
             return Utf8String.EMPTY;
         }
-        int slot = hash(bytes, from, to) & (slots.length - 1);
-        Utf8String cached = slots[slot];
-        if (cached != null && Arrays.equals(cached.utf8, 0, cached.utf8.length, bytes, from, to)) {
-            return cached;
+        int hash = hash(bytes, from, to);
+        lastSlot = slots.find(hash);
+        if (lastSlot != CacheSlots.NONE) {
+            Utf8String cached = texts[lastSlot];
+            if (Arrays.equals(cached.utf8, 0, cached.utf8.length, bytes, from, to)) {
+                return cached;
+            }
         }
         String string = decode(bytes, from, to);
-        if (string == null) {
-            return null;
-        }
-        Utf8String text = new Utf8String(string, Arrays.copyOfRange(bytes, from, to));
-        // With more strings than slots, each replacement would only keep another young object alive.
-        if (length <= MAX_BYTES && (cached == null || ++conflicts % REPLACED_ONE_IN == 0)) {
-            slots[slot] = text;
+        lastSlot = string == null || length > MAX_BYTES ? CacheSlots.NONE : slots.take(hash);
+        Utf8String text = string == null ? null : new Utf8String(string, Arrays.copyOfRange(bytes, from, to));
+        if (lastSlot != CacheSlots.NONE) {
+            texts[lastSlot] = text;
         }
         return text;
     }
 
-    /** Whether the cache keeps this instance. */
-    public boolean has(Utf8String text) {
-        return text.equals(slots[hash(text.utf8, 0, text.utf8.length) & (slots.length - 1)]);
+    /** The slot of the string that {@link #get} has returned last; {@link CacheSlots#NONE} if the cache does not keep it. */
+    public int lastSlot() {
+        return lastSlot;
     }
 
     /** Decodes a range of bytes without the cache; null when the bytes are not UTF-8. */

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /** Compares the MQTT port of a daemon with Mosquitto, through HiveMQ's client of version 3.1.1, in turns. Prints a Markdown table. */
 public final class MqttRace {
@@ -72,7 +73,10 @@ public final class MqttRace {
             System.out.println(
                     "| | NexusD, deliveries/s | Mosquitto, deliveries/s | ratio | server CPU per delivery, ratio |");
             System.out.println("|---|---:|---:|---|---|");
-            for (Shape shape : SHAPES) {
+            Pattern wanted = Pattern.compile(System.getProperty("nexusd.shapes", ""));
+            for (Shape shape : SHAPES.stream()
+                    .filter(one -> wanted.matcher(one.name()).find())
+                    .toList()) {
                 for (MqttQos qos : List.of(MqttQos.AT_MOST_ONCE, MqttQos.AT_LEAST_ONCE)) {
                     try (Load first = new Load(ownPort, own.pid(), shape, qos);
                             Load second = new Load(otherPort, other.pid(), shape, qos)) {

@@ -22,7 +22,7 @@ class ClientBoundaryTest {
     private static final Map<String, String> WIRE_LAYER = Map.of(
             "codec",
                     "ElementCount GrpcStatusException HeaderDecoder MessageSlice ProtoFieldReader ProtoFieldWriter Utf8StringCache",
-            "model", "Backoff BoundedMap Endpoint IpAddress MonotonicClock TlsEngine TlsVersion",
+            "model", "Backoff BoundedMap CacheSlots Endpoint IpAddress MonotonicClock TlsEngine TlsVersion",
             "security", "CertificateChains CredentialFiles Identity KeyKinds Pem Secrets",
             "transport", "EventLoops FileAccess NettyBuffers NettyChannels",
             "transport.connect", "ClientOptions ConnectionActivity Connector HttpClients",

@@ -2,6 +2,7 @@ package io.nexusd.core.routing;
 
 import io.nexusd.bus.Gossip;
 import io.nexusd.bus.Routing.Receiver;
+import io.nexusd.model.CacheSlots;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
@@ -23,10 +24,8 @@ import java.util.function.Consumer;
  * routes. A change of interest removes only the routes that it may affect. Not thread-safe.
  */
 public final class RouteTable {
-    /** The number of slots of the cache. A topic has one, by its hash. */
+    /** The number of slots of the cache. */
     static final int MAX_CACHED = 8192;
-
-    private static final int REPLACED_ONE_IN = 17;
 
     private final TopicTrie<Long> subscriptions = new TopicTrie<>();
     private final TopicTrie<NodeId> peers = new TopicTrie<>();
@@ -37,10 +36,10 @@ public final class RouteTable {
     /** Each distinct and in byte order. The received list is kept without a copy, because it may have a hundred thousand filters. */
     private final Map<NodeId, List<String>> interestByPeer = new HashMap<>();
 
+    private final CacheSlots slots = new CacheSlots(MAX_CACHED);
     private final String[] cachedTopics = new String[MAX_CACHED];
     private final Route[] cachedRoutes = new Route[MAX_CACHED];
     private boolean isCacheEmpty = true;
-    private int conflicts;
 
     /** Many topics have the same receivers, and then share the route. */
     private Route lastRoute = new Route(List.of(), List.of(), List.of());
@@ -63,9 +62,8 @@ public final class RouteTable {
 
     /** The route of a valid topic. */
     public Route route(String topic) {
-        int slot = slot(topic);
-        String cached = cachedTopics[slot];
-        if (cached != null && cached.hashCode() == topic.hashCode() && cached.equals(topic)) {
+        int slot = slots.find(topic.hashCode());
+        if (slot != CacheSlots.NONE && cachedTopics[slot].equals(topic)) {
             return cachedRoutes[slot];
         }
         Set<Long> matchedSubscriptions = new LinkedHashSet<>();
@@ -80,18 +78,13 @@ public final class RouteTable {
             lastRoute = new Route(
                     List.copyOf(matchedSubscriptions), List.copyOf(matchedPeers), List.copyOf(matchedSharedFilters));
         }
-        // With more topics than slots, each replacement would only keep another young object alive.
-        if (cached == null || ++conflicts % REPLACED_ONE_IN == 0) {
+        slot = slots.take(topic.hashCode());
+        if (slot != CacheSlots.NONE) {
             cachedTopics[slot] = topic;
             cachedRoutes[slot] = lastRoute;
             isCacheEmpty = false;
         }
         return lastRoute;
-    }
-
-    private static int slot(String topic) {
-        int hash = topic.hashCode() * 0x9E3779B9;
-        return (hash ^ (hash >>> 16)) & (MAX_CACHED - 1);
     }
 
     private static <T> boolean areSame(Set<T> matched, List<T> known) {
@@ -108,6 +101,7 @@ public final class RouteTable {
     }
 
     private void clearCache() {
+        slots.freeAll();
         Arrays.fill(cachedTopics, null);
         Arrays.fill(cachedRoutes, null);
         isCacheEmpty = true;
@@ -262,7 +256,7 @@ public final class RouteTable {
                 clearCache();
                 return;
             }
-            cachedTopics[slot(filter)] = null;
+            slots.free(filter.hashCode());
         }
     }
 

@@ -10,6 +10,7 @@ import io.nexusd.codec.ProtoFieldReader;
 import io.nexusd.codec.Utf8StringCache;
 import io.nexusd.codec.Utf8StringCache.Utf8String;
 import io.nexusd.core.publish.Publication;
+import io.nexusd.model.CacheSlots;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Topic;
 import io.nexusd.proto.sidecar.PublishRequest;
@@ -32,6 +33,7 @@ public final class PublishRequestDecoder implements Publication {
     private byte[] bytes;
     private int requestBytes;
     private Utf8String topic;
+    private int topicSlot;
     private int payloadFrom;
     private int payloadTo;
     private Utf8String contentType;
@@ -41,7 +43,7 @@ public final class PublishRequestDecoder implements Publication {
     private int waitFor;
     private int waitTimeoutMs;
     private Map<String, String> headers;
-    /** Topics that were found valid, by their hash. */
+    /** Topics that were found valid, by their slot in the cache. */
     private final Utf8String[] validTopics;
 
     public PublishRequestDecoder() {
@@ -85,13 +87,13 @@ public final class PublishRequestDecoder implements Publication {
     @Override
     public Optional<String> topicProblem() {
         // Equal topics are mostly the same instance, because the cache of strings returns it.
-        int slot = topic.string().hashCode() & (CACHED_TEXTS - 1);
-        if (topic == validTopics[slot]) {
+        boolean isCached = topicSlot != CacheSlots.NONE;
+        if (isCached && topic == validTopics[topicSlot]) {
             return Optional.empty();
         }
         Optional<String> problem = Topic.problemWithTopic(topic.string());
-        if (problem.isEmpty() && texts.has(topic)) {
-            validTopics[slot] = topic;
+        if (problem.isEmpty() && isCached) {
+            validTopics[topicSlot] = topic;
         }
         return problem;
     }
@@ -174,6 +176,7 @@ public final class PublishRequestDecoder implements Publication {
     private void clear(byte[] array) {
         bytes = array;
         topic = Utf8String.EMPTY;
+        topicSlot = CacheSlots.NONE;
         payloadFrom = 0;
         payloadTo = 0;
         contentType = Utf8String.EMPTY;
@@ -194,6 +197,7 @@ public final class PublishRequestDecoder implements Publication {
         switch (fields.number()) {
             case PublishRequest.TOPIC_FIELD_NUMBER -> {
                 topic = texts.get(bytes, start, end);
+                topicSlot = texts.lastSlot();
                 return delimited && topic != null;
             }
             case PublishRequest.PAYLOAD_FIELD_NUMBER -> {
@@ -236,6 +240,7 @@ public final class PublishRequestDecoder implements Publication {
 
     private void copy(PublishRequest request) {
         topic = Utf8String.of(request.getTopic());
+        topicSlot = CacheSlots.NONE;
         bytes = request.getPayload().toByteArray();
         payloadFrom = 0;
         payloadTo = bytes.length;
