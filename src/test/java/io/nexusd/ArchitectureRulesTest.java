@@ -7,7 +7,7 @@ import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import io.nexusd.frontend.grpc.SidecarVerticle;
+import io.nexusd.frontend.grpc.SessionCalls;
 import io.nexusd.transport.grpc.ServerCall;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -73,6 +73,14 @@ class ArchitectureRulesTest {
     void shouldFindSessionsThatKnowRoutingAndFlowThatKnowsSessions() throws ClassNotFoundException {
         assertViolated(ArchitectureTest.SESSIONS_DO_NOT_KNOW_ROUTING, "core.session.KnowsRouting");
         assertViolated(ArchitectureTest.FLOW_DOES_NOT_KNOW_SESSIONS, "core.flow.KnowsSessions");
+        assertViolated(ArchitectureTest.ONLY_WIRING_KNOWS_THE_COMPAT_CLASSES_OF_THE_CORE, "core.session.KnowsCompat");
+    }
+
+    @Test
+    void shouldFindACycleOfSessionClassesAndAPartOutsideOfItsMailbox() throws ClassNotFoundException {
+        assertViolated(
+                ArchitectureTest.CLASSES_OF_SESSIONS_HAVE_NO_CYCLES, "core.session.CycleOne", "core.session.CycleTwo");
+        assertViolated(ArchitectureTest.A_MAILBOX_KEEPS_ITS_PARTS, "core.session.KnowsABacklog");
     }
 
     @Test
@@ -85,7 +93,7 @@ class ArchitectureRulesTest {
     void shouldFindAComponentThatKnowsAnother() throws ClassNotFoundException {
         ArchRule rule = ArchitectureTest.COMPONENTS_DO_NOT_KNOW_EACH_OTHER;
         JavaClasses component = new ClassFileImporter()
-                .importClasses(Class.forName("io.nexusd.fixture.core.KnowsAFrontend"), SidecarVerticle.class);
+                .importClasses(Class.forName("io.nexusd.fixture.core.KnowsAFrontend"), SessionCalls.class);
         JavaClasses shared = new ClassFileImporter()
                 .importClasses(Class.forName("io.nexusd.fixture.core.KnowsTheTransport"), ServerCall.class);
         assertThat(rule.evaluate(component).hasViolation()).isTrue();

@@ -2,7 +2,6 @@ package io.nexusd;
 
 import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
@@ -24,15 +23,12 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.SecurityOptions;
 import io.nexusd.core.routing.RouterVerticle;
-import io.nexusd.frontend.admin.AdminCalls;
-import io.nexusd.frontend.http.ApplicationCalls;
-import io.nexusd.frontend.http.HttpFrontend;
-import io.nexusd.frontend.http.HttpRules;
-import io.nexusd.frontend.http.Subscriptions;
-import io.nexusd.frontend.mqtt.MqttFrontend;
+import io.nexusd.launch.sidecar.SidecarVerticle;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.VerticleBase;
 
@@ -151,10 +147,39 @@ class ArchitectureTest {
             .that()
             .resideOutsideOfPackage("io.nexusd.core.compat..")
             .and()
-            .doNotBelongToAnyOf(RouterVerticle.class)
+            .doNotBelongToAnyOf(RouterVerticle.class, SidecarVerticle.class)
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.nexusd.core.compat..");
+
+    /** A sealed interface and its implementations name each other, which is no cycle of design. */
+    @ArchTest
+    static final ArchRule CLASSES_OF_SESSIONS_HAVE_NO_CYCLES = slices().assignedFrom(new SliceAssignment() {
+                @Override
+                public SliceIdentifier getIdentifierOf(JavaClass type) {
+                    String outermost = type.getName().replaceFirst("\\$.*", "");
+                    return type.getPackageName().endsWith(".core.session") && !outermost.endsWith(".SubscriberEvent")
+                            ? SliceIdentifier.of(outermost)
+                            : SliceIdentifier.ignore();
+                }
+
+                @Override
+                public String getDescription() {
+                    return "the classes of core.session";
+                }
+            })
+            .should()
+            .beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule A_MAILBOX_KEEPS_ITS_PARTS = noClasses()
+            .that()
+            .haveNameNotMatching(".*\\.(Mailbox|Backlog|CatchUp|DeliveryQueue|AcknowledgedDeliveries|GroupWorker"
+                    + "|DurableSubscription|SinkWriter|SessionMemory|ResumePlan|ResumeDecision)(\\$.*)?")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(".*\\.core\\.session\\.(Backlog|CatchUp|DeliveryQueue|AcknowledgedDeliveries|GroupWorker"
+                    + "|DurableSubscription)");
 
     /** The package is shared by subscribers and peers. */
     @ArchTest
@@ -263,20 +288,10 @@ class ArchitectureTest {
     static final ArchRule MESH_COMPONENTS_DO_NOT_KNOW_EACH_OTHER =
             slices().matching("io.nexusd..mesh.(*)..").should().notDependOnEachOther();
 
-    /** The exceptions are the entries of what the verticle of the application port serves besides its own service. */
+    /** They are connected in {@code launch.sidecar}. */
     @ArchTest
-    static final ArchRule FRONTENDS_DO_NOT_KNOW_EACH_OTHER = slices().matching("io.nexusd..frontend.(*)..")
-            .should()
-            .notDependOnEachOther()
-            .ignoreDependency(
-                    resideInAPackage("io.nexusd.frontend.grpc"),
-                    belongToAnyOf(
-                            AdminCalls.class,
-                            ApplicationCalls.class,
-                            HttpFrontend.class,
-                            HttpRules.class,
-                            Subscriptions.class,
-                            MqttFrontend.class));
+    static final ArchRule FRONTENDS_DO_NOT_KNOW_EACH_OTHER =
+            slices().matching("io.nexusd..frontend.(*)..").should().notDependOnEachOther();
 
     /** The library of an engine is not in the jar of the daemon. */
     @ArchTest

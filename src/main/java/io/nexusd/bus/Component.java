@@ -6,6 +6,7 @@ public enum Component {
     CONFIG,
     CORE_ROUTING,
     FRONTEND_ADMIN,
+    /** Includes {@code launch.sidecar}, which has its verticle. */
     FRONTEND_GRPC,
     LAUNCH,
     MESH_DIALER,

@@ -13,7 +13,7 @@ import io.nexusd.core.memory.Heap;
 import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.core.routing.RouterVerticle;
 import io.nexusd.frontend.admin.AdminVerticle;
-import io.nexusd.frontend.grpc.SidecarVerticle;
+import io.nexusd.launch.sidecar.SidecarVerticle;
 import io.nexusd.mesh.dialer.DialerVerticle;
 import io.nexusd.mesh.discovery.DiscoveryVerticle;
 import io.nexusd.mesh.gossip.GossipVerticle;

@@ -141,6 +141,10 @@ final class BusCalls {
             // Netty calls a handler on behalf of the component that has created it.
             type.methods.forEach(callback -> addCaller(key(type.name, callback.name, callback.desc), caller));
         }
+        if (type.name.startsWith(root + "core/compat/")) {
+            // The core calls these classes through its own interfaces.
+            type.interfaces.forEach(implemented -> addCaller(caller, key(implemented, method.name, method.desc)));
+        }
         for (AbstractInsnNode each : method.instructions) {
             if (each instanceof MethodInsnNode call && call.owner.startsWith(root)) {
                 addCaller(key(call.owner, call.name, call.desc), caller);
@@ -267,7 +271,8 @@ final class BusCalls {
 
     /** The component of a class or method; null in a shared package. */
     private Optional<String> component(String name) {
-        String below = name.startsWith(root) ? name.substring(root.length()) : name;
+        String below = (name.startsWith(root) ? name.substring(root.length()) : name)
+                .replace("launch/sidecar/", "frontend/grpc/");
         return Stream.of(Component.values())
                 .map(BusCalls::name)
                 .filter(component -> below.startsWith(component.replace('.', '/') + "/"))

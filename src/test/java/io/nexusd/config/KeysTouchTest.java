@@ -138,7 +138,7 @@ class KeysTouchTest {
         Deque<JavaClass> open = new ArrayDeque<>(reached);
         while (!open.isEmpty()) {
             JavaClass next = open.poll();
-            Optional<String> component = componentOf(next.getPackageName());
+            Optional<String> component = componentOf(next.getPackageName().replace("launch.sidecar", "frontend.grpc"));
             component.ifPresent(components::add);
             if (component.isEmpty()) {
                 next.getDirectDependenciesToSelf().stream()

@@ -60,7 +60,7 @@ final class DeadLetters {
     private final RateLimitedLog log;
     private final RateLimitedLog lossLog;
 
-    DeadLetters(Vertx vertx, Bus bus, NodeId self, Meters meters, Sessions.Rules rules) {
+    DeadLetters(Vertx vertx, Bus bus, NodeId self, Meters meters, SessionRules rules) {
         this.bus = bus;
         publisher = new Publisher(
                 self, MessageIds.ofDeadLetters(), rules.settings(), rules.access(), rules.audit(), bus.spans());
@@ -84,21 +84,22 @@ final class DeadLetters {
     }
 
     /** Publishes a message of a session on its dead letter topic, or drops it, and counts the outcome. The result is false for a job that has to stay, because its dead letter was refused for now. */
-    Future<Boolean> giveUp(Session session, QueuedMessage message, Redelivered reason) {
-        String topic = session.options()
+    Future<Boolean> giveUp(Subscriber subscriber, QueuedMessage message, Redelivered reason) {
+        String topic = subscriber
+                .options()
                 .acknowledgement()
                 .map(AcknowledgementRules::deadLetterTopic)
                 .orElse("");
         if (log.tryAcquire()) {
             LOG.warn(
                     "message given up subscription={} topic={} deliveries={} reason={} dead_letter_topic={}",
-                    session.id(),
+                    subscriber.id(),
                     SafeText.excerpt(message.topic()),
                     message.deliveries(),
                     Meters.text(reason),
                     topic);
         }
-        Publication letter = letter(session, message, topic, reason);
+        Publication letter = letter(subscriber, message, topic, reason);
         // Subscriptions may match their own dead letter topics, or those of each other.
         Optional<String> problem = topic.equals(message.topic())
                         || earlierTopics(message.envelope()).contains(topic)
@@ -109,7 +110,7 @@ final class DeadLetters {
             return Future.succeededFuture(true);
         }
         problem = problem.or(
-                () -> publisher.refusalOfDeadLetter(session.caller(), letter).map(PublishRefusal::text));
+                () -> publisher.refusalOfDeadLetter(subscriber.caller(), letter).map(PublishRefusal::text));
         if (problem.isPresent()) {
             onLost(message, topic, problem.get());
             return Future.succeededFuture(true);
@@ -166,7 +167,7 @@ final class DeadLetters {
                         .toList();
     }
 
-    private static Publication letter(Session session, QueuedMessage message, String topic, Redelivered reason) {
+    private static Publication letter(Subscriber subscriber, QueuedMessage message, String topic, Redelivered reason) {
         Envelope original = message.envelope();
         Map<String, String> headers = new HashMap<>(original.headers());
         List<String> earlier = earlierTopics(original);
@@ -174,7 +175,7 @@ final class DeadLetters {
         headers.put(TOPIC_HEADER, original.topic());
         headers.put(REASON_HEADER, Meters.text(reason));
         headers.put(DELIVERIES_HEADER, String.valueOf(message.deliveries()));
-        headers.put(SUBSCRIPTION_HEADER, session.id());
+        headers.put(SUBSCRIPTION_HEADER, subscriber.id());
         return new PlainPublication(
                 topic, original.payload(), original.contentType(), false, original.correlationId(), 0, headers);
     }

@@ -57,7 +57,7 @@ final class DeliveryRound {
             if (!fromPeer) {
                 reply.detached(first, first + messages.length);
             }
-        } else if (session.queue().isFilling()) {
+        } else if (session.mailbox().isFilling()) {
             behind = behind == null ? new LinkedHashSet<>() : behind;
             behind.add(session);
         } else {
@@ -66,7 +66,7 @@ final class DeliveryRound {
     }
 
     private void offer(QueuedMessage message, int index, Session session) {
-        if (session.queue().offerIfRoom(message)) {
+        if (session.mailbox().offerIfRoom(message)) {
             return;
         }
         BoundedQueue.Offered offered = session.offer(message, rules, producerOf(index), nowNs);
@@ -74,7 +74,7 @@ final class DeliveryRound {
             if (!fromPeer) {
                 reply.blocked(index);
             }
-            backpressure.watch(session.queue());
+            session.mailbox().watchWith(backpressure);
         } else if (offered == BoundedQueue.Offered.DROPPED) {
             reply.dropped(index);
         }
@@ -101,7 +101,7 @@ final class DeliveryRound {
         long waitNs = rules.blockTimeoutMs() * 1_000_000L;
         if (behind != null && (fromPeer || waitNs > 0)) {
             for (Session session : behind) {
-                ProducerThrottle throttle = session.queue().throttle();
+                ProducerThrottle throttle = session.mailbox().throttle();
                 throttle.setShare(rules.slowSubscriberShare());
                 if (throttle.shouldThrottle(besides(session, elsewhere), nowNs)) {
                     reply.delay();
@@ -110,7 +110,7 @@ final class DeliveryRound {
                     } else {
                         throttle.hold(reply::proceed, nowNs + waitNs, nowNs);
                     }
-                    backpressure.watch(session.queue());
+                    session.mailbox().watchWith(backpressure);
                 }
             }
         }
@@ -125,7 +125,7 @@ final class DeliveryRound {
         if (elsewhere) {
             return OtherReceivers.UNKNOWN;
         }
-        return keepingUp == null ? OtherReceivers.NONE : keepingUp.queue()::isEmpty;
+        return keepingUp == null ? OtherReceivers.NONE : keepingUp.mailbox()::isQueueEmpty;
     }
 
     PendingReply<Delivered> reply() {

@@ -25,7 +25,7 @@ final class HeldBytes {
 
     /** Adds a session, or notes what it holds now. */
     void note(Session session) {
-        long bytes = session.heldBytes();
+        long bytes = session.mailbox().heldBytes();
         Long before = noted.put(session, bytes);
         notedBytes += bytes - (before == null ? 0 : before);
     }
@@ -57,7 +57,7 @@ final class HeldBytes {
     }
 
     private long recount() {
-        noted.replaceAll((session, before) -> session.heldBytes());
+        noted.replaceAll((session, before) -> session.mailbox().heldBytes());
         notedBytes = noted.values().stream().mapToLong(Long::longValue).sum();
         return notedBytes;
     }

@@ -2,12 +2,10 @@ package io.nexusd.core.session;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Interests;
-import io.nexusd.model.Envelope;
 import io.nexusd.model.Position;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -65,22 +63,12 @@ public final class HeldSubscription {
         return bus.request(Interests.REFILTER, new Interests.Refilter(session.handle(), routed, retainedOf))
                 .map(changed -> {
                     if (registry.has(session)) {
-                        addRetained(changed.retained(), maxRetained, request);
+                        session.mailbox().addRetained(changed.retained(), maxRetained, request);
                         session.charge();
                         registry.balance();
                     }
                     return changed.start().floor();
                 });
-    }
-
-    private void addRetained(List<Envelope> messages, int limit, int request) {
-        int fitting =
-                Math.min(messages.size(), Math.max(0, limit - session.backlog().size()));
-        session.backlog().addRetained(messages.subList(0, fitting), request);
-        for (Envelope message : messages.subList(fitting, messages.size())) {
-            meters.targets(1);
-            meters.dropped(Meters.Dropped.QUEUE_FULL, message.topic(), 1);
-        }
     }
 
     /** Ends deliveries as processed. */
@@ -97,12 +85,12 @@ public final class HeldSubscription {
      */
     public OptionalLong passTo(HeldSubscription heir, long deliveryId) {
         QueuedMessage message = registry.has(session) && registry.has(heir.session)
-                ? session.acknowledged().complete(deliveryId)
+                ? session.mailbox().complete(deliveryId)
                 : null;
         if (message == null) {
             return OptionalLong.empty();
         }
-        long id = heir.session.acknowledged().adopt(message, System.nanoTime());
+        long id = heir.session.mailbox().adopt(message, System.nanoTime());
         heir.session.charge();
         return OptionalLong.of(id);
     }
@@ -110,12 +98,12 @@ public final class HeldSubscription {
     /** The application has connected again. The next flush begins with the messages that it has not acknowledged. */
     public void restart(Caller caller) {
         session.setCaller(caller);
-        session.acknowledged().releaseAll(System.nanoTime());
+        session.mailbox().releaseAll(System.nanoTime());
     }
 
     /** The number of messages that wait for the sink or for their acknowledgements. */
     public int waiting() {
-        return session.queued() + session.inFlight();
+        return session.mailbox().queued() + session.mailbox().inFlight();
     }
 
     /** Writes what the sink accepts. */
@@ -136,20 +124,13 @@ public final class HeldSubscription {
 
     /** Ends an acknowledged subscription without a group, so that another node can continue it. */
     public Remainder leave() {
-        long nowNs = System.nanoTime();
-        List<QueuedMessage> messages = new ArrayList<>(session.acknowledged().drain());
-        session.backlog().next(Integer.MAX_VALUE, nowNs).stream()
-                .filter(QueuedMessage.class::isInstance)
-                .forEach(event -> messages.add((QueuedMessage) event));
         boolean isResuming = session.state() instanceof SessionState.Resuming;
-        // During a catch-up, the position lies before the queue, and the next node reads its messages from the logs.
-        if (!isResuming && !session.catchUp().holdsLive()) {
-            session.queue().discardTo(0);
-            session.queue().pollTo(messages, Integer.MAX_VALUE, nowNs);
-        }
-        Optional<Position> position = isResuming || !session.catchUp().hasPosition()
-                ? broughtPosition
-                : Optional.of(session.catchUp().position().limitedTo(Position.MAX_ORIGINS));
+        List<QueuedMessage> messages = session.mailbox().takeAll(!isResuming, System.nanoTime());
+        Optional<Position> position = session.mailbox()
+                .position()
+                .filter(own -> !isResuming)
+                .map(own -> own.limitedTo(Position.MAX_ORIGINS))
+                .or(() -> broughtPosition);
         meters.dropped(Meters.Dropped.SUPERSEDED, messages.size());
         registry.remove(session, Meters.Dropped.SUPERSEDED);
         return new Remainder(messages, position);

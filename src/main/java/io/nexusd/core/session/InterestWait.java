@@ -16,9 +16,6 @@ final class InterestWait implements SubscriberSink {
     /** The longest wait, in milliseconds. */
     static final int MAX_MS = 60_000;
 
-    /** The members that a subscription has informed if it does not wait. */
-    static final InformedMembers NONE = new InformedMembers(0, 0);
-
     /** The other nodes. */
     @FunctionalInterface
     private interface Members {

@@ -29,6 +29,6 @@ final class LinkReceivers {
     OtherReceivers besides(Session slow, long nowNs) {
         Session other = slow == latest ? earlier : latest;
         long otherNs = slow == latest ? earlierNs : latestNs;
-        return other == null || nowNs - otherNs > REMEMBERED_NS ? OtherReceivers.NONE : other.queue()::isEmpty;
+        return other == null || nowNs - otherNs > REMEMBERED_NS ? OtherReceivers.NONE : other.mailbox()::isQueueEmpty;
     }
 }

@@ -33,6 +33,8 @@ public sealed interface Notice extends SubscriberEvent {
         /** The value for an unknown number of missed messages. */
         public static final long UNKNOWN = -1;
 
+        private static final InformedMembers NOBODY = new InformedMembers(0, 0);
+
         public SubscriptionInfo {
             filters = List.copyOf(filters);
             gaps = List.copyOf(gaps);
@@ -40,16 +42,7 @@ public sealed interface Notice extends SubscriberEvent {
 
         public SubscriptionInfo(
                 String id, List<String> filters, boolean gapDetected, long missedMessages, boolean replayStarted) {
-            this(
-                    id,
-                    filters,
-                    gapDetected,
-                    missedMessages,
-                    replayStarted,
-                    InterestWait.NONE,
-                    Optional.empty(),
-                    "",
-                    List.of());
+            this(id, filters, gapDetected, missedMessages, replayStarted, NOBODY, Optional.empty(), "", List.of());
         }
 
         /** The same event with the other nodes that know the subscription. */

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -22,66 +23,75 @@ import java.util.stream.Stream;
  *
  * @param isKnown whether the session existed on this node before
  */
-record ResumeDecision(Session session, ResumeOptions request, boolean isKnown, Meters meters) {
-    /** Starts the stream of a session that is resuming. */
-    void start(Optional<Position> stated, Replayed found, long nowNs) {
-        CatchUp catchUp = session.catchUp();
+record ResumeDecision(
+        SubscribeOptions options,
+        CatchUp catchUp,
+        BiFunction<GapRecovery, Replayed, ResumePlan> plans,
+        ResumeOptions request,
+        boolean isKnown,
+        String lastWrittenId,
+        Meters meters) {
+    /** How the stream begins. */
+    sealed interface Start {}
+
+    /** At once, with this event. The missed messages are in the backlog. */
+    record FromHistory(SubscriptionInfo info) implements Start {}
+
+    /** When the logs have been read from the position. */
+    record FromLogs(ResumeReplay replay, Position position) implements Start {}
+
+    /** Decides, and prepares backlog and position accordingly. */
+    Start decide(Optional<Position> stated, Replayed found, long nowNs) {
         if (!catchUp.hasPosition() || (stated.isEmpty() && request.recovery() != GapRecovery.REPLAY)) {
-            fromHistory(found, !catchUp.skip(), nowNs);
+            return fromHistory(found, !catchUp.skip());
         } else if (stated.isPresent()) {
-            fromLogs(stated.get(), found, true, nowNs);
+            return fromLogs(stated.get(), found, true, nowNs);
         } else if (catchUp.hasLeftHistory() || (isKnown && found.isTruncated())) {
             String last = request.lastMessageId();
-            boolean hasAll = session.lastWrittenId().isEmpty()
-                    || last.equals(session.lastWrittenId())
+            boolean hasAll = lastWrittenId.isEmpty()
+                    || last.equals(lastWrittenId)
                     || (last.isEmpty() && request.lastSequences().isEmpty());
-            fromLogs(hasAll ? catchUp.position() : catchUp.position().with(Position.Flag.INEXACT), found, true, nowNs);
+            return fromLogs(
+                    hasAll ? catchUp.position() : catchUp.position().with(Position.Flag.INEXACT), found, true, nowNs);
         } else if (catchUp.isInterrupted()) {
             Map<String, Long> lowest = new HashMap<>();
             messages(found)
                     .map(Numbered::envelope)
                     .filter(message -> message.number() != 0)
                     .forEach(message -> lowest.merge(message.source(), message.number(), Math::min));
-            fromLogs(catchUp.position().before(lowest), found, false, nowNs);
+            return fromLogs(catchUp.position().before(lowest), found, false, nowNs);
         } else {
-            fromHistory(found, true, nowNs);
+            return fromHistory(found, true);
         }
     }
 
-    private void fromHistory(Replayed found, boolean isCountable, long nowNs) {
-        ResumePlan plan = new ResumePlan(session, request.recovery(), found, meters);
+    private Start fromHistory(Replayed found, boolean isCountable) {
+        ResumePlan plan = plans.apply(request.recovery(), found);
         // Messages that arrived for a group while a member was detached were assigned to others.
-        long missed = session.options().isShared() ? 0 : plan.fillBacklog();
-        missed = session.options().isWorker() || (isKnown && found.exact() && isCountable)
-                ? missed
-                : SubscriptionInfo.UNKNOWN;
-        if (missed != 0 && !session.options().isShared() && request.recovery() == GapRecovery.REPLAY) {
+        long missed = options.isShared() ? 0 : plan.fillBacklog();
+        missed = options.isWorker() || (isKnown && found.exact() && isCountable) ? missed : SubscriptionInfo.UNKNOWN;
+        if (missed != 0 && !options.isShared() && request.recovery() == GapRecovery.REPLAY) {
             meters.gap(missed > 0 ? Loss.EVICTED : Loss.UNKNOWN_POSITION);
         }
-        session.start(plan.info(missed), nowNs);
+        return new FromHistory(plan.info(missed));
     }
 
     /** Merges history and logs. Unless the position {@code isReliable}, what the history lacks stays missing. */
-    private void fromLogs(Position position, Replayed all, boolean isReliable, long nowNs) {
+    private Start fromLogs(Position position, Replayed all, boolean isReliable, long nowNs) {
         Replayed found = after(position, all);
-        long lacking = new ResumePlan(session, GapRecovery.REPLAY, found, meters)
+        long lacking = plans.apply(GapRecovery.REPLAY, found)
                 .settle(isReliable ? Meters.Dropped.SUPERSEDED : Meters.Dropped.QUEUE_FULL);
-        boolean isCounted = isKnown
-                && found.exact()
-                && request.unstated() >= 0
-                && !session.catchUp().hasLeftHistory();
+        boolean isCounted = isKnown && found.exact() && request.unstated() >= 0 && !catchUp.hasLeftHistory();
         long missing = isCounted ? lacking + request.unstated() : SubscriptionInfo.UNKNOWN;
         boolean isSurveyed = isReliable && missing != 0;
         List<QueuedMessage> history = messages(found)
                 .map(one -> new QueuedMessage(one.envelope(), one.sequence(), Kind.REPLAYED, false, nowNs))
                 .toList();
         boolean wantsRetained = request.retained() || position.is(Position.Flag.LACKS_RETAINED);
-        session.catchUp().moveTo(position, isSurveyed);
-        session.recover(
-                new ResumeReplay(
-                        session.options().filters(), history, found.retained(), wantsRetained, missing, isSurveyed),
-                position,
-                nowNs);
+        catchUp.moveTo(position, isSurveyed);
+        return new FromLogs(
+                new ResumeReplay(options.filters(), history, found.retained(), wantsRetained, missing, isSurveyed),
+                position);
     }
 
     private static Stream<Numbered> messages(Replayed found) {

@@ -28,6 +28,9 @@ public record ResumeOptions(
         SubscribeOptions options,
         Optional<Position> position,
         long unstated) {
+    /** The largest length of the id of a subscription or a message. */
+    public static final int MAX_ID_LENGTH = 1024;
+
     public ResumeOptions {
         // Not a copy: the size is not checked yet, and Map.copyOf is slow for keys with similar hashes, which a client
         // can choose.
@@ -73,5 +76,10 @@ public record ResumeOptions(
         RETAINED_ONLY,
         /** The missed messages that are in the history. */
         REPLAY
+    }
+
+    /** Whether a node has made the id, rather than the application. */
+    public boolean hasIssuedId() {
+        return SubscriptionIds.isIssued(id);
     }
 }

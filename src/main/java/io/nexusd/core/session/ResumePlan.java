@@ -18,13 +18,26 @@ import java.util.Set;
  * in the reply are removed from it.
  */
 final class ResumePlan {
-    private final Session session;
+    private final Subscriber subscriber;
+    private final DeliveryQueue queue;
+    private final Backlog backlog;
+    private final MissedMessages missed;
     private final GapRecovery recovery;
     private final Replayed replayed;
     private final Meters meters;
 
-    ResumePlan(Session session, GapRecovery recovery, Replayed replayed, Meters meters) {
-        this.session = session;
+    ResumePlan(
+            Subscriber subscriber,
+            DeliveryQueue queue,
+            Backlog backlog,
+            MissedMessages missed,
+            GapRecovery recovery,
+            Replayed replayed,
+            Meters meters) {
+        this.subscriber = subscriber;
+        this.queue = queue;
+        this.backlog = backlog;
+        this.missed = missed;
         this.recovery = recovery;
         this.replayed = replayed;
         this.meters = meters;
@@ -41,9 +54,9 @@ final class ResumePlan {
         List<Envelope> retained = replayed.retained().stream()
                 .filter(envelope -> !ids.contains(envelope.messageId()))
                 .toList();
-        session.backlog().addRetained(retained);
+        backlog.addRetained(retained);
         if (recovery == GapRecovery.REPLAY) {
-            replayed.topics().forEach(session.backlog()::addReplay);
+            replayed.topics().forEach(backlog::addReplay);
             completeEmptyFilters();
         }
         return missing;
@@ -53,13 +66,13 @@ final class ResumePlan {
     long settle(Meters.Dropped reason) {
         Map<String, TopicReplay> byTopic = new HashMap<>();
         replayed.topics().forEach(replay -> byTopic.put(replay.topic(), replay));
-        List<QueuedMessage> covered = session.queue().removeIf(message -> {
+        List<QueuedMessage> covered = queue.removeIf(message -> {
             TopicReplay replay = byTopic.get(message.topic());
             return replay != null && message.sequence() > replay.after() && message.sequence() <= replay.lastSequence();
         });
         account(covered, reason);
 
-        long unanswered = session.missed().countExceptOn(byTopic.keySet());
+        long unanswered = missed.countExceptOn(byTopic.keySet());
         return unanswered
                 - answeredWithoutPosition()
                 + replayed.topics().stream().mapToLong(TopicReplay::missing).sum();
@@ -69,14 +82,15 @@ final class ResumePlan {
     private long answeredWithoutPosition() {
         long answered = 0;
         for (TopicReplay replay : replayed.topics()) {
-            answered += session.missed().hasPosition(replay.topic()) ? 0 : replay.lastSequence() - replay.after();
+            answered += missed.hasPosition(replay.topic()) ? 0 : replay.lastSequence() - replay.after();
         }
-        return Math.min(answered, session.missed().countBeyondTopics());
+        return Math.min(answered, missed.countBeyondTopics());
     }
 
     /** The first event of the stream. */
-    Notice.SubscriptionInfo info(long missed) {
-        return new Notice.SubscriptionInfo(session.id(), session.options().filters(), missed != 0, missed, hasReplay());
+    Notice.SubscriptionInfo info(long missing) {
+        return new Notice.SubscriptionInfo(
+                subscriber.id(), subscriber.options().filters(), missing != 0, missing, hasReplay());
     }
 
     private boolean hasReplay() {
@@ -88,9 +102,9 @@ final class ResumePlan {
     /** An application that waits for the end of the replay of a filter with wildcards receives it even if no topic has matched. */
     private void completeEmptyFilters() {
         if (replayed.topics().isEmpty()) {
-            for (String filter : session.options().filters()) {
+            for (String filter : subscriber.options().filters()) {
                 if (Topic.hasWildcard(filter)) {
-                    session.backlog().addReplay(new TopicReplay(filter, 0, List.of(), 0, 0));
+                    backlog.addReplay(new TopicReplay(filter, 0, List.of(), 0, 0));
                 }
             }
         }
@@ -101,16 +115,16 @@ final class ResumePlan {
      * written, or reported as dropped, is a new target. Missed messages that have left the history are counted first.
      */
     private void account(List<QueuedMessage> covered, Meters.Dropped reason) {
-        Map<String, Long> lost = session.missed().countByTopic();
+        Map<String, Long> lost = missed.countByTopic();
         covered.forEach(message -> lost.merge(message.topic(), 1L, Long::sum));
-        long lostBeyond = session.missed().countBeyondTopics();
+        long lostBeyond = missed.countBeyondTopics();
         long again = 0;
         for (TopicReplay replay : replayed.topics()) {
             long onTopic = lost.getOrDefault(replay.topic(), 0L);
             long foundMissed = Math.min(replay.messages().size(), Math.max(0, onTopic - replay.missing()));
             lost.put(replay.topic(), onTopic - foundMissed);
             long others = replay.messages().size() - foundMissed;
-            long foundBeyond = session.missed().hasPosition(replay.topic()) ? 0 : Math.min(others, lostBeyond);
+            long foundBeyond = missed.hasPosition(replay.topic()) ? 0 : Math.min(others, lostBeyond);
             lostBeyond -= foundBeyond;
             again += others - foundBeyond;
         }

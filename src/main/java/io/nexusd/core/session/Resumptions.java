@@ -4,7 +4,6 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Interests;
 import io.nexusd.bus.Interests.Replay;
 import io.nexusd.bus.Interests.Replayed;
-import io.nexusd.bus.Interests.TopicReplay;
 import io.nexusd.bus.Jobs;
 import io.nexusd.core.session.ResumeOptions.GapRecovery;
 import io.nexusd.core.session.SessionException.Reason;
@@ -12,7 +11,6 @@ import io.nexusd.model.Loss;
 import io.nexusd.model.Position;
 import io.nexusd.model.note.ReplayNote;
 import io.nexusd.security.Caller;
-import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
 import java.util.List;
@@ -31,16 +29,13 @@ final class Resumptions {
     private static final long DELIVERY_IDS_PER_MS = 1000;
 
     private final Bus bus;
-    private final Meters meters;
     private final SessionRegistry registry;
     private final SessionLifecycle lifecycle;
-    private final SessionBookmarks bookmarks;
+    private final Bookmarks bookmarks;
 
-    Resumptions(
-            Bus bus, Meters meters, SessionRegistry registry, SessionLifecycle lifecycle, SessionBookmarks bookmarks) {
+    Resumptions(Bus bus, SessionRegistry registry, SessionLifecycle lifecycle, Bookmarks bookmarks) {
         this.bookmarks = bookmarks;
         this.bus = bus;
-        this.meters = meters;
         this.registry = registry;
         this.lifecycle = lifecycle;
     }
@@ -56,7 +51,7 @@ final class Resumptions {
         registry.reassign(session.resume(sink, caller, System.nanoTime()));
         session.options()
                 .acknowledgement()
-                .ifPresent(rules -> session.acknowledged()
+                .ifPresent(rules -> session.mailbox()
                         .setConcurrency(request.options()
                                 .acknowledgement()
                                 .orElse(rules)
@@ -68,26 +63,19 @@ final class Resumptions {
             before.end(EndReason.RESUMED_ELSEWHERE);
         }
         lifecycle.connect(session, sink);
-        if (session.keepsMessages()) {
+        if (session.mailbox().keepsMessages()) {
             continueKept(session, request);
             return;
         }
         Future<Replayed> replayed = shared
                 ? lifecycle.route(session).map(subscribed -> NOTHING_REPLAYED)
                 : bus.request(Interests.REPLAY, replayOfKnown(session, request));
-        start(new ResumeDecision(session, request, true, meters), sink, request.replayedFrom(), replayed);
+        start(session, request, true, sink, request.replayedFrom(), replayed);
     }
 
     /** Continues a session that has kept its messages. The only missed messages are those that its queue has lost. */
     private static void continueKept(Session session, ResumeOptions request) {
-        long lost = session.queue().takeLosses();
-        session.catchUp().surveyIfDue(System.nanoTime());
-        if (request.recovery() == GapRecovery.REPLAY) {
-            // Some applications wait for the end of the replay.
-            session.options()
-                    .filters()
-                    .forEach(filter -> session.backlog().addReplay(new TopicReplay(filter, 0, List.of(), 0, 0)));
-        }
+        long lost = session.mailbox().continueKept(request.recovery(), System.nanoTime());
         Notice.SubscriptionInfo info =
                 new Notice.SubscriptionInfo(session.id(), session.options().filters(), lost > 0, lost, false);
         session.start(info, System.nanoTime());
@@ -102,7 +90,7 @@ final class Resumptions {
         Session session = lifecycle.create(caller, request.id(), options);
         if (options.acknowledgement().isPresent()) {
             // A late report about a delivery of the previous node may be forwarded here, and must not match a new one.
-            session.acknowledged().continueIdsAfter(System.currentTimeMillis() * DELIVERY_IDS_PER_MS);
+            session.mailbox().continueIdsAfter(System.currentTimeMillis() * DELIVERY_IDS_PER_MS);
         }
         resumeCreated(session, request, sink);
     }
@@ -130,11 +118,11 @@ final class Resumptions {
                             ? Future.succeededFuture(NOTHING_REPLAYED)
                             : bus.request(Interests.REPLAY, replay);
                     return position(caller, request).onSuccess(position -> {
-                        if (session.catchUp().hasPosition() && (session.sink() == sink || session.sink() == null)) {
+                        if (session.sink() == sink || session.sink() == null) {
                             // At once, so that the position outlasts a stream that breaks meanwhile.
-                            position.ifPresent(found -> session.catchUp().moveTo(found, true));
+                            position.ifPresent(session.mailbox()::moveTo);
                         }
-                        start(new ResumeDecision(session, request, false, meters), sink, position, replayed);
+                        start(session, request, false, sink, position, replayed);
                     });
                 })
                 .onFailure(e -> sink.end(EndReason.NOT_READY));
@@ -148,11 +136,16 @@ final class Resumptions {
     }
 
     private void start(
-            ResumeDecision decision, SubscriberSink sink, Optional<Position> position, Future<Replayed> replayed) {
+            Session session,
+            ResumeOptions request,
+            boolean isKnown,
+            SubscriberSink sink,
+            Optional<Position> position,
+            Future<Replayed> replayed) {
         replayed.onSuccess(reply -> {
-                    if (lifecycle.isCurrent(decision.session(), sink)) {
-                        decision.start(position, reply, System.nanoTime());
-                        checkBacklog(decision.session(), decision.isKnown());
+                    if (lifecycle.isCurrent(session, sink)) {
+                        session.start(request, isKnown, position, reply, System.nanoTime());
+                        checkBacklog(session, isKnown);
                         registry.balance();
                     }
                 })
@@ -165,14 +158,14 @@ final class Resumptions {
             bus.request(Jobs.CONTINUES, new Jobs.Resumed(session.handle(), wasHere))
                     .onSuccess(continues -> {
                         if (!continues) {
-                            session.catchUp().addGap(Loss.UNKNOWN_POSITION);
+                            session.mailbox().addGap(Loss.UNKNOWN_POSITION);
                         }
                     });
         }
     }
 
     static SessionException withoutFilters(ResumeOptions request) {
-        return Sessions.unknown(request.id(), "; give topics to start a new subscription under this id");
+        return SessionException.unknown(request.id(), "; give topics to start a new subscription under this id");
     }
 
     private static void checkUnknown(ResumeOptions request, List<String> filters) {
@@ -205,8 +198,8 @@ final class Resumptions {
                     request,
                     session.options().filters(),
                     Map.of(),
-                    session.start().resume(session.missed().lastByTopic()),
-                    session.start().firstId(),
+                    session.startPosition().resume(session.missed().lastByTopic()),
+                    session.startPosition().firstId(),
                     request.retained());
         }
         return replay(

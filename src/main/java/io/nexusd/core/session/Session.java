@@ -2,45 +2,30 @@ package io.nexusd.core.session;
 
 import io.nexusd.bus.Inspection.SubscriptionState;
 import io.nexusd.bus.Inspection.SubscriptionStatus;
+import io.nexusd.bus.Interests.Replayed;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.core.flow.BoundedQueue;
 import io.nexusd.model.Position;
 import io.nexusd.model.Settings;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.Meters;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The session of one subscription. Owns its state and its queue. While it has a sink, messages are written to it. Without a sink, the
- * session counts missed messages, or keeps them if the application acknowledges messages. In: messages, ticks, acknowledgements, the events
- * of the sink. Lives on the event loop of the sessions.
+ * The state of one subscription's stream: attached, resuming, streaming, paused or lingering. While it has a sink, its {@link Mailbox} is
+ * written to it. Without one, messages count as missed, unless the mailbox keeps them. Lives on the event loop of the sessions.
  */
 final class Session {
-    private final String id;
-    /** The application that subscribed or resumed last. */
-    private Caller caller;
-
-    private SubscribeOptions options;
-    private final DeliveryQueue queue;
-    private final Backlog backlog;
-    private final CatchUp catchUp;
+    private final Subscriber subscriber;
+    private final Mailbox mailbox;
     private final SinkWriter writer;
-    /** Null for a subscription without acknowledgements. */
-    private final AcknowledgedDeliveries acknowledged;
-
     private final SessionOutlet outlet;
-    private final SessionMemory memory;
     private final Runnable onRoom;
 
     private final Meters meters;
     private final long createdMs = System.currentTimeMillis();
     private SessionState state = new SessionState.Inactive();
-    private long handle;
-    /** The address of the application, for the operator. */
-    private String address;
-
     private boolean awaitsFlush;
     /** Null until a sink sends the numbers of messages. */
     private EventCursor cursor;
@@ -58,57 +43,34 @@ final class Session {
             Settings.Delivery limits,
             Meters meters,
             SessionOutlet outlet) {
-        this.id = id;
-        this.caller = caller;
-        this.address = caller.address();
-        this.options = options;
         this.meters = meters;
-        this.backlog =
-                new Backlog(meters, outlet.memory(), options.acknowledgement().isPresent());
-        this.queue = new DeliveryQueue(
-                limits.subscriberQueueLimit(),
-                limits.subscriberQueueBytes(),
-                options.maxQueued(),
-                meters,
-                outlet.memory(),
-                () -> sink() == null || !sink().writable(),
-                this::recovers);
-        this.onRoom = () -> flush(outlet.nowNs());
-        this.catchUp = new CatchUp(options, queue, meters, outlet, onRoom);
-        queue.admitBy(catchUp::admits);
-        this.acknowledged = options.acknowledgement()
-                .map(rules -> new AcknowledgedDeliveries(this, rules, backlog, queue, meters, outlet))
-                .orElse(null);
-        this.writer =
-                new SinkWriter(backlog, catchUp, options.positions(), queue, meters, acknowledged, outlet, onRoom);
         this.outlet = outlet;
-        this.memory = new SessionMemory(outlet.memory(), queue, backlog, catchUp, acknowledged);
+        subscriber = new Subscriber(id, caller, options);
+        onRoom = () -> flush(outlet.nowNs());
+        mailbox = new Mailbox(
+                subscriber, limits, meters, outlet, () -> sink() == null || !sink().writable(), this::recovers, onRoom);
+        writer = mailbox.newWriter(onRoom);
     }
 
-    /** Whether messages that arrive without a sink, or were not acknowledged, stay in this session until it is resumed. */
-    boolean keepsMessages() {
-        return acknowledged != null && !options.isShared();
+    /** The messages of the subscription. */
+    Mailbox mailbox() {
+        return mailbox;
     }
 
     /** A message that the queue loses while the router looks up the missed ones counts as missed too. One that had to wait is read from its log. */
     private boolean recovers(QueuedMessage message, BoundedQueue.Loss loss) {
-        if (state instanceof SessionState.Resuming resuming && message.redelivery() == null && !keepsMessages()) {
+        if (state instanceof SessionState.Resuming resuming
+                && message.redelivery() == null
+                && !mailbox.keepsMessages()) {
             resuming.missed().note(message.envelope(), message.sequence());
             return true;
         }
-        boolean isAway = !(state instanceof SessionState.Streaming) && options.positions();
-        if (loss == BoundedQueue.Loss.DROPPED && (isAway || catchUp.holdsLive()) && catchUp.recovers(message)) {
+        boolean isAway = !(state instanceof SessionState.Streaming) && options().positions();
+        if (loss == BoundedQueue.Loss.DROPPED && (isAway || mailbox.isCatchingUp()) && mailbox.readsAgain(message)) {
             return true;
         }
-        settled(message);
+        mailbox.onLost(message);
         return false;
-    }
-
-    /** Reports that a message is not delivered, if the router expects its outcome. */
-    private void settled(QueuedMessage message) {
-        if (message.receipt() != 0) {
-            outlet.settled(message, false);
-        }
     }
 
     /** Attaches the first sink of a new session. Nothing is written before {@link #start}. */
@@ -123,16 +85,15 @@ final class Session {
      */
     List<Redelivery> resume(SubscriberSink sink, Caller resuming, long nowNs) {
         MissedMessages missed = missedSoFar();
-        caller = resuming;
-        address = resuming.address();
+        subscriber.setCaller(resuming);
         enter(new SessionState.Resuming(sink, missed), nowNs);
-        return moveMessages(missed, Meters.Dropped.DISCONNECTED, nowNs);
+        return mailbox.restart(missed, Meters.Dropped.DISCONNECTED, nowNs);
     }
 
     private void enter(SessionState.Attached attached, long nowNs) {
         state = attached;
         writer.reset(nowNs);
-        memory.watch(-1, nowNs);
+        mailbox.watch(-1, nowNs);
     }
 
     /** Writes the first event. From now on messages are written. */
@@ -143,26 +104,39 @@ final class Session {
         writer.notice(
                 sink,
                 info.at(
-                        position.filter(any -> options.positions()),
+                        position.filter(any -> options().positions()),
                         position.map(Position::home).orElse("")),
                 nowNs);
         flush(nowNs);
     }
 
-    /** Replays from a position. The first event follows when it is known whether messages are missing. */
-    void recover(ResumeReplay replay, Position position, long nowNs) {
-        state = new SessionState.Recovering(sink(), replay);
-        catchUp.resume(replay, position, nowNs);
-        flush(nowNs);
+    /**
+     * Starts the stream of a resuming session, now that the router has searched its history. If logs have to be read, the first event follows
+     * when it is known whether messages are missing.
+     *
+     * @param isKnown whether the session existed on this node before
+     */
+    void start(ResumeOptions request, boolean isKnown, Optional<Position> stated, Replayed found, long nowNs) {
+        ResumeDecision.Start start = mailbox.decision(request, isKnown, missed(), writer.lastMessageId())
+                .decide(stated, found, nowNs);
+        if (start instanceof ResumeDecision.FromHistory history) {
+            start(history.info(), nowNs);
+        } else if (start instanceof ResumeDecision.FromLogs logs) {
+            state = new SessionState.Recovering(sink(), logs.replay());
+            mailbox.replayFrom(logs.replay(), logs.position(), nowNs);
+            flush(nowNs);
+        }
     }
 
-    /** Writes the position for the last time, and returns it; empty for a member of a group. */
-    Optional<Position> lastPosition(long nowNs) {
+    /** Writes the position for the last time, and leaves it as a bookmark. A member of a group has none. */
+    void leave(Bookmarks bookmarks, long nowNs) {
+        String lastId = mailbox.keepsMessages() ? "" : writer.lastMessageId();
         if (state instanceof SessionState.Streaming streaming
                 && streaming.sink().writable()) {
             writer.checkpoint(streaming.sink(), nowNs);
         }
-        return writer.position();
+        writer.position()
+                .ifPresent(position -> bookmarks.leave(caller(), id(), options().filters(), position, lastId));
     }
 
     /**
@@ -187,18 +161,9 @@ final class Session {
     private List<Redelivery> detach(SessionState.Detached detached) {
         state = detached;
         // Until the session is resumed, the application may still acknowledge what it has.
-        return keepsMessages() ? List.of() : moveMessages(detached.missed(), detached.outcome(), System.nanoTime());
-    }
-
-    private List<Redelivery> moveMessages(MissedMessages missed, Meters.Dropped outcome, long nowNs) {
-        List<Redelivery> unacknowledged = acknowledged == null ? List.of() : acknowledged.restart(nowNs);
-        if (keepsMessages()) {
-            return unacknowledged;
-        }
-        catchUp.reset(Meters.Dropped.SUPERSEDED);
-        List<Redelivery> shared = moveQueueTo(missed, outcome);
-        shared.addAll(unacknowledged);
-        return shared;
+        return mailbox.keepsMessages()
+                ? List.of()
+                : mailbox.restart(detached.missed(), detached.outcome(), System.nanoTime());
     }
 
     /**
@@ -208,46 +173,16 @@ final class Session {
      * @return messages for other members of the group
      */
     List<Redelivery> end(Meters.Dropped reason) {
-        backlog.drop(reason);
-        catchUp.reset(reason);
         missedSoFar().drop(reason, meters);
         state = new SessionState.Inactive();
-        List<Redelivery> shared = new ArrayList<>();
-        List<QueuedMessage> left = new ArrayList<>();
-        if (acknowledged != null) {
-            shared.addAll(options.isShared() ? acknowledged.restart(System.nanoTime()) : List.of());
-            left.addAll(acknowledged.drain());
-        }
-        left.addAll(queue.drain());
-        for (QueuedMessage message : left) {
-            if (message.redelivery() != null) {
-                shared.add(message.redelivery());
-            } else {
-                meters.dropped(reason, message.topic(), 1);
-                settled(message);
-            }
-        }
+        List<Redelivery> shared = mailbox.close(reason);
         outlet.writes().remove(onRoom);
-        memory.close();
-        return shared;
-    }
-
-    private List<Redelivery> moveQueueTo(MissedMessages missed, Meters.Dropped outcome) {
-        backlog.moveTo(missed, outcome);
-        List<Redelivery> shared = new ArrayList<>();
-        for (QueuedMessage message : queue.drain()) {
-            if (message.redelivery() != null) {
-                shared.add(message.redelivery());
-            } else {
-                missed.note(message.envelope(), message.sequence());
-            }
-        }
         return shared;
     }
 
     /** Counts messages as missed if the session has no queue for them at present; returns whether that is so. */
     boolean misses(QueuedMessage... messages) {
-        if (state instanceof SessionState.Detached detached && !keepsMessages()) {
+        if (state instanceof SessionState.Detached detached && !mailbox.keepsMessages()) {
             if (outlet.memory().isCrowded(detached.missed().bytes(), 0)) {
                 detached.missed().freeze();
             }
@@ -264,22 +199,12 @@ final class Session {
             return BoundedQueue.Offered.QUEUED;
         }
         // A detached session does not empty its queue, so a producer would wait in vain.
-        return queue.offer(message, policy(rules), rules.blockTimeoutMs(), isAway() ? null : producer, nowNs);
+        return mailbox.offer(message, rules, isAway() ? null : producer, nowNs);
     }
 
-    /** The backpressure policy for the queue. */
-    Settings.BackpressurePolicy policy(Settings.Delivery rules) {
-        return options.backpressure().orElse(rules.backpressurePolicy());
-    }
-
-    /** Applies the report of the application about deliveries; refuses it if the subscription has no acknowledgements. */
+    /** Applies the report of the application about deliveries, and writes what then has room. */
     Acknowledgement.Outcome acknowledge(Acknowledgement report, long nowNs) {
-        if (acknowledged == null) {
-            throw new SessionException(
-                    SessionException.Reason.FAILED_PRECONDITION,
-                    "the subscription does not acknowledge messages; subscribe with ack_mode ACK_EXPLICIT");
-        }
-        Acknowledgement.Outcome outcome = acknowledged.apply(report, nowNs);
+        Acknowledgement.Outcome outcome = mailbox.acknowledge(report, nowNs);
         flush(nowNs);
         return outcome;
     }
@@ -294,40 +219,34 @@ final class Session {
     /** Writes queued messages while the sink accepts them. */
     void flush(long nowNs) {
         if (state instanceof SessionState.Streaming streaming) {
-            catchUp.advance(nowNs);
+            mailbox.advance(nowNs);
             writer.flush(streaming.sink(), nowNs);
         } else if (state instanceof SessionState.Recovering recovering) {
-            catchUp.advance(nowNs);
-            if (catchUp.canStart()) {
-                start(recovering.replay().info(id, catchUp.takeGaps()), nowNs);
-            }
+            mailbox.advance(nowNs);
+            mailbox.takeInitialGaps()
+                    .ifPresent(gaps -> start(recovering.replay().info(id(), gaps), nowNs));
         }
-        memory.watch(writer.progress(), nowNs);
+        mailbox.watch(writer.progress(), nowNs);
         charge();
     }
 
     /** Charges what the session holds at present. */
     void charge() {
-        memory.charge((missed() == null ? 0 : missed().bytes()) + (cursor == null ? 0 : cursor.bytes()));
-    }
-
-    /** The memory of its messages if no other subscription had them. */
-    long heldBytes() {
-        return memory.weight();
+        mailbox.charge((missed() == null ? 0 : missed().bytes()) + (cursor == null ? 0 : cursor.bytes()));
     }
 
     /** Whether the application is away, or has taken nothing for some time although messages wait. */
     boolean isStalled(long nowNs) {
-        return isAway() || memory.isStalled(nowNs);
+        return isAway() || mailbox.isStalled(nowNs);
     }
 
     /** Drops messages until it holds at most this much; returns their number. A stalled catch-up ends with its stream. */
     int shedTo(long bytes, boolean isStalled, Settings.Delivery rules) {
-        if (heldBytes() <= bytes) {
+        if (mailbox.heldBytes() <= bytes) {
             return 0;
         }
-        int dropped = memory.shedTo(bytes, policy(rules), isStalled);
-        if (isStalled && !isAway() && !sink().writable() && catchUp.bytes() > bytes) {
+        int dropped = mailbox.shedTo(bytes, isStalled, rules);
+        if (isStalled && !isAway() && !sink().writable() && mailbox.catchUpBytes() > bytes) {
             sink().abort(SubscriberSink.Abort.NO_MEMORY);
         }
         charge();
@@ -336,13 +255,7 @@ final class Session {
 
     /** Performs periodic work: drops expired messages, writes messages and warnings, and sends a heartbeat on an idle stream. */
     void tick(long nowNs) {
-        queue.removeExpired(nowNs);
-        if (acknowledged != null) {
-            acknowledged.removeExpired(nowNs);
-            if (sink() != null) {
-                acknowledged.tick(nowNs);
-            }
-        }
+        mailbox.tick(sink() != null, nowNs);
         flush(nowNs);
         if (state instanceof SessionState.Streaming streaming) {
             writer.tick(streaming.sink(), nowNs);
@@ -350,23 +263,22 @@ final class Session {
     }
 
     String id() {
-        return id;
+        return subscriber.id();
     }
 
     SubscribeOptions options() {
-        return options;
+        return subscriber.options();
     }
 
     /** Replaces the filters of a subscription without a group. */
     void setFilters(List<String> filters) {
-        options = options.with(filters, options.retained());
-        catchUp.setOptions(options);
+        subscriber.setFilters(filters);
+        mailbox.onFiltersChanged();
     }
 
     /** Sets the caller that has connected again to a sink that stays. */
     void setCaller(Caller returned) {
-        caller = returned;
-        address = returned.address();
+        subscriber.setCaller(returned);
     }
 
     /** Whether no application reads the messages at present. */
@@ -376,7 +288,7 @@ final class Session {
 
     /** The owner. Only callers with the same principal may resume and end the subscription. */
     Caller caller() {
-        return caller;
+        return subscriber.caller();
     }
 
     /** The numbers of its messages; null if no sink has sent them. */
@@ -390,11 +302,11 @@ final class Session {
 
     /** The number of the subscription in the router. */
     long handle() {
-        return handle;
+        return subscriber.handle();
     }
 
     void setHandle(long newHandle) {
-        handle = newHandle;
+        subscriber.setHandle(newHandle);
     }
 
     SessionState state() {
@@ -430,43 +342,18 @@ final class Session {
     }
 
     /** The position of an application that has received no message yet. */
-    StartPosition start() {
+    StartPosition startPosition() {
         return writer.start();
-    }
-
-    DeliveryQueue queue() {
-        return queue;
-    }
-
-    /** Null for a subscription without acknowledgements. */
-    AcknowledgedDeliveries acknowledged() {
-        return acknowledged;
-    }
-
-    CatchUp catchUp() {
-        return catchUp;
-    }
-
-    Backlog backlog() {
-        return backlog;
-    }
-
-    /** The number of messages that wait for the sink. */
-    int queued() {
-        return queue.size() + backlog.size() + catchUp.size();
-    }
-
-    /** The number of messages that were delivered and are not acknowledged; 0 where the application does not acknowledge. */
-    int inFlight() {
-        return acknowledged == null ? 0 : acknowledged.inFlight();
     }
 
     /** The subscription as operators see it. */
     SubscriptionStatus view() {
         boolean attached = !isAway();
+        SubscribeOptions options = options();
+        Mailbox.Counts counts = mailbox.counts();
         return new SubscriptionStatus(
-                handle,
-                id,
+                handle(),
+                id(),
                 options.filters(),
                 options.group(),
                 attached
@@ -474,17 +361,17 @@ final class Session {
                         : state instanceof SessionState.Paused || sink() != null
                                 ? SubscriptionState.PAUSED
                                 : SubscriptionState.LINGERING,
-                attached ? address : "",
+                attached ? caller().address() : "",
                 createdMs,
-                queued(),
-                queue.limit(),
+                mailbox.queued(),
+                counts.limit(),
                 writer.delivered(),
-                queue.dropped(),
-                queue.expired(),
+                counts.dropped(),
+                counts.expired(),
                 missedCount(),
                 options.batches(),
                 options.retained(),
-                inFlight(),
-                acknowledged == null ? 0 : acknowledged.redelivered());
+                mailbox.inFlight(),
+                counts.redelivered());
     }
 }

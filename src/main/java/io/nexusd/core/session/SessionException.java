@@ -1,5 +1,7 @@
 package io.nexusd.core.session;
 
+import io.nexusd.telemetry.SafeText;
+
 /** A refused request of a subscriber. It has no stack trace, since clients can cause any number of them. */
 public final class SessionException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -23,6 +25,12 @@ public final class SessionException extends RuntimeException {
     public SessionException(Reason reason, String message) {
         super(message, null, false, false);
         this.reason = reason;
+    }
+
+    /** The refusal for an id that is not that of a subscription of the caller. */
+    static SessionException unknown(String id, String remedy) {
+        return new SessionException(
+                Reason.NOT_FOUND, "no subscription has the id '" + SafeText.excerpt(id) + "' on this node" + remedy);
     }
 
     public Reason reason() {

@@ -3,6 +3,10 @@ package io.nexusd.core.session;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.note.CallNote.Presence;
 import io.nexusd.security.Caller;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 
@@ -17,16 +21,27 @@ public final class SessionKeys {
     public record Name(Caller caller, String id) {}
 
     private final SessionRegistry registry;
-    private final SessionBookmarks bookmarks;
+    private final Bookmarks bookmarks;
     private final Map<String, Name> found = BoundedMap.leastRecentlyUsed(MAX_REMEMBERED);
 
-    SessionKeys(SessionRegistry registry, SessionBookmarks bookmarks) {
+    SessionKeys(SessionRegistry registry, Bookmarks bookmarks) {
         this.registry = registry;
         this.bookmarks = bookmarks;
     }
 
     public static String of(Caller caller, String id) {
-        return id.hashCode() + ":" + SessionBookmarks.key(caller, id);
+        return id.hashCode() + ":" + digest(caller, id);
+    }
+
+    /** A digest, because an id is enough to end a subscription, and links may be unencrypted. */
+    public static String digest(Caller caller, String id) {
+        try {
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256")
+                            .digest((id + "\n" + caller.principal()).getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
     }
 
     public Presence presence(Caller caller, String id) {
@@ -61,7 +76,7 @@ public final class SessionKeys {
     /** Whether a request to resume would gain from the bookmark of another node that still has the subscription. */
     public boolean needsRelease(Caller caller, ResumeOptions request) {
         return request.position().isEmpty()
-                && SubscriptionIds.isIssued(request.id())
+                && request.hasIssuedId()
                 && !SubscriptionIds.isOfMember(request.id())
                 && presence(caller, request.id()) == Presence.ABSENT
                 && bookmarks.mayServe(request);
@@ -76,7 +91,7 @@ public final class SessionKeys {
         Session session = registry.get(name.caller(), name.id());
         if (session != null && session.options().acknowledgement().isPresent() == isAcknowledged) {
             SubscriberSink sink = session.sink();
-            bookmarks.leave(session);
+            session.leave(bookmarks, System.nanoTime());
             registry.remove(session);
             if (sink != null) {
                 sink.end(EndReason.RESUMED_ELSEWHERE);

@@ -79,7 +79,7 @@ final class SessionLifecycle {
         route(session)
                 .onSuccess(subscribed -> {
                     if (isCurrent(session, sink)) {
-                        session.backlog().addRetained(subscribed.retained());
+                        session.mailbox().addRetained(subscribed.retained());
                         session.start(
                                 new Notice.SubscriptionInfo(
                                         session.id(), session.options().filters(), false, 0, false),
@@ -128,7 +128,7 @@ final class SessionLifecycle {
                                 registry.isHeld(session)))
                 .andThen(added -> {
                     if (added.succeeded()) {
-                        session.catchUp().begin(added.result().start());
+                        session.mailbox().begin(added.result().start());
                     }
                 });
     }
@@ -149,7 +149,7 @@ final class SessionLifecycle {
             registry.remove(session, left ? Meters.Dropped.UNSUBSCRIBED : Meters.Dropped.DISCONNECTED);
             return;
         }
-        boolean isShort = left && !session.keepsMessages();
+        boolean isShort = left && !session.mailbox().keepsMessages();
         long untilNs = System.nanoTime() + (isShort ? Math.min(lingerNs, LEFT_LINGER_NS) : lingerNs);
         detached(session, session.linger(left, untilNs));
     }

@@ -4,6 +4,9 @@ import io.nexusd.model.Settings;
 
 /** What one session holds: it charges that, and gives it up when memory is short. Lives on the event loop of the sessions. */
 final class SessionMemory {
+    /** A subscriber that takes nothing for this time has stalled. */
+    static final long STALLED_NS = 1_000_000_000L;
+
     private final QueueMemory memory;
     private final DeliveryQueue queue;
     private final Backlog backlog;
@@ -68,7 +71,7 @@ final class SessionMemory {
     }
 
     boolean isStalled(long nowNs) {
-        return nowNs - progressNs >= Shedding.STALLED_NS;
+        return nowNs - progressNs >= STALLED_NS;
     }
 
     /**

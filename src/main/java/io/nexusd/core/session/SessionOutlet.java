@@ -3,11 +3,13 @@ package io.nexusd.core.session;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Jobs;
 import io.nexusd.bus.Recovery;
+import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.model.note.JobNote.Result;
 import io.nexusd.telemetry.Meters.Redelivered;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /** The destinations of messages that leave a session other than over its stream, and the source of missed ones. Shared by all sessions. */
 class SessionOutlet {
@@ -20,13 +22,15 @@ class SessionOutlet {
     private final Bus bus;
     private final QueueMemory memory;
     private final UnsentWrites writes;
-    private final SessionRegistry registry;
+    private final IntSupplier sessions;
+    private final LeaseReports leases;
     private final Settlements settlements;
     private final DeadLetters deadLetters;
 
     SessionOutlet(
             Bus bus,
-            SessionRegistry registry,
+            IntSupplier sessions,
+            LeaseReports leases,
             Settlements settlements,
             DeadLetters deadLetters,
             QueueMemory memory,
@@ -34,7 +38,8 @@ class SessionOutlet {
         this.bus = bus;
         this.memory = memory;
         this.writes = writes;
-        this.registry = registry;
+        this.sessions = sessions;
+        this.leases = leases;
         this.settlements = settlements;
         this.deadLetters = deadLetters;
     }
@@ -49,7 +54,9 @@ class SessionOutlet {
 
     /** Other members of a group get these messages. */
     void reassign(List<Redelivery> messages) {
-        registry.reassign(messages);
+        if (!messages.isEmpty()) {
+            bus.publish(Routing.REDELIVER, new Routing.Redeliver(messages));
+        }
     }
 
     /** Reports the outcome of a message with a receipt for one subscription. */
@@ -58,9 +65,9 @@ class SessionOutlet {
     }
 
     /** The session has delivered the message as often as its subscription allows. Counts the outcome of the message. */
-    void giveUp(Session session, QueuedMessage message, Redelivered reason) {
+    void giveUp(Subscriber subscriber, QueuedMessage message, Redelivered reason) {
         // The lease outlasts the publish, so that a kill in between loses neither the job nor its dead letter.
-        deadLetters.giveUp(session, message, reason).onSuccess(isEnded -> {
+        deadLetters.giveUp(subscriber, message, reason).onSuccess(isEnded -> {
             if (message.lease() != 0 && isEnded) {
                 leaseEnded(message, Result.GIVEN_UP, 0);
             } else if (message.lease() != 0) {
@@ -74,12 +81,12 @@ class SessionOutlet {
     }
 
     void leaseEnded(Jobs.LeaseEnd end) {
-        registry.leases().onEnded(end);
+        leases.onEnded(end);
     }
 
     /** Sets the number of jobs that a worker may hold. */
     void credit(long handle, int jobs) {
-        registry.leases().onCredit(handle, jobs);
+        leases.onCredit(handle, jobs);
     }
 
     /** Requests the origins that may have messages after a position. */
@@ -99,7 +106,7 @@ class SessionOutlet {
     /** The size of a page for a session that reads this many logs, so that all sessions can do so at once. */
     int pageBytes(int logs) {
         return Math.max(
-                MIN_PAGE_BYTES, Math.min(MAX_PAGE_BYTES, BYTES_OF_ALL_PAGES / Math.max(1, registry.size()) / logs));
+                MIN_PAGE_BYTES, Math.min(MAX_PAGE_BYTES, BYTES_OF_ALL_PAGES / Math.max(1, sessions.getAsInt()) / logs));
     }
 
     /** The monotonic clock, for what a reply causes. */

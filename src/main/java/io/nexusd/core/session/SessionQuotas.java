@@ -21,10 +21,10 @@ final class SessionQuotas {
      */
     private record Share(Caller caller, Optional<Quota.Limit> bytes, HeldBytes held) {}
 
-    private final Sessions.Rules rules;
+    private final SessionRules rules;
     private final Map<String, Share> byPrincipal = new HashMap<>();
 
-    SessionQuotas(Sessions.Rules rules) {
+    SessionQuotas(SessionRules rules) {
         this.rules = rules;
     }
 
@@ -43,7 +43,8 @@ final class SessionQuotas {
         }
         Set<Session> own = share.held().sessions();
         own.stream()
-                .filter(other -> other.state() instanceof SessionState.Lingering && !other.keepsMessages())
+                .filter(other -> other.state() instanceof SessionState.Lingering
+                        && !other.mailbox().keepsMessages())
                 .findFirst()
                 .ifPresent(end);
         if (own.size() >= limit.get().value()) {

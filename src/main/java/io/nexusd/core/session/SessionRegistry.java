@@ -4,12 +4,10 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Inspection.Subscriptions;
 import io.nexusd.bus.Interests;
 import io.nexusd.bus.Jobs;
-import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.Assignment;
 import io.nexusd.bus.Routing.Deliver;
 import io.nexusd.bus.Routing.Delivered;
 import io.nexusd.bus.Routing.Delivery;
-import io.nexusd.bus.Routing.Redeliver;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.bus.Routing.RetainedFound;
 import io.nexusd.core.flow.BackpressureMonitor;
@@ -59,10 +57,9 @@ final class SessionRegistry {
     private final FlushListener flushListener;
     private final SessionQuotas quotas;
     private final Settlements settlements;
-    private final LeaseReports leases;
+    private final SessionOutlet outlet;
     private final BackpressureMonitor backpressure;
     private final QueueMemory memory = new QueueMemory();
-    private final UnsentWrites writes;
     private final Shedding shedding;
     private final SubscriptionMemory subscriptionMemory;
     private final LinkReceivers linkReceivers = new LinkReceivers();
@@ -100,33 +97,34 @@ final class SessionRegistry {
             Vertx vertx,
             Bus bus,
             Meters meters,
-            Sessions.Rules rules,
+            SessionRules rules,
             FlushListener flushListener,
-            Settlements settlements) {
-        this.settlements = settlements;
+            DeadLetters deadLetters) {
+        this.settlements = new Settlements(vertx, bus);
         this.vertx = vertx;
         this.bus = bus;
         this.meters = meters;
         this.settings = rules.settings();
         this.quotas = new SessionQuotas(rules);
         this.flushListener = flushListener;
-        leases = new LeaseReports(vertx, bus);
         backpressure = new BackpressureMonitor(vertx);
         gauges = meters.subscribers().join();
         Context loop = vertx.getOrCreateContext();
-        writes = new UnsentWrites(
+        UnsentWrites writes = new UnsentWrites(
                 memory,
                 task -> loop.runOnContext(v -> {
                     task.run();
                     balance();
                 }));
         shedding = new Shedding(bus.memory(), memory, writes, byId.values(), meters, settings);
+        outlet = new SessionOutlet(
+                bus, byId::size, new LeaseReports(vertx, bus), settlements, deadLetters, memory, writes);
         subscriptionMemory = new SubscriptionMemory(bus.memory(), meters);
     }
 
     /** The outlet of these sessions. */
-    SessionOutlet outlet(DeadLetters deadLetters) {
-        return new SessionOutlet(bus, this, settlements, deadLetters, memory, writes);
+    SessionOutlet outlet() {
+        return outlet;
     }
 
     SubscriptionMemory subscriptionMemory() {
@@ -257,9 +255,7 @@ final class SessionRegistry {
 
     /** Assigns messages that a group member did not get to another member. */
     void reassign(List<Redelivery> messages) {
-        if (!messages.isEmpty()) {
-            bus.publish(Routing.REDELIVER, new Redeliver(messages));
-        }
+        outlet.reassign(messages);
     }
 
     /** Updates the numbers of sessions with a sink and of each principal. To be called whenever a session is attached or detached. */
@@ -376,19 +372,15 @@ final class SessionRegistry {
         return message.tracedBy(span);
     }
 
-    LeaseReports leases() {
-        return leases;
-    }
-
     /** Gives jobs to their workers, and returns those whose worker has left. */
     void onLeased(Jobs.Leased leased) {
         long nowNs = System.nanoTime();
         for (Jobs.Lease lease : leased.leases()) {
             Session session = byHandle.get(lease.handle());
             if (session == null) {
-                leases.onEnded(new Jobs.LeaseEnd(lease.id(), JobNote.Result.RETURNED, lease.deliveries(), 0));
+                outlet.leaseEnded(new Jobs.LeaseEnd(lease.id(), JobNote.Result.RETURNED, lease.deliveries(), 0));
             } else {
-                session.acknowledged().addJob(QueuedMessage.of(lease, nowNs));
+                session.mailbox().addJob(QueuedMessage.of(lease, nowNs));
                 addUnflushed(session);
             }
         }
@@ -400,18 +392,15 @@ final class SessionRegistry {
         for (Long handle : found.subscriptions()) {
             Session session = byHandle.get(handle);
             Kind kind = found.first() ? Kind.RETAINED : Kind.LIVE;
-            if (session == null
-                    || session.sink() == null
-                    || !session.catchUp().admitsRetained(found.envelope(), kind)) {
-                continue;
+            if (session != null
+                    && session.sink() != null
+                    && session.mailbox()
+                            .addFetched(
+                                    found.envelope(),
+                                    kind,
+                                    settings.get().retained().maxMessages())) {
+                addUnflushed(session);
             }
-            if (session.backlog().size() >= settings.get().retained().maxMessages()) {
-                meters.targets(1);
-                meters.dropped(Meters.Dropped.QUEUE_FULL, found.envelope().topic(), 1);
-                continue;
-            }
-            session.backlog().add(found.envelope(), kind);
-            addUnflushed(session);
         }
         scheduleFlush();
     }

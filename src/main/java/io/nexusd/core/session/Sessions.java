@@ -10,11 +10,9 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
 import io.nexusd.model.note.ReplayNote;
 import io.nexusd.security.Access;
-import io.nexusd.security.Audit;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Refusal;
 import io.nexusd.telemetry.Meters;
-import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.security.SecureRandom;
@@ -39,25 +37,18 @@ public final class Sessions {
     private final Vertx vertx;
     private final Bus bus;
     private final Meters meters;
-    private final Rules rules;
+    private final SessionRules rules;
     private final Supplier<Settings> settings;
     private final SubscriptionIds ids;
     private final SessionRegistry registry;
     private final SessionLifecycle lifecycle;
     private final Resumptions resumptions;
-    private final SessionBookmarks bookmarks;
+    private final Bookmarks bookmarks;
     private final SessionKeys keys;
     private final NodeId self;
     private boolean isDraining;
     /** Streams that the node has ended because it is stopping, so the list does not grow for long. */
     private final List<Future<Void>> ended = new ArrayList<>();
-
-    /**
-     * The limits and rights that apply to subscriptions. Both may change.
-     *
-     * @param audit is notified of refused and revoked subscriptions
-     */
-    public record Rules(Supplier<Settings> settings, Supplier<Access> access, Audit audit) {}
 
     /**
      * Creates the subscriptions of a frontend.
@@ -69,7 +60,8 @@ public final class Sessions {
             Bus bus,
             NodeId self,
             Meters meters,
-            Rules rules,
+            SessionRules rules,
+            Bookmarks bookmarks,
             SecureRandom random,
             FlushListener flushListener) {
         this.vertx = vertx;
@@ -78,13 +70,12 @@ public final class Sessions {
         this.rules = rules;
         this.settings = rules.settings();
         ids = new SubscriptionIds(random);
-        Settlements settlements = new Settlements(vertx, bus);
-        registry = new SessionRegistry(vertx, bus, meters, rules, flushListener, settlements);
-        DeadLetters deadLetters = new DeadLetters(vertx, bus, self, meters, rules);
-        lifecycle = new SessionLifecycle(bus, meters, settings, registry, registry.outlet(deadLetters));
+        registry = new SessionRegistry(
+                vertx, bus, meters, rules, flushListener, new DeadLetters(vertx, bus, self, meters, rules));
+        lifecycle = new SessionLifecycle(bus, meters, settings, registry, registry.outlet());
         this.self = self;
-        bookmarks = new SessionBookmarks(bus);
-        resumptions = new Resumptions(bus, meters, registry, lifecycle, bookmarks);
+        this.bookmarks = bookmarks;
+        resumptions = new Resumptions(bus, registry, lifecycle, bookmarks);
         keys = new SessionKeys(registry, bookmarks);
     }
 
@@ -106,7 +97,7 @@ public final class Sessions {
         bus.on(Recovery.INTERRUPTED, event -> {
             long nowNs = System.nanoTime();
             for (Session session : List.copyOf(registry.all())) {
-                session.catchUp().onInterrupted(event, nowNs);
+                session.mailbox().onInterrupted(event, nowNs);
                 session.flush(nowNs);
             }
         });
@@ -114,12 +105,7 @@ public final class Sessions {
                 Recovery.FLOOR,
                 floor -> registry.all().stream()
                         .filter(session -> session.state() instanceof SessionState.Streaming)
-                        .forEach(session -> session.catchUp().onFloor(floor)));
-    }
-
-    /** Lets a client without a position continue a subscription that the drain of another node has ended. */
-    public void useBookmarks() {
-        bookmarks.enable();
+                        .forEach(session -> session.mailbox().onFloor(floor)));
     }
 
     /**
@@ -148,9 +134,10 @@ public final class Sessions {
             Caller caller, SubscribeOptions options, SubscriberSink sink, HeldSubscription.Remainder moved) {
         String id = ids.next(settings.get().cluster().id(), options.clientId(), options.filters(), options.group());
         Session session = lifecycle.createHeld(caller, id, options);
-        session.queue().discardFirst(sink::mayDiscard);
+        session.mailbox().discardFirst(sink::mayDiscard);
         moved.messages()
-                .forEach(message -> session.backlog().add(message.envelope(), message.kind(), message.sequence()));
+                .forEach(message ->
+                        session.mailbox().addToBacklog(message.envelope(), message.kind(), message.sequence()));
         if (moved.position().isEmpty()) {
             lifecycle.open(session, sink);
         } else {
@@ -208,7 +195,7 @@ public final class Sessions {
             checkRights(caller, request.filters(), request.options().group());
             // Without filters, the id is refused like any unknown one.
             if (hasFilters && registry.isIssuedToAnother(caller, request.id())) {
-                throw unknown(request.id(), "");
+                throw SessionException.unknown(request.id(), "");
             }
             if (session != null) {
                 replace(session);
@@ -274,7 +261,7 @@ public final class Sessions {
         }
         Session session = registry.get(caller, id);
         if (session == null) {
-            throw unknown(id, "; it has ended, or is another node's");
+            throw SessionException.unknown(id, "; it has ended, or is another node's");
         }
         SubscriberSink sink = session.sink();
         long keptMs = 0;
@@ -309,7 +296,7 @@ public final class Sessions {
         if (!registry.has(session)) {
             return;
         }
-        if (session.sink() == null || session.queued() == 0) {
+        if (session.sink() == null || session.mailbox().queued() == 0) {
             unsubscribe(session.caller(), session.id(), false);
         } else {
             vertx.setTimer(DRAIN_CHECK_MS, timer -> endWhenSent(session));
@@ -326,7 +313,7 @@ public final class Sessions {
         SubscriptionRules.check(report);
         Session session = registry.get(caller, report.id());
         if (session == null) {
-            throw unknown(report.id(), "; it has ended, or is another node's");
+            throw SessionException.unknown(report.id(), "; it has ended, or is another node's");
         }
         return session.acknowledge(report, System.nanoTime());
     }
@@ -336,7 +323,7 @@ public final class Sessions {
         Settings.Delivery delivery = settings.get().delivery();
         registry.all()
                 .forEach(session ->
-                        session.queue().setLimits(delivery.subscriberQueueLimit(), delivery.subscriberQueueBytes()));
+                        session.mailbox().setLimits(delivery.subscriberQueueLimit(), delivery.subscriberQueueBytes()));
     }
 
     /**
@@ -401,7 +388,8 @@ public final class Sessions {
     /** The number of messages that wait for sinks or acknowledgements. */
     public long queued() {
         return registry.all().stream()
-                .mapToLong(session -> session.queued() + session.inFlight())
+                .mapToLong(session ->
+                        session.mailbox().queued() + session.mailbox().inFlight())
                 .sum();
     }
 
@@ -410,17 +398,17 @@ public final class Sessions {
         isDraining = true;
         for (Session session : registry.all()) {
             registry.unroute(session);
-            session.catchUp().stop();
+            session.mailbox().stopCatchingUp();
         }
     }
 
     /** Ends the subscriptions to which this node can deliver nothing more, and their streams. */
     public void endIdle(EndReason reason) {
         end(
-                session -> session.inFlight() == 0
-                        && (session.queued() == 0
+                session -> session.mailbox().inFlight() == 0
+                        && (session.mailbox().queued() == 0
                                 || session.sink() == null
-                                || session.catchUp().holdsLive()),
+                                || session.mailbox().isCatchingUp()),
                 reason);
     }
 
@@ -437,17 +425,11 @@ public final class Sessions {
     private void end(Predicate<Session> condition, EndReason reason) {
         for (Session session : registry.all().stream().filter(condition).toList()) {
             SubscriberSink sink = session.sink();
-            bookmarks.leave(session);
+            session.leave(bookmarks, System.nanoTime());
             registry.remove(session);
             if (sink != null) {
                 ended.add(sink.end(reason));
             }
         }
-    }
-
-    /** The refusal for an id that is not that of a subscription of the caller. */
-    static SessionException unknown(String id, String remedy) {
-        return new SessionException(
-                Reason.NOT_FOUND, "no subscription has the id '" + SafeText.excerpt(id) + "' on this node" + remedy);
     }
 }

@@ -19,9 +19,6 @@ import org.slf4j.LoggerFactory;
 final class Shedding {
     private static final Logger LOG = LoggerFactory.getLogger(Shedding.class);
 
-    /** A subscriber that takes nothing for this time has stalled. */
-    static final long STALLED_NS = 1_000_000_000L;
-
     /** How many times as much as a stalled subscription one that makes progress may hold. */
     private static final int PROGRESS_FACTOR = 8;
 
@@ -87,7 +84,7 @@ final class Shedding {
         stuckBytes = 0;
         memory.forgetUnheld();
         if (writes.isFull()) {
-            int aborted = writes.abortStalled(nowNs - STALLED_NS);
+            int aborted = writes.abortStalled(nowNs - SessionMemory.STALLED_NS);
             meters.memoryPressure(Meters.Pressure.DISCONNECTED, aborted);
             unloggedStreams += aborted;
         }
@@ -110,15 +107,15 @@ final class Shedding {
         List<Session> holders = new ArrayList<>();
         long largest = 0;
         for (Session session : sessions) {
-            if (session.heldBytes() > 0) {
+            if (session.mailbox().heldBytes() > 0) {
                 holders.add(session);
-                largest = Math.max(largest, session.heldBytes());
+                largest = Math.max(largest, session.mailbox().heldBytes());
             }
         }
         long dropped = 0;
         for (Session session : holders) {
             if (memory.bytes() > target && session.isStalled(nowNs)) {
-                dropped += session.queue().discardTo(0);
+                dropped += session.mailbox().discard();
             }
         }
         dropped += level(holders, largest, target, false, nowNs);

@@ -77,7 +77,7 @@ final class SinkWriter {
             writeAll(sink, nowNs);
         } else {
             writeUnacknowledged(sink, nowNs);
-            acknowledged.updateCredit();
+            acknowledged.onFlushed();
         }
         if (sink.writable() && (catchUp.takeNewPosition() || (lacksRetained && backlog.isEmpty()))) {
             checkpoint(sink, nowNs);

@@ -18,7 +18,7 @@ final class SubscriptionRules {
     static final int MAX_CLIENT_ID_LENGTH = 128;
 
     /** The largest length of a subscription id, in characters. */
-    static final int MAX_SUBSCRIPTION_ID_LENGTH = 1024;
+    static final int MAX_SUBSCRIPTION_ID_LENGTH = ResumeOptions.MAX_ID_LENGTH;
 
     /**
      * The largest number of positions in a request to resume. Clients state one for each topic on which they have received a message, and

@@ -33,9 +33,9 @@ final class Sweep {
                 queued += detached.missed().count();
             }
             session.tick(nowNs);
-            deepest = Math.max(deepest, session.queued());
-            queued += session.queued();
-            inFlight += session.inFlight();
+            deepest = Math.max(deepest, session.mailbox().queued());
+            queued += session.mailbox().queued();
+            inFlight += session.mailbox().inFlight();
         }
     }
 

@@ -3,9 +3,8 @@ package io.nexusd.frontend.grpc;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.PublishConfirmed;
+import io.nexusd.frontend.PublishRules;
 import io.nexusd.model.Envelope;
-import io.nexusd.proto.sidecar.NodeReceipt;
-import io.nexusd.proto.sidecar.ReceiptOutcome;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,24 +45,8 @@ final class ConfirmedPublishes {
             burst.onPublished(index, confirmed.published());
             burst.result(index)
                     .receipts(confirmed.receipts().stream()
-                            .map(ConfirmedPublishes::toProto)
+                            .map(PublishRules::receipt)
                             .toList());
         });
-    }
-
-    private static NodeReceipt toProto(Routing.NodeReceipt receipt) {
-        return NodeReceipt.newBuilder()
-                .setNodeId(receipt.id().value())
-                .setNodeName(receipt.name())
-                .setOutcome(
-                        switch (receipt.outcome()) {
-                            case DELIVERED -> ReceiptOutcome.RECEIPT_DELIVERED;
-                            case DROPPED -> ReceiptOutcome.RECEIPT_DROPPED;
-                            case UNREACHABLE -> ReceiptOutcome.RECEIPT_UNREACHABLE;
-                            case TIMED_OUT -> ReceiptOutcome.RECEIPT_TIMED_OUT;
-                        })
-                .setSubscribers(receipt.subscribers())
-                .setDropped(receipt.dropped())
-                .build();
     }
 }

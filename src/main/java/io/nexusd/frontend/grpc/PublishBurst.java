@@ -6,6 +6,7 @@ import io.nexusd.bus.Routing.Published;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.ProtoFieldWriter;
 import io.nexusd.core.publish.Publisher;
+import io.nexusd.frontend.PublishRules;
 import io.nexusd.model.Envelope;
 import io.nexusd.proto.sidecar.NodeReceipt;
 import io.nexusd.proto.sidecar.PublishBatchResponse;
@@ -80,13 +81,6 @@ final class PublishBurst implements Publisher.Accepted {
                     + receipts.length;
         }
 
-        /** Returns the result as an encoded PublishResponse. */
-        byte[] toByteArray() {
-            byte[] bytes = new byte[size()];
-            writeTo(bytes, 0);
-            return bytes;
-        }
-
         private int writeTo(byte[] target, int offset) {
             int at = offset;
             if (!messageId.isEmpty()) {
@@ -121,9 +115,6 @@ final class PublishBurst implements Publisher.Accepted {
             return value == 0 ? offset : ProtoFieldWriter.number(target, offset, field, value);
         }
     }
-
-    /** The limit for all requests together, because a header takes many times its size in memory. */
-    static final int MAX_HEADERS = 100_000;
 
     private final boolean batches;
     private final ArrayList<Result> results = new ArrayList<>();
@@ -169,7 +160,7 @@ final class PublishBurst implements Publisher.Accepted {
 
     /** Counts the headers of a request; returns false if they would exceed the limit for all requests together. */
     boolean admits(int headersOfRequest) {
-        boolean fits = headers + headersOfRequest <= MAX_HEADERS;
+        boolean fits = headers + headersOfRequest <= PublishRules.MAX_HEADERS;
         headers += fits ? headersOfRequest : 0;
         return fits;
     }

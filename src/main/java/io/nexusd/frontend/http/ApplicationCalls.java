@@ -1,29 +1,116 @@
 package io.nexusd.frontend.http;
 
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Inspection;
+import io.nexusd.bus.Inspection.InspectTopic;
+import io.nexusd.bus.Inspection.TopicHoldings;
+import io.nexusd.bus.Routing.OverflowCount;
+import io.nexusd.bus.Routing.Published;
+import io.nexusd.codec.BoundedResponse;
+import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.codec.RefusalStatus;
+import io.nexusd.core.publish.SinglePublishes;
+import io.nexusd.frontend.PublishRules;
+import io.nexusd.frontend.SidecarQueries;
 import io.nexusd.model.Envelope;
-import io.nexusd.proto.sidecar.GetPeersRequest;
-import io.nexusd.proto.sidecar.GetPeersResponse;
-import io.nexusd.proto.sidecar.GetTopicsResponse;
-import io.nexusd.proto.sidecar.PublishRequest;
+import io.nexusd.model.Topic;
 import io.nexusd.proto.sidecar.PublishResponse;
+import io.nexusd.security.Access;
+import io.nexusd.security.Audit;
 import io.nexusd.security.Caller;
+import io.nexusd.security.Refusal;
+import io.nexusd.transport.grpc.StatusTexts;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import io.vertx.grpc.common.GrpcStatus;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
-/**
- * The calls of the application port besides subscriptions, as its owner serves them for every protocol. A future fails with a {@link
- * io.nexusd.codec.GrpcStatusException} if a call is refused. Runs on the event loop of a connection.
- */
-public interface ApplicationCalls {
-    /** Publishes a message. */
-    Future<PublishResponse> publish(Caller caller, PublishRequest request);
+/** The calls over HTTP besides subscriptions, on one event loop. A future fails with a {@link GrpcStatusException} if a call is refused. */
+public final class ApplicationCalls {
+    private final Bus bus;
+    private final SinglePublishes publishes;
+    private final SidecarQueries queries;
+    private final Supplier<Access> access;
+    private final Audit audit;
+
+    public ApplicationCalls(Bus bus, SinglePublishes publishes, Supplier<Access> access, Audit audit) {
+        this.bus = bus;
+        this.publishes = publishes;
+        this.queries = new SidecarQueries(bus, access);
+        this.access = access;
+        this.audit = audit;
+    }
+
+    /** Publishes a message, and returns the body of the response. */
+    Future<JsonObject> publish(Caller caller, HttpPublish request) {
+        Optional<GrpcStatusException> problem = request.message().headers().size() > PublishRules.MAX_HEADERS
+                ? Optional.of(PublishRules.tooManyHeaders())
+                : PublishRules.problemWithTimeout(request.waitTimeoutMs())
+                        .or(() -> publishes.admit(caller, request.message()).map(PublishRules::status));
+        if (problem.isPresent()) {
+            return Future.failedFuture(problem.get());
+        }
+        return publishes
+                .publish(request.message(), request.awaitsReceipts() ? PublishRules.waitMs(request.waitTimeoutMs()) : 0)
+                .recover(e -> unavailable(StatusTexts.NOT_READY))
+                // A full backlog is 503 too, which invites a retry; RESOURCE_EXHAUSTED would be 413.
+                .compose(outcome -> outcome.published().refused().isEmpty()
+                        ? Future.succeededFuture(json(outcome))
+                        : unavailable(outcome.published().refused().get(0).reason()));
+    }
+
+    private static <T> Future<T> unavailable(String text) {
+        return Future.failedFuture(new GrpcStatusException(GrpcStatus.UNAVAILABLE, text));
+    }
+
+    /** The documented body is the JSON form of a PublishResponse. */
+    private static JsonObject json(SinglePublishes.Outcome outcome) {
+        Published published = outcome.published();
+        int waiting = sum(published, OverflowCount::waiting);
+        PublishResponse.Builder response = PublishResponse.newBuilder()
+                .setSuccess(true)
+                .setMessageId(outcome.messageId())
+                .setSubscriberCount(published.receivers().get(0) - waiting)
+                .setSubscribersWaiting(waiting)
+                .setSubscribersDropped(sum(published, OverflowCount::dropped))
+                .setSubscribersBlocked(sum(published, OverflowCount::blocked));
+        if (!published.jobs().isEmpty() && published.copies() > 0) {
+            response.setCopies(published.copies());
+        }
+        outcome.receipts().forEach(receipt -> response.addReceipts(PublishRules.receipt(receipt)));
+        return ProtoJson.write(response.build());
+    }
+
+    private static int sum(Published published, ToIntFunction<OverflowCount> count) {
+        return published.overflows().stream().mapToInt(count).sum();
+    }
 
     /** Returns the number of subscriptions by filter. */
-    Future<GetTopicsResponse> topics(Caller caller);
+    Future<JsonObject> topics(Caller caller) {
+        return queries.topics(caller)
+                .map(found -> ProtoJson.write(BoundedResponse.fit(found, BoundedResponse.CLIENT_MESSAGE_BYTES)));
+    }
 
     /** Returns the other nodes. */
-    Future<GetPeersResponse> peers(Caller caller, GetPeersRequest request);
+    Future<JsonObject> peers(Caller caller, boolean withTopics) {
+        return queries.peers(caller, withTopics)
+                .map(found -> ProtoJson.write(BoundedResponse.fit(found, BoundedResponse.CLIENT_MESSAGE_BYTES)));
+    }
 
-    /** Returns the retained message of a topic. */
-    Future<Optional<Envelope>> retained(Caller caller, String topic);
+    /** A caller may read what a new subscription would get. */
+    Future<Optional<Envelope>> retained(Caller caller, String topic) {
+        Optional<String> problem = Topic.problemWithTopic(topic);
+        if (problem.isPresent()) {
+            return Future.failedFuture(new GrpcStatusException(GrpcStatus.INVALID_ARGUMENT, problem.get()));
+        }
+        Optional<Refusal> refusal = access.get().subscription(caller, List.of(topic), "");
+        if (refusal.isPresent()) {
+            audit.refused(caller, refusal.get());
+            return Future.failedFuture(RefusalStatus.of(refusal.get()));
+        }
+        return bus.request(Inspection.TOPIC, new InspectTopic(topic)).map(TopicHoldings::retained);
+    }
 }

@@ -1,11 +1,9 @@
 package io.nexusd.frontend.http;
 
 import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
-import io.nexusd.proto.sidecar.GetPeersRequest;
-import io.nexusd.proto.sidecar.PublishRequest;
-import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.security.Refusal;
 import io.nexusd.security.Requirement;
 import io.nexusd.telemetry.SafeText;
@@ -89,9 +87,9 @@ final class HttpRoutes {
                 exchange.refuse(refusal.get());
                 return;
             }
-            PublishRequest request = MessageHeaders.publish(topic, Bytes.wrap(body.getBytes()), stated);
+            HttpPublish request = MessageHeaders.publish(topic, Bytes.wrap(body.getBytes()), stated);
             calls.publish(exchange.caller(), request)
-                    .onSuccess(response -> exchange.json(ProtoJson.write(response)))
+                    .onSuccess(exchange::json)
                     .onFailure(e -> refusePublish(exchange, e));
         });
     }
@@ -125,13 +123,17 @@ final class HttpRoutes {
                         + "' ends with a slash; in a URL, a final '#' is written as %23");
             }
         }
-        SubscribeRequest request = SubscribeRequest.newBuilder()
-                .addAllTopics(parameters.all("filter"))
-                .setGroup(parameters.text("group"))
-                .setReceiveRetained(parameters.flag("retained"))
-                .setClientId(parameters.text("client_id"))
-                .setAwaitInterestMs(parameters.number("await_interest_ms"))
-                .build();
+        SubscribeOptions options = new SubscribeOptions(
+                parameters.text("client_id"),
+                parameters.all("filter"),
+                parameters.text("group"),
+                0,
+                false,
+                parameters.flag("retained"),
+                Optional.empty(),
+                Optional.empty(),
+                parameters.number("await_interest_ms"),
+                true);
         // A library adds its position to the first URL, which may have an older one.
         String lastEventId = Stream.of(
                         exchange.header("last-event-id"),
@@ -145,7 +147,7 @@ final class HttpRoutes {
         admission.remember(exchange.caller(), Requirement.SUBSCRIBE, writer);
         writer.onEnd(() -> admission.forget(writer));
         Context loop = Vertx.currentContext();
-        subscriptions.open(exchange.caller(), request, lastEventId, writer, EventLoops.on(loop));
+        subscriptions.open(exchange.caller(), () -> options, lastEventId, writer, EventLoops.on(loop));
     }
 
     private static String withoutAdditions(String query) {
@@ -189,23 +191,20 @@ final class HttpRoutes {
     }
 
     private void clear(HttpExchange exchange, String topic) {
-        PublishRequest request = MessageHeaders.publish(topic, Bytes.EMPTY, stated(exchange)).toBuilder()
-                .setRetain(true)
-                .build();
+        HttpPublish request =
+                MessageHeaders.publish(topic, Bytes.EMPTY, stated(exchange)).retained();
         exchange.respond(calls.publish(exchange.caller(), request), cleared -> exchange.end(204));
     }
 
     private void topics(HttpExchange exchange, String topic) {
         Parameters.of(exchange.request().query(), Set.of());
-        exchange.respond(calls.topics(exchange.caller()), found -> exchange.json(ProtoJson.write(found)));
+        exchange.respond(calls.topics(exchange.caller()), exchange::json);
     }
 
     private void peers(HttpExchange exchange, String topic) {
         boolean withTopics =
                 Parameters.of(exchange.request().query(), Set.of("topics")).flag("topics");
-        GetPeersRequest request =
-                GetPeersRequest.newBuilder().setIncludeState(withTopics).build();
-        exchange.respond(calls.peers(exchange.caller(), request), found -> exchange.json(ProtoJson.write(found)));
+        exchange.respond(calls.peers(exchange.caller(), withTopics), exchange::json);
     }
 
     private static void description(HttpExchange exchange, String topic) {

@@ -1,14 +1,13 @@
 package io.nexusd.frontend.http;
 
-import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
-import io.nexusd.proto.sidecar.PublishRequest;
-import io.nexusd.proto.sidecar.WaitFor;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -32,9 +31,7 @@ final class MessageHeaders {
      *
      * @throws GrpcStatusException INVALID_ARGUMENT if a header of this API is unknown or has an invalid value, or two values
      */
-    static PublishRequest publish(String topic, Bytes payload, Iterable<Map.Entry<String, String>> headers) {
-        PublishRequest.Builder message =
-                PublishRequest.newBuilder().setTopic(topic).setPayload(EnvelopeEncoder.toProto(payload));
+    static HttpPublish publish(String topic, Bytes payload, Iterable<Map.Entry<String, String>> headers) {
         Map<String, String> stated = new HashMap<>();
         for (Map.Entry<String, String> header : headers) {
             String name = header.getKey().toLowerCase(Locale.ROOT);
@@ -49,8 +46,19 @@ final class MessageHeaders {
                 stated.merge(full, value, (first, second) -> combined(full, first, second));
             }
         }
+        Properties message = new Properties();
         stated.forEach((name, value) -> read(name, value, message));
-        return message.build();
+        return new HttpPublish(
+                new PlainPublication(
+                        topic,
+                        payload,
+                        message.contentType,
+                        message.retain,
+                        message.correlationId,
+                        message.ttlMs,
+                        message.headers),
+                message.awaitsReceipts,
+                message.waitTimeoutMs);
     }
 
     /** Whether a header limits what a request may replace. No message has an entity tag, so a list of them to avoid is always met. */
@@ -80,18 +88,29 @@ final class MessageHeaders {
         return first;
     }
 
-    private static void read(String name, String value, PublishRequest.Builder message) {
+    /** The properties that the headers of a request state. */
+    private static final class Properties {
+        private final Map<String, String> headers = new LinkedHashMap<>();
+        private String contentType = "";
+        private String correlationId = "";
+        private boolean retain;
+        private long ttlMs;
+        private boolean awaitsReceipts;
+        private int waitTimeoutMs;
+    }
+
+    private static void read(String name, String value, Properties message) {
         switch (name) {
-            case CONTENT_TYPE -> message.setContentType(value);
-            case "nexusd-retain" -> message.setRetain(Parameters.flag(name, value));
-            case "nexusd-ttl-ms" -> message.setTtlMs(Parameters.number(name, value, Long.MAX_VALUE));
-            case "nexusd-correlation-id" -> message.setCorrelationId(value);
-            case "nexusd-wait-for" -> message.setWaitFor(waitFor(value));
+            case CONTENT_TYPE -> message.contentType = value;
+            case "nexusd-retain" -> message.retain = Parameters.flag(name, value);
+            case "nexusd-ttl-ms" -> message.ttlMs = Parameters.number(name, value, Long.MAX_VALUE);
+            case "nexusd-correlation-id" -> message.correlationId = value;
+            case "nexusd-wait-for" -> message.awaitsReceipts = awaitsReceipts(value);
             case "nexusd-wait-timeout-ms" ->
-                message.setWaitTimeoutMs((int) Parameters.number(name, value, Integer.MAX_VALUE));
+                message.waitTimeoutMs = (int) Parameters.number(name, value, Integer.MAX_VALUE);
             default -> {
                 if (name.startsWith(HEADER) && name.length() > HEADER.length()) {
-                    message.putHeaders(name.substring(HEADER.length()), value);
+                    message.headers.put(name.substring(HEADER.length()), value);
                 } else {
                     throw invalid("the header " + SafeText.excerpt(name)
                             + " is unknown; there are nexusd-retain, nexusd-ttl-ms, nexusd-correlation-id, nexusd-wait-for,"
@@ -101,10 +120,10 @@ final class MessageHeaders {
         }
     }
 
-    private static WaitFor waitFor(String value) {
+    private static boolean awaitsReceipts(String value) {
         return switch (value.toLowerCase(Locale.ROOT)) {
-            case "accepted" -> WaitFor.WAIT_ACCEPTED;
-            case "delivered" -> WaitFor.WAIT_DELIVERED;
+            case "accepted" -> false;
+            case "delivered" -> true;
             default ->
                 throw invalid("nexusd-wait-for must be accepted or delivered, not '" + SafeText.excerpt(value) + "'");
         };

@@ -11,7 +11,6 @@ import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.frontend.SessionStatus;
 import io.nexusd.frontend.SubscriptionRequests;
 import io.nexusd.proto.sidecar.AckRequest;
-import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.security.Caller;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -40,14 +39,18 @@ public final class Subscriptions {
     /**
      * Opens or resumes a subscription. A refusal ends the writer.
      *
+     * @param request may refuse with a {@link SessionException}
      * @param lastEventId the id of the last event that the subscriber has; empty for a new subscription
      */
     void open(
-            Caller caller, SubscribeRequest request, String lastEventId, EventWriter writer, Executor connectionLoop) {
+            Caller caller,
+            Supplier<SubscribeOptions> request,
+            String lastEventId,
+            EventWriter writer,
+            Executor connectionLoop) {
         sessionLoop.execute(() -> {
             try {
-                SubscribeOptions options = SubscriptionRequests.options(
-                        request.toBuilder().setAcceptPositions(true).build());
+                SubscribeOptions options = request.get();
                 if (lastEventId.isEmpty()) {
                     sessions.subscribe(
                             caller,

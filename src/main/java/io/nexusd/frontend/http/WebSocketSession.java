@@ -3,9 +3,13 @@ package io.nexusd.frontend.http;
 import com.google.protobuf.ByteString;
 import io.nexusd.codec.EventSize;
 import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.core.publish.PlainPublication;
+import io.nexusd.frontend.SubscriptionRequests;
+import io.nexusd.model.Bytes;
 import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
+import io.nexusd.proto.sidecar.WaitFor;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.SafeText;
 import io.nexusd.transport.EventLoops;
@@ -250,20 +254,32 @@ final class WebSocketSession implements OpenCall {
         if (draining) {
             throw new GrpcStatusException(GrpcStatus.UNAVAILABLE, StatusTexts.DRAINING);
         }
-        answer(
-                "published",
-                ref,
-                bytes,
-                services.calls().publish(caller, message.build()).map(ProtoJson::write));
+        answer("published", ref, bytes, services.calls().publish(caller, request(message)));
+    }
+
+    private static HttpPublish request(PublishRequest.Builder stated) {
+        return new HttpPublish(
+                new PlainPublication(
+                        stated.getTopic(),
+                        Bytes.wrap(stated.getPayload().toByteArray()),
+                        stated.getContentType(),
+                        stated.getRetain(),
+                        stated.getCorrelationId(),
+                        stated.getTtlMs(),
+                        stated.getHeadersMap()),
+                stated.getWaitFor() == WaitFor.WAIT_DELIVERED,
+                stated.getWaitTimeoutMs());
     }
 
     private void subscribe(JsonObject request, Object ref, String lastEventId) {
         JsonMessages.Payload form = WebSocketSubscription.payload(request.remove("payload"));
-        SubscribeRequest options =
-                ProtoJson.read(request, SubscribeRequest.newBuilder()).build();
+        SubscribeRequest options = ProtoJson.read(request, SubscribeRequest.newBuilder())
+                .setAcceptPositions(true)
+                .build();
         WebSocketSubscription subscription = new WebSocketSubscription(this, services.encoder(), form, ref);
         subscriptions.add(subscription);
-        services.subscriptions().open(caller, options, lastEventId, subscription, loop);
+        services.subscriptions()
+                .open(caller, () -> SubscriptionRequests.options(options), lastEventId, subscription, loop);
     }
 
     /** A subscription has ended. */

@@ -6,6 +6,7 @@ import io.nexusd.bus.Configuration;
 import io.nexusd.bus.Lifecycle.ListenerRole;
 import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.core.publish.Publisher;
+import io.nexusd.core.session.SessionRules;
 import io.nexusd.core.session.Sessions;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.Settings;
@@ -54,7 +55,7 @@ public final class MqttFrontend {
     private boolean isDraining;
 
     /** Creates the frontend. To be called on the event loop of the sessions. */
-    public MqttFrontend(Vertx vertx, Bus bus, Sessions core, Publisher publisher, Sessions.Rules rules, Meters meters) {
+    public MqttFrontend(Vertx vertx, Bus bus, Sessions core, Publisher publisher, SessionRules rules, Meters meters) {
         node = new MqttNode(vertx, bus, core, publisher, rules, new ClientLog(vertx), new MqttMeters(meters));
         systemTopics = new SystemTopics(node.meters());
         wills = new Wills(node);

@@ -4,6 +4,7 @@ import io.nexusd.bus.Bus;
 import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.core.publish.Publisher;
+import io.nexusd.core.session.SessionRules;
 import io.nexusd.core.session.Sessions;
 import io.nexusd.model.Settings;
 import io.nexusd.security.Access;
@@ -19,7 +20,7 @@ record MqttNode(
         Bus bus,
         Sessions sessions,
         Publisher publisher,
-        Sessions.Rules rules,
+        SessionRules rules,
         ClientLog log,
         MqttMeters meters) {
     /** The room for the topic and the properties of a PUBLISH. */

@@ -66,7 +66,7 @@ class AcknowledgedSessionTest {
         }
         life.session.flush(life.nowNs);
         assertThat(life.sink.messages).extracting(QueuedMessage::deliveryId).containsExactly(1L, 2L, 3L);
-        assertThat(life.session.queued()).isEqualTo(7);
+        assertThat(life.session.mailbox().queued()).isEqualTo(7);
 
         assertThat(life.acknowledge(List.of(2L), 0, List.of())).isEqualTo(new Acknowledgement.Outcome(1, 0));
         assertThat(life.acknowledge(List.of(2L, 99L), 0, List.of())).isEqualTo(new Acknowledgement.Outcome(0, 2));
@@ -170,7 +170,8 @@ class AcknowledgedSessionTest {
                 case 12 -> resume();
                 default -> {
                     if (session.sink() != null && !shared) {
-                        session.backlog().add(Envelopes.expiring("r" + ids++, "t", Envelope.NEVER), Kind.RETAINED);
+                        MailboxParts.backlog(session)
+                                .add(Envelopes.expiring("r" + ids++, "t", Envelope.NEVER), Kind.RETAINED);
                     }
                 }
             }
@@ -230,7 +231,7 @@ class AcknowledgedSessionTest {
         /** Reports to the session, and updates the expected state accordingly. */
         Acknowledgement.Outcome acknowledge(List<Long> processed, long upTo, List<Long> rejected) {
             read();
-            int before = session.inFlight();
+            int before = session.mailbox().inFlight();
             List<String> done = new ArrayList<>();
             rejected.forEach(open::remove);
             processed.forEach(id -> Optional.ofNullable(open.remove(id)).ifPresent(done::add));
@@ -266,7 +267,9 @@ class AcknowledgedSessionTest {
 
         void check(int step) {
             read();
-            assertThat(session.inFlight()).as("seed %d step %d", seed, step).isLessThanOrEqualTo(rules.maxInFlight());
+            assertThat(session.mailbox().inFlight())
+                    .as("seed %d step %d", seed, step)
+                    .isLessThanOrEqualTo(rules.maxInFlight());
             assertThat(unaccounted()).as("seed %d step %d", seed, step).isZero();
         }
 
@@ -274,8 +277,8 @@ class AcknowledgedSessionTest {
             return MessageCounts.of(registry, "targets")
                     - MessageCounts.of(registry, "delivered")
                     - MessageCounts.of(registry, "dropped")
-                    - session.queued()
-                    - session.inFlight()
+                    - session.mailbox().queued()
+                    - session.mailbox().inFlight()
                     - waiting.size();
         }
 
@@ -318,7 +321,7 @@ class AcknowledgedSessionTest {
         /** An application that acknowledges everything receives everything. */
         void acknowledgeTheRest() {
             resume();
-            while (session.queued() + session.inFlight() + waiting.size() > 0) {
+            while (session.mailbox().queued() + session.mailbox().inFlight() + waiting.size() > 0) {
                 nowNs += 20_000_000;
                 returnWaiting();
                 session.tick(nowNs);
@@ -352,7 +355,7 @@ class AcknowledgedSessionTest {
         }
 
         @Override
-        void giveUp(Session from, QueuedMessage message, Redelivered reason) {
+        void giveUp(Subscriber from, QueuedMessage message, Redelivered reason) {
             assertThat(message.deliveries()).isEqualTo(rules.maxDeliveries());
             givenUp++;
             meters.dropped(Dropped.UNDELIVERABLE, message.topic(), 1);

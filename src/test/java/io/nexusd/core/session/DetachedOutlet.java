@@ -7,6 +7,6 @@ class DetachedOutlet extends SessionOutlet {
     }
 
     private DetachedOutlet(QueueMemory memory) {
-        super(null, null, null, null, memory, new UnsentWrites(memory, Runnable::run));
+        super(null, null, null, null, null, memory, new UnsentWrites(memory, Runnable::run));
     }
 }

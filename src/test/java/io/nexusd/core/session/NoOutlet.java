@@ -21,7 +21,7 @@ final class NoOutlet extends DetachedOutlet {
     }
 
     @Override
-    void giveUp(Session session, QueuedMessage message, Redelivered reason) {
+    void giveUp(Subscriber subscriber, QueuedMessage message, Redelivered reason) {
         throw new AssertionError("given up " + message.envelope());
     }
 }

@@ -94,7 +94,7 @@ class ResumePlanTest {
             published += entry.getValue().size();
         }
         long received = run.received.values().stream().mapToLong(List::size).sum();
-        long reportedDrops = session.queue().dropped();
+        long reportedDrops = MailboxParts.queue(session).dropped();
         // A message that was reported as dropped may still be in the history, and is then delivered or reported as
         // missed
         // after the resume. So may a message that was dropped as the newest and reported as missed, if an older one
@@ -212,7 +212,9 @@ class ResumePlanTest {
                 if (asking && current == attempt) {
                     asking = false;
                     live = true;
-                    reportedMissed += new ResumePlan(session, recovery, answer, meters).fillBacklog();
+                    reportedMissed += session.mailbox()
+                            .plan(session.missed(), recovery, answer)
+                            .fillBacklog();
                     session.start(INFO, 0);
                 }
             });
@@ -222,17 +224,17 @@ class ResumePlanTest {
             if (!live) {
                 return;
             }
-            for (int i = 0; i < count && !session.backlog().isEmpty(); i++) {
-                for (SubscriberEvent event : session.backlog().next(1, 0)) {
+            for (int i = 0; i < count && !MailboxParts.backlog(session).isEmpty(); i++) {
+                for (SubscriberEvent event : MailboxParts.backlog(session).next(1, 0)) {
                     if (event instanceof QueuedMessage message) {
                         assertThat(message.kind()).isEqualTo(QueuedMessage.Kind.REPLAYED);
                         note(message.topic(), message.sequence());
                     }
                 }
             }
-            for (int i = 0; i < count && session.backlog().isEmpty(); i++) {
+            for (int i = 0; i < count && MailboxParts.backlog(session).isEmpty(); i++) {
                 List<QueuedMessage> next = new ArrayList<>();
-                session.queue().pollTo(next, 1, 0);
+                MailboxParts.queue(session).pollTo(next, 1, 0);
                 if (next.isEmpty()) {
                     return;
                 }

@@ -38,7 +38,7 @@ class SessionTest {
         Life life = new Life(new Random(1), false);
         life.open();
         life.arriveAll();
-        life.session.queue().setLimits(100, 10_000);
+        life.session.mailbox().setLimits(100, 10_000);
         life.publish("a", Envelope.NEVER);
         life.publish("a", Envelope.NEVER);
         life.arriveAll();
@@ -121,16 +121,17 @@ class SessionTest {
                         end();
                         open();
                     } else if (random.nextBoolean()) {
-                        session.queue().setLimits(1 + random.nextInt(20), 1 + random.nextInt(2_000));
+                        session.mailbox().setLimits(1 + random.nextInt(20), 1 + random.nextInt(2_000));
                     } else if (random.nextBoolean()) {
-                        session.queue().releaseProducers(nowNs);
+                        MailboxParts.queue(session).releaseProducers(nowNs);
                     } else {
                         pause();
                     }
                 }
                 default -> {
                     if (session.sink() != null && !shared) {
-                        session.backlog().add(Envelopes.expiring("r" + ids++, "t1", nowNs + someTime()), Kind.RETAINED);
+                        MailboxParts.backlog(session)
+                                .add(Envelopes.expiring("r" + ids++, "t1", nowNs + someTime()), Kind.RETAINED);
                     }
                 }
             }
@@ -277,7 +278,7 @@ class SessionTest {
             List<Envelope> retained = random.nextBoolean() ? List.of(Envelopes.of("r" + ids++, "t1")) : List.of();
             Replayed answer = new Replayed(topics, retained, true);
             onTheWay.add(whenCurrent(() -> {
-                new ResumePlan(session, recovery, answer, meters).fillBacklog();
+                session.mailbox().plan(session.missed(), recovery, answer).fillBacklog();
                 start();
             }));
         }
@@ -311,7 +312,7 @@ class SessionTest {
                     - MessageCounts.of(registry, "dropped")
                     - handedOver
                     - coming
-                    - session.queued()
+                    - session.mailbox().queued()
                     - missed;
         }
     }

@@ -93,8 +93,16 @@ class SessionsTest {
 
         @Override
         public Future<?> start() {
-            Sessions.Rules rules = new Sessions.Rules(() -> settings, () -> Access.OPEN, new Audit(meters.security()));
-            sessions = new Sessions(vertx, bus, new NodeId("n"), meters, rules, new SecureRandom(), FlushListener.NONE);
+            SessionRules rules = new SessionRules(() -> settings, () -> Access.OPEN, new Audit(meters.security()));
+            sessions = new Sessions(
+                    vertx,
+                    bus,
+                    new NodeId("n"),
+                    meters,
+                    rules,
+                    new NoBookmarks(),
+                    new SecureRandom(),
+                    FlushListener.NONE);
             sessions.start();
             bus.answer(Membership.AWAIT_INTEREST, this::awaitInterest);
             vertx.runOnContext(v -> step(STEPS));

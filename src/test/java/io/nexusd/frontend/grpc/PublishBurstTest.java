@@ -2,6 +2,7 @@ package io.nexusd.frontend.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.frontend.PublishRules;
 import org.junit.jupiter.api.Test;
 
 class PublishBurstTest {
@@ -9,7 +10,7 @@ class PublishBurstTest {
     void shouldNotCountTheHeadersOfARefusedRequest() {
         PublishBurst burst = new PublishBurst(false);
 
-        assertThat(burst.admits(PublishBurst.MAX_HEADERS - 1)).isTrue();
+        assertThat(burst.admits(PublishRules.MAX_HEADERS - 1)).isTrue();
         assertThat(burst.admits(2)).isFalse();
         assertThat(burst.admits(1)).isTrue();
         assertThat(burst.admits(1)).isFalse();

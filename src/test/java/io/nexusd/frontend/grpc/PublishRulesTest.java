@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.core.publish.PublishLimits;
+import io.nexusd.frontend.PublishRules;
 import io.nexusd.model.Settings;
 import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.MessageBatch;

@@ -69,10 +69,9 @@ class OpenApiTest {
         for (String header : parameters("/v1/publish/{topic}", "post", "header")) {
             String value = header.equals("Nexusd-Wait-For") ? "delivered" : header.endsWith("-Ms") ? "1" : "true";
             assertThat(MessageHeaders.publish(
-                                    "a", Bytes.EMPTY, Map.of(header, value).entrySet())
-                            .getAllFields())
+                            "a", Bytes.EMPTY, Map.of(header, value).entrySet()))
                     .as(header)
-                    .hasSize(2);
+                    .isNotEqualTo(MessageHeaders.publish("a", Bytes.EMPTY, List.of()));
         }
     }
 

@@ -3,6 +3,8 @@ package io.nexusd.frontend.memory;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Interests;
 import io.nexusd.core.session.FlushListener;
+import io.nexusd.core.session.NoBookmarks;
+import io.nexusd.core.session.SessionRules;
 import io.nexusd.core.session.Sessions;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
@@ -32,8 +34,9 @@ final class MemoryFrontendVerticle extends VerticleBase {
 
     @Override
     public Future<?> start() {
-        Sessions.Rules rules = new Sessions.Rules(() -> settings, () -> access, new Audit(meters.security()));
-        sessions = new Sessions(vertx, bus, new NodeId("n"), meters, rules, new SecureRandom(), FlushListener.NONE);
+        SessionRules rules = new SessionRules(() -> settings, () -> access, new Audit(meters.security()));
+        sessions = new Sessions(
+                vertx, bus, new NodeId("n"), meters, rules, new NoBookmarks(), new SecureRandom(), FlushListener.NONE);
         sessions.start();
         return Future.succeededFuture();
     }

@@ -1,12 +1,10 @@
-package io.nexusd.frontend.grpc;
+package io.nexusd.frontend;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Interests;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Membership.PeerView;
-import io.nexusd.proto.sidecar.GetPeersRequest;
 import io.nexusd.proto.sidecar.GetPeersResponse;
-import io.nexusd.proto.sidecar.GetTopicsRequest;
 import io.nexusd.proto.sidecar.GetTopicsResponse;
 import io.nexusd.proto.sidecar.PeerInfo;
 import io.nexusd.security.Access;
@@ -19,17 +17,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** The queries of the SidecarService, which other components answer over the bus. */
-final class SidecarQueries {
+/** The queries of gRPC and HTTP applications, which other components answer over the bus. */
+public final class SidecarQueries {
     private final Bus bus;
     private final Supplier<Access> access;
 
-    SidecarQueries(Bus bus, Supplier<Access> access) {
+    public SidecarQueries(Bus bus, Supplier<Access> access) {
         this.bus = bus;
         this.access = access;
     }
 
-    Future<GetTopicsResponse> getTopics(Caller caller, GetTopicsRequest request) {
+    public Future<GetTopicsResponse> topics(Caller caller) {
         return bus.request(Interests.TOPICS).map(topics -> {
             Map<String, Integer> visible = new TreeMap<>(topics.subscriptionsByFilter());
             access.get()
@@ -39,11 +37,11 @@ final class SidecarQueries {
         });
     }
 
-    Future<GetPeersResponse> getPeers(Caller caller, GetPeersRequest request) {
+    public Future<GetPeersResponse> peers(Caller caller, boolean withTopics) {
         return bus.request(Membership.PEERS).map(peers -> {
             GetPeersResponse.Builder response = GetPeersResponse.newBuilder();
             Optional<Rights> rights = access.get().rights(caller);
-            peers.peers().forEach(peer -> response.addPeers(peerInfo(peer, request.getIncludeState(), rights)));
+            peers.peers().forEach(peer -> response.addPeers(peerInfo(peer, withTopics, rights)));
             return response.build();
         });
     }

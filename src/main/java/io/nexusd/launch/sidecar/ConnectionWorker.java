@@ -1,52 +1,40 @@
-package io.nexusd.frontend.grpc;
+package io.nexusd.launch.sidecar;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Configuration;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
-import io.nexusd.codec.EventSize;
-import io.nexusd.codec.ProtoFieldReader;
 import io.nexusd.core.flow.DrainWait;
+import io.nexusd.core.publish.PublishCoalescer;
 import io.nexusd.core.publish.Publisher;
+import io.nexusd.core.publish.SinglePublishes;
 import io.nexusd.frontend.admin.AdminCalls;
+import io.nexusd.frontend.grpc.ConnectionCalls;
+import io.nexusd.frontend.http.ApplicationCalls;
 import io.nexusd.frontend.http.HttpFrontend;
 import io.nexusd.frontend.http.HttpRules;
 import io.nexusd.frontend.http.Subscriptions;
 import io.nexusd.model.MessageIds;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
-import io.nexusd.proto.admin.Admin;
-import io.nexusd.proto.sidecar.Sidecar;
 import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
-import io.nexusd.security.Caller;
-import io.nexusd.security.Requirement;
 import io.nexusd.transport.EventLoops;
 import io.nexusd.transport.grpc.CallDispatcher;
 import io.nexusd.transport.grpc.CallObserver;
 import io.nexusd.transport.grpc.GrpcMethod;
-import io.nexusd.transport.grpc.GrpcMethod.Shape;
-import io.nexusd.transport.grpc.GrpcService;
-import io.nexusd.transport.grpc.GrpcService.Loop;
-import io.nexusd.transport.grpc.ServerCall;
-import io.nexusd.transport.grpc.ServiceNames;
-import io.nexusd.transport.grpc.StatusTexts;
 import io.nexusd.transport.listen.KeyWait;
 import io.nexusd.transport.listen.ServerLoop;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.grpc.common.GrpcStatus;
-import io.vertx.grpc.health.v1.HealthProto;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The application port on one event loop. Serves the connections of that loop, and owns their publishing calls. In: requests; settings,
+ * The application port on one event loop. Connects gRPC and HTTP to the connections of that loop. In: requests; settings,
  * readiness and the drain from the verticle, which may run on another event loop. Out: publishes to the router, all other calls of
  * the SidecarService to the verticle.
  */
@@ -71,9 +59,7 @@ final class ConnectionWorker {
     private final Shared shared;
     private final Context context;
     private final Executor loop;
-    private final Set<PublishCall> publishCalls = new HashSet<>();
-    private final PublishIntake intake;
-    private final ProtoFieldReader batch = new ProtoFieldReader();
+    private final ConnectionCalls grpc;
     private final SinglePublishes singlePublishes;
     private final List<GrpcMethod> methods;
     private final CallDispatcher calls;
@@ -82,8 +68,6 @@ final class ConnectionWorker {
     private Settings settings;
     private Access access;
     private ReadinessChanged readiness;
-    /** Null until the first request for a description. */
-    private ReflectionService reflection;
 
     /**
      * Creates a worker. Its methods may be called on any event loop.
@@ -106,27 +90,24 @@ final class ConnectionWorker {
         this.settings = settings;
         this.access = access;
         this.readiness = readiness;
-        intake = new PublishIntake(
-                shared.bus(),
-                new PublishCoalescer(shared.vertx(), shared.bus()),
-                new Publisher(
-                        shared.self(),
-                        new MessageIds(shared.newestId(), seed),
-                        () -> this.settings,
-                        () -> this.access,
-                        shared.audit(),
-                        shared.bus().spans()),
-                () -> this.settings);
-        singlePublishes = new SinglePublishes(intake);
+        PublishCoalescer coalescer = new PublishCoalescer(shared.vertx(), shared.bus(), () -> this.settings);
+        Publisher publisher = new Publisher(
+                shared.self(),
+                new MessageIds(shared.newestId(), seed),
+                () -> this.settings,
+                () -> this.access,
+                shared.audit(),
+                shared.bus().spans());
+        grpc = new ConnectionCalls(shared.bus(), coalescer, publisher);
+        singlePublishes = new SinglePublishes(shared.bus(), coalescer, publisher);
         methods = new ArrayList<>(shared.verticleMethods());
-        methods.addAll(publishMethods());
+        methods.addAll(grpc.methods());
         methods.addAll(shared.admin().unary(() -> this.readiness));
-        methods.addAll(ReflectionService.methods(this::reflection));
         calls = new CallDispatcher(
                 methods, () -> this.access, shared.audit(), () -> this.settings, verticleLoop, CallObserver.NONE);
         http = new HttpFrontend(
                 calls,
-                new HttpCalls(shared.bus(), singlePublishes, () -> this.access, shared.audit()),
+                new ApplicationCalls(shared.bus(), singlePublishes, () -> this.access, shared.audit()),
                 shared.subscriptions(),
                 this::httpRules);
         calls.onOtherRequest(http::handle);
@@ -149,32 +130,6 @@ final class ConnectionWorker {
                 app.http().hostNames(),
                 app.maxPayloadBytes(),
                 settings.connections().maxMetadataBytes());
-    }
-
-    private List<GrpcMethod> publishMethods() {
-        GrpcService sidecar =
-                new GrpcService(ServiceNames.SIDECAR, Loop.CONNECTION, ConnectionWorker::maxRequestBytes, true);
-        return List.of(
-                sidecar.call(
-                        "Publish",
-                        Shape.UNARY,
-                        Requirement.PUBLISH,
-                        (caller, call) -> publish(caller, PublishCall.Shape.UNARY, call)),
-                sidecar.call(
-                        "PublishStream",
-                        Shape.BIDI_STREAM,
-                        Requirement.PUBLISH,
-                        (caller, call) -> publish(caller, PublishCall.Shape.STREAM, call)),
-                sidecar.call(
-                        "PublishBatchStream",
-                        Shape.BIDI_STREAM,
-                        Requirement.PUBLISH,
-                        (caller, call) -> publish(caller, PublishCall.Shape.BATCHES, call)));
-    }
-
-    /** The size limit of a request of the SidecarService. */
-    static int maxRequestBytes(Settings settings) {
-        return (int) Math.min(Integer.MAX_VALUE, (long) settings.app().maxPayloadBytes() + EventSize.ENVELOPE_BYTES);
     }
 
     /** All methods of the application port. */
@@ -215,14 +170,13 @@ final class ConnectionWorker {
         loop.execute(() -> {
             calls.drain();
             http.drain();
-            publishCalls.forEach(PublishCall::halt);
+            grpc.halt();
         });
     }
 
     /** Ends the open publishing calls as soon as their requests are answered. */
     void releasePublishers() {
-        loop.execute(() ->
-                List.copyOf(publishCalls).forEach(call -> call.drain(GrpcStatus.UNAVAILABLE, StatusTexts.DRAINING)));
+        loop.execute(grpc::releasePublishers);
     }
 
     /** Completes when every accepted publish is routed or the time has passed, with the number of calls that have unrouted ones. */
@@ -234,23 +188,6 @@ final class ConnectionWorker {
     }
 
     private long unsettledCalls() {
-        return singlePublishes.unsettled()
-                + publishCalls.stream().filter(call -> !call.isSettled()).count();
-    }
-
-    private void publish(Caller caller, PublishCall.Shape shape, ServerCall call) {
-        PublishCall publishCall = new PublishCall(caller, shape, call, intake, batch);
-        publishCalls.add(publishCall);
-        call.onClosed(reason -> publishCalls.remove(publishCall));
-    }
-
-    private ReflectionService reflection() {
-        if (reflection == null) {
-            reflection = new ReflectionService(List.of(
-                    Sidecar.getDescriptor().findServiceByName("SidecarService"),
-                    Admin.getDescriptor().findServiceByName("AdminService"),
-                    HealthProto.getDescriptor().findServiceByName("Health")));
-        }
-        return reflection;
+        return singlePublishes.unsettled() + grpc.unsettled();
     }
 }

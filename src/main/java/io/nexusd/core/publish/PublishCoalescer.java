@@ -1,37 +1,46 @@
-package io.nexusd.frontend.grpc;
+package io.nexusd.core.publish;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.OverflowCount;
 import io.nexusd.bus.Routing.Published;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
  * Combines the messages of all unary publishes in one turn of the event loop into one bus message. In: messages of calls. Out: PUBLISH, and
  * to each call the result for its messages. Used on one event loop.
  */
-final class PublishCoalescer {
+public final class PublishCoalescer {
     private record Part(int first, int count, Promise<Published> promise) {}
 
     private final Vertx vertx;
     private final Bus bus;
+    private final Supplier<Settings> settings;
     private List<Envelope> envelopes = new ArrayList<>();
     private List<Part> parts = new ArrayList<>();
 
-    PublishCoalescer(Vertx vertx, Bus bus) {
+    public PublishCoalescer(Vertx vertx, Bus bus, Supplier<Settings> settings) {
+        this.settings = settings;
         this.vertx = vertx;
         this.bus = bus;
     }
 
     /** Publishes messages at the end of the turn. The future completes like the reply to PUBLISH. */
-    Future<Published> publish(List<Envelope> messages) {
+    public Future<Published> join(List<Envelope> messages) {
+        // With the policy block the reply waits for the slowest receiver of all messages, so calls are not joined.
+        if (settings.get().delivery().backpressurePolicy() == Settings.BackpressurePolicy.BLOCK) {
+            flush();
+            return bus.request(Routing.PUBLISH, new Routing.Publish(messages));
+        }
         if (parts.isEmpty()) {
             vertx.runOnContext(v -> flush());
         }
@@ -42,7 +51,7 @@ final class PublishCoalescer {
     }
 
     /** Publishes the collected messages at once. To be called before a message that is not collected, which must not overtake them. */
-    void flush() {
+    public void flush() {
         if (!parts.isEmpty()) {
             send();
         }

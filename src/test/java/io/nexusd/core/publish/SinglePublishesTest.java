@@ -1,4 +1,4 @@
-package io.nexusd.frontend.grpc;
+package io.nexusd.core.publish;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,16 +7,13 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.Confirmed;
 import io.nexusd.bus.Routing.Published;
-import io.nexusd.core.publish.Publisher;
+import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.MessageIds;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
-import io.nexusd.proto.sidecar.PublishRequest;
-import io.nexusd.proto.sidecar.WaitFor;
 import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
-import io.nexusd.security.Caller;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.testkit.TestSettings;
 import io.vertx.core.Future;
@@ -26,6 +23,7 @@ import io.vertx.junit5.VertxTestContext;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -45,18 +43,13 @@ class SinglePublishesTest {
             routed.add(publish.envelope().correlationId());
             return Future.succeededFuture(new Confirmed(published(1), List.of()));
         });
-        SinglePublishes publishes = new SinglePublishes(intake(vertx, bus));
+        SinglePublishes publishes = publishes(vertx, bus);
         List<Future<?>> answers = new ArrayList<>();
         vertx.runOnContext(v -> {
             for (int i = 0; i < MESSAGES; i++) {
-                WaitFor waitFor = i % 3 == 2 ? WaitFor.WAIT_DELIVERED : WaitFor.WAIT_ACCEPTED;
                 answers.add(publishes.publish(
-                        Caller.anonymous("127.0.0.1:1", true),
-                        PublishRequest.newBuilder()
-                                .setTopic("a")
-                                .setCorrelationId(String.valueOf(i))
-                                .setWaitFor(waitFor)
-                                .build()));
+                        new PlainPublication("a", Bytes.EMPTY, "", false, String.valueOf(i), 0, Map.of()),
+                        i % 3 == 2 ? 5_000 : 0));
             }
             Future.all(answers)
                     .onComplete(context.succeeding(all -> context.verify(() -> {
@@ -70,13 +63,13 @@ class SinglePublishesTest {
         return new Published(Collections.nCopies(messages, 0), List.of());
     }
 
-    private static PublishIntake intake(Vertx vertx, Bus bus) {
+    private static SinglePublishes publishes(Vertx vertx, Bus bus) {
         Settings settings = new TestSettings().build();
         Audit audit = new Audit(new Meters(new SimpleMeterRegistry()).security());
-        return new PublishIntake(
+        return new SinglePublishes(
                 bus,
-                new PublishCoalescer(vertx, bus),
-                new Publisher(new NodeId("n"), new MessageIds(), () -> settings, () -> Access.OPEN, audit, bus.spans()),
-                () -> settings);
+                new PublishCoalescer(vertx, bus, () -> settings),
+                new Publisher(
+                        new NodeId("n"), new MessageIds(), () -> settings, () -> Access.OPEN, audit, bus.spans()));
     }
 }

@@ -1,8 +1,4 @@
-package io.nexusd.frontend.grpc;
-
-import static io.nexusd.security.Requirement.PUBLISH;
-import static io.nexusd.security.Requirement.READ_TOPICS;
-import static io.nexusd.security.Requirement.SUBSCRIBE;
+package io.nexusd.launch.sidecar;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Lifecycle;
@@ -10,31 +6,25 @@ import io.nexusd.bus.Lifecycle.Flush;
 import io.nexusd.bus.Lifecycle.Flushed;
 import io.nexusd.bus.Lifecycle.ListenerRole;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
+import io.nexusd.core.compat.SessionBookmarks;
 import io.nexusd.core.flow.DrainWait;
 import io.nexusd.core.publish.Publisher;
 import io.nexusd.core.session.EndReason;
+import io.nexusd.core.session.SessionRules;
 import io.nexusd.core.session.Sessions;
 import io.nexusd.frontend.admin.AdminCalls;
+import io.nexusd.frontend.grpc.SessionCalls;
 import io.nexusd.frontend.http.Subscriptions;
 import io.nexusd.frontend.mqtt.MqttFrontend;
 import io.nexusd.model.MessageIds;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
-import io.nexusd.proto.sidecar.GetPeersRequest;
-import io.nexusd.proto.sidecar.GetTopicsRequest;
-import io.nexusd.proto.sidecar.RestoreRequest;
-import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
-import io.nexusd.proto.sidecar.SubscribeRequest;
-import io.nexusd.proto.sidecar.UnsubscribeRequest;
 import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
 import io.nexusd.security.SecuritySettings;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.transport.EventLoops;
 import io.nexusd.transport.grpc.GrpcMethod;
-import io.nexusd.transport.grpc.GrpcService;
-import io.nexusd.transport.grpc.GrpcService.Loop;
-import io.nexusd.transport.grpc.ServiceNames;
 import io.nexusd.transport.grpc.StatusTexts;
 import io.nexusd.transport.listen.RebindableListener;
 import io.nexusd.transport.listen.UnixListener;
@@ -45,20 +35,17 @@ import io.vertx.grpc.common.GrpcStatus;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The gRPC server for applications. Owns the sessions, which run on its event loop, and the workers that serve the connections on as many
+ * Hosts the frontends of applications, as the component {@code frontend.grpc}. Owns the sessions, which run on its event loop, and the workers that serve the connections on as many
  * event loops as there are processors, of which its own is the first. In: calls, deliveries of the router, readiness, the drain. Out:
  * publishes and subscriptions to the router.
  */
 public final class SidecarVerticle extends VerticleBase {
     private static final long EXPIRY_CHECK_MS = 1000;
-    /** Keeps the work out of the start of the node. */
-    private static final long LOAD_DESCRIPTORS_AFTER_MS = 500;
 
     private final Bus bus;
     private final NodeId self;
@@ -66,10 +53,9 @@ public final class SidecarVerticle extends VerticleBase {
     private final Audit audit;
     private Settings settings;
     private Access access;
-    private final HealthService health = new HealthService(Set.of("", ServiceNames.SIDECAR, ServiceNames.ADMIN));
+    private final SessionCalls grpc = new SessionCalls();
     private final List<ConnectionWorker> workers = new ArrayList<>();
     private Sessions sessions;
-    private AcknowledgeCalls acknowledgements;
     private RebindableListener listener;
     private UnixListener socket;
     private MqttFrontend mqtt;
@@ -90,11 +76,10 @@ public final class SidecarVerticle extends VerticleBase {
     public Future<?> start() {
         SecureRandom random = new SecureRandom();
         AtomicLong newestId = new AtomicLong();
-        EventBatchEncoder encoder = new EventBatchEncoder();
-        Sessions.Rules rules = new Sessions.Rules(() -> settings, () -> access, audit);
-        sessions = new Sessions(vertx, bus, self, meters, rules, random, encoder);
+        SessionRules rules = new SessionRules(() -> settings, () -> access, audit);
+        sessions =
+                new Sessions(vertx, bus, self, meters, rules, new SessionBookmarks(bus), random, grpc.flushListener());
         sessions.start();
-        sessions.useBookmarks();
         MessageIds ids = new MessageIds(newestId, random.nextLong());
         mqtt = new MqttFrontend(
                 vertx,
@@ -103,13 +88,9 @@ public final class SidecarVerticle extends VerticleBase {
                 new Publisher(self, ids, rules.settings(), rules.access(), audit, bus.spans()),
                 rules,
                 meters);
-        // The maps in a request to resume need these descriptors. Loading them then would stop all subscriptions.
-        vertx.setTimer(
-                LOAD_DESCRIPTORS_AFTER_MS,
-                timer -> vertx.executeBlocking(ResumeSubscribeRequest::getDescriptor, false));
-        NamedCalls named = new NamedCalls(bus, sessions);
-        acknowledgements = new AcknowledgeCalls(named);
         admin = new AdminCalls(vertx, bus, meters, () -> access, audit);
+        List<GrpcMethod> methods = new ArrayList<>(grpc.start(vertx, bus, sessions, rules));
+        methods.add(admin.watch());
         bus.on(Lifecycle.READINESS_CHANGED, this::onReadiness);
         bus.on(Lifecycle.DRAINING, draining -> onDraining());
         bus.on(Lifecycle.SEALED, () -> {
@@ -123,20 +104,7 @@ public final class SidecarVerticle extends VerticleBase {
                 changed -> apply(changed.after(), changed.security().access()));
         vertx.setPeriodic(EXPIRY_CHECK_MS, timer -> workers.forEach(ConnectionWorker::judgeExpiry));
         ConnectionWorker.Shared shared = new ConnectionWorker.Shared(
-                vertx,
-                bus,
-                self,
-                admin,
-                audit,
-                newestId,
-                methods(
-                        new SubscriptionCalls(sessions, named, encoder),
-                        acknowledgements,
-                        new SidecarQueries(bus, () -> access),
-                        new RestoreCalls(bus, () -> settings, () -> access, audit),
-                        health,
-                        admin),
-                new Subscriptions(sessions, EventLoops.on(context)));
+                vertx, bus, self, admin, audit, newestId, methods, new Subscriptions(sessions, EventLoops.on(context)));
         int processors = Runtime.getRuntime().availableProcessors();
         for (Context loop : EventLoops.beginningWith(context, processors)) {
             Executor ownLoop = loop == context ? Runnable::run : EventLoops.on(context);
@@ -177,39 +145,15 @@ public final class SidecarVerticle extends VerticleBase {
         mqtt.apply();
     }
 
-    /** The methods that are served on the event loop of this verticle. */
-    static List<GrpcMethod> methods(
-            SubscriptionCalls subscriptions,
-            AcknowledgeCalls acknowledgements,
-            SidecarQueries queries,
-            RestoreCalls restores,
-            HealthService health,
-            AdminCalls admin) {
-        GrpcService sidecar =
-                new GrpcService(ServiceNames.SIDECAR, Loop.VERTICLE, ConnectionWorker::maxRequestBytes, true);
-        List<GrpcMethod> methods = new ArrayList<>(List.of(
-                sidecar.serverStream("Subscribe", SUBSCRIBE, SubscribeRequest.parser(), subscriptions::subscribe),
-                sidecar.serverStream(
-                        "ResumeSubscribe", SUBSCRIBE, ResumeSubscribeRequest.parser(), subscriptions::resume),
-                sidecar.unary("Unsubscribe", SUBSCRIBE, UnsubscribeRequest.parser(), subscriptions::unsubscribe),
-                sidecar.unary("GetTopics", READ_TOPICS, GetTopicsRequest.parser(), queries::getTopics),
-                sidecar.unary("GetPeers", READ_TOPICS, GetPeersRequest.parser(), queries::getPeers),
-                sidecar.unary("RestoreRetained", PUBLISH, RestoreRequest.parser(), restores::restore),
-                admin.watch()));
-        methods.addAll(acknowledgements.methods());
-        methods.addAll(health.methods());
-        return methods;
-    }
-
     private void onReadiness(ReadinessChanged changed) {
         readiness = changed;
         workers.forEach(worker -> worker.setReadiness(changed));
-        health.setServing(changed.ready() && !draining);
+        grpc.setServing(changed.ready() && !draining);
     }
 
     private void onDraining() {
         draining = true;
-        health.setServing(false);
+        grpc.setServing(false);
         workers.forEach(ConnectionWorker::drain);
         mqtt.drain();
     }
@@ -226,8 +170,7 @@ public final class SidecarVerticle extends VerticleBase {
         sessions.beginDrain();
         return DrainWait.until(vertx, this::stillQueued, flush.withinMs()).compose(left -> {
             sessions.endAll(EndReason.DRAINING);
-            acknowledgements.endAll(GrpcStatus.UNAVAILABLE, StatusTexts.DRAINING);
-            health.endAll(GrpcStatus.UNAVAILABLE, StatusTexts.DRAINING);
+            grpc.endStreams();
             admin.endAll(GrpcStatus.UNAVAILABLE, StatusTexts.DRAINING);
             // Closing the connections now would discard bytes that wait for the HTTP/2 windows of the clients.
             long withinMs = Math.max(1, (deadlineNs - System.nanoTime()) / 1_000_000);

@@ -1,4 +1,4 @@
-package io.nexusd.frontend.grpc;
+package io.nexusd.launch.sidecar;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,7 +6,11 @@ import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
+import io.nexusd.core.session.NoBookmarks;
+import io.nexusd.core.session.SessionRules;
+import io.nexusd.core.session.Sessions;
 import io.nexusd.frontend.admin.AdminCalls;
+import io.nexusd.frontend.grpc.SessionCalls;
 import io.nexusd.frontend.http.Subscriptions;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.admin.Admin;
@@ -23,8 +27,9 @@ import io.nexusd.transport.grpc.ServiceNames;
 import io.vertx.core.Vertx;
 import io.vertx.grpc.health.v1.HealthProto;
 import io.vertx.grpc.reflection.v1.ServerReflectionProto;
+import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -44,8 +49,9 @@ class ApplicationMethodsTest {
 
     @Test
     void shouldHaveAnEntryForEveryMethodOfEveryService() {
-        assertThat(MethodCheck.differences(registry(), services())).isEmpty();
-        assertThat(registry())
+        List<GrpcMethod> registry = registry();
+        assertThat(MethodCheck.differences(registry, services())).isEmpty();
+        assertThat(registry)
                 .extracting(GrpcMethod::path)
                 .contains(ServiceNames.path(ServiceNames.REFLECTION_ALPHA, "ServerReflectionInfo"));
     }
@@ -75,6 +81,19 @@ class ApplicationMethodsTest {
     }
 
     private List<GrpcMethod> registry() {
+        SessionRules rules = new SessionRules(new TestSettings()::build, () -> Access.OPEN, audit);
+        SessionCalls grpc = new SessionCalls();
+        Sessions sessions = new Sessions(
+                vertx,
+                bus,
+                new NodeId("self"),
+                new Meters(new SimpleMeterRegistry()),
+                rules,
+                new NoBookmarks(),
+                new SecureRandom(),
+                grpc.flushListener());
+        List<GrpcMethod> methods = new ArrayList<>(grpc.start(vertx, bus, sessions, rules));
+        methods.add(admin.watch());
         ConnectionWorker.Shared shared = new ConnectionWorker.Shared(
                 vertx,
                 bus,
@@ -82,14 +101,8 @@ class ApplicationMethodsTest {
                 admin,
                 audit,
                 new AtomicLong(),
-                SidecarVerticle.methods(
-                        new SubscriptionCalls(null, null, null),
-                        new AcknowledgeCalls(null),
-                        new SidecarQueries(bus, () -> Access.OPEN),
-                        new RestoreCalls(bus, () -> null, () -> Access.OPEN, audit),
-                        new HealthService(Set.of()),
-                        admin),
-                new Subscriptions(null, Runnable::run));
+                methods,
+                new Subscriptions(sessions, Runnable::run));
         return new ConnectionWorker(
                         shared,
                         vertx.getOrCreateContext(),
