@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Combines the messages of all unary publishes in one turn of the event loop into one bus message. In: messages of calls. Out: PUBLISH, and
+ * Combines the messages of all unary publishes, or short reads of MQTT connections, in one turn of the event loop into one bus message. In: messages of calls. Out: PUBLISH, and
  * to each call the result for its messages. Used on one event loop.
  */
 public final class PublishCoalescer {

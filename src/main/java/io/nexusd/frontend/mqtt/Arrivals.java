@@ -15,7 +15,6 @@ final class Arrivals {
     /** This many sessions of a burst are opened at once, and of the waiting ones in each step. */
     static final int BATCH = 256;
 
-    /** The waiting parcels are outside the memory budget. */
     private static final long MAX_BYTES = 12 * 1024 * 1024;
 
     private static final int OVERHEAD_BYTES = 300;
@@ -67,6 +66,10 @@ final class Arrivals {
 
     List<String> keys() {
         return List.copyOf(byKey.keySet());
+    }
+
+    long bytes() {
+        return bytes;
     }
 
     int size() {

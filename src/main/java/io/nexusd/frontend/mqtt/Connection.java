@@ -214,7 +214,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
         if (publishes != null) {
-            publishes.flush();
+            publishes.endRead();
         }
         if (hasAcknowledgements) {
             hasAcknowledgements = false;

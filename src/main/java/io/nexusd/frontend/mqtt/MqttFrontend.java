@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Configuration;
 import io.nexusd.bus.Lifecycle.ListenerRole;
+import io.nexusd.core.publish.PublishCoalescer;
 import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.core.publish.Publisher;
 import io.nexusd.core.session.SessionRules;
@@ -56,7 +57,15 @@ public final class MqttFrontend {
 
     /** Creates the frontend. To be called on the event loop of the sessions. */
     public MqttFrontend(Vertx vertx, Bus bus, Sessions core, Publisher publisher, SessionRules rules, Meters meters) {
-        node = new MqttNode(vertx, bus, core, publisher, rules, new ClientLog(vertx), new MqttMeters(meters));
+        node = new MqttNode(
+                vertx,
+                bus,
+                core,
+                publisher,
+                new PublishCoalescer(vertx, bus, rules.settings()),
+                rules,
+                new ClientLog(vertx),
+                new MqttMeters(meters));
         systemTopics = new SystemTopics(node.meters());
         wills = new Wills(node);
         logins = new Logins(node);

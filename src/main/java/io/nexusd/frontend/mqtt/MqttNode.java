@@ -2,6 +2,7 @@ package io.nexusd.frontend.mqtt;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.core.publish.PlainPublication;
+import io.nexusd.core.publish.PublishCoalescer;
 import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.core.publish.Publisher;
 import io.nexusd.core.session.SessionRules;
@@ -20,6 +21,7 @@ record MqttNode(
         Bus bus,
         Sessions sessions,
         Publisher publisher,
+        PublishCoalescer coalescer,
         SessionRules rules,
         ClientLog log,
         MqttMeters meters) {

@@ -28,6 +28,10 @@ import java.util.concurrent.TimeUnit;
 final class Publishes {
     private static final int MAX_UNROUTED_BYTES = 1024 * 1024;
     private static final int ANSWER_BYTES = 100;
+
+    /** So few messages go to the router with those of other connections, because a request costs more than a message. */
+    private static final int MAX_JOINED = 32;
+
     private static final long MAX_RATE_WAIT_NS = 10_000_000_000L;
 
     /** The answer to a packet; for an accepted one, {@code index} is that of its message in the burst. */
@@ -208,8 +212,14 @@ final class Publishes {
                 .reply(MqttMessageType.PUBCOMP, packetId, isKnown ? Reason.SUCCESS : Reason.UNKNOWN_PACKET_ID, "");
     }
 
-    /** Routes the messages that were taken since the last call. */
+    /** Routes the messages that were taken, before whatever the caller does next. */
     void flush() {
+        endRead();
+        node.coalescer().flush();
+    }
+
+    /** Routes the messages that were taken since the last call, at the latest when this turn of the event loop ends. */
+    void endRead() {
         Burst sent = burst;
         burst = null;
         if (sent == null) {
@@ -217,9 +227,7 @@ final class Publishes {
         }
         Future<List<Routing.Refused>> routed = sent.messages.isEmpty()
                 ? Future.succeededFuture(List.of())
-                : node.bus()
-                        .request(Routing.PUBLISH, new Routing.Publish(sent.messages))
-                        .map(Routing.Published::refused);
+                : route(sent.messages).map(Routing.Published::refused);
         answered = answered.transform(earlier -> routed)
                 .andThen(result -> sent.spans.forEach(Spans.Span::end))
                 .andThen(result -> {
@@ -233,6 +241,14 @@ final class Publishes {
                         connection.fail(Reason.BUSY, "the node is starting or stopping; connect again");
                     }
                 });
+    }
+
+    private Future<Routing.Published> route(List<Envelope> messages) {
+        if (messages.size() <= MAX_JOINED) {
+            return node.coalescer().join(messages);
+        }
+        node.coalescer().flush();
+        return node.bus().request(Routing.PUBLISH, new Routing.Publish(messages));
     }
 
     private void answer(Burst sent, List<Routing.Refused> refused) {

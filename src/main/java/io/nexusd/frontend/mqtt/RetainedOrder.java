@@ -12,7 +12,10 @@ import java.util.Map;
  */
 final class RetainedOrder {
     /** The order is disturbed only among recent messages. */
-    private static final int REMEMBERED = 32_768;
+    private static final int MAX_REMEMBERED = 32_768;
+
+    /** An entry with its key, a topic of the largest size, and an id. */
+    private static final int ENTRY_BYTES = 512;
     /** The newer message may be about to come again by itself. */
     private static final long SETTLE_NS = 300_000_000L;
 
@@ -36,8 +39,23 @@ final class RetainedOrder {
 
     private record Stale(boolean isCleared, long sinceNs) {}
 
-    private final Map<Key, Version> newest = BoundedMap.leastRecentlyUsed(REMEMBERED);
-    private final Map<Key, Stale> stale = new BoundedMap<>(REMEMBERED);
+    private final Map<Key, Version> newest;
+    private final Map<Key, Stale> stale;
+
+    RetainedOrder(long maxBytes) {
+        int remembered = (int) Math.min(MAX_REMEMBERED, maxBytes / ENTRY_BYTES);
+        newest = BoundedMap.leastRecentlyUsed(remembered);
+        stale = new BoundedMap<>(remembered);
+    }
+
+    long bytes() {
+        return (long) ENTRY_BYTES * (newest.size() + stale.size());
+    }
+
+    void clear() {
+        newest.clear();
+        stale.clear();
+    }
 
     /** Notes that a subscriber gets a message that was published as a retained one. */
     void onSent(String subscriber, Envelope message, long nowNs) {

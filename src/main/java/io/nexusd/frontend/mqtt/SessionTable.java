@@ -2,6 +2,8 @@ package io.nexusd.frontend.mqtt;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.nexusd.bus.Roaming;
+import io.nexusd.core.memory.Account;
+import io.nexusd.core.memory.Holder;
 import io.nexusd.model.ClientIdPattern;
 import io.nexusd.model.MqttClients;
 import io.nexusd.model.note.RoamingNote.Parcel;
@@ -25,6 +27,10 @@ import java.util.Optional;
  * sessions that end or leave.
  */
 final class SessionTable {
+
+    /** The part of the memory limit that {@link RetainedOrder} may take. */
+    private static final int ORDER_MEMORY_DIVISOR = 24;
+
     private static final String TAKEN_OVER = "another connection has the same client id";
 
     private final MqttNode node;
@@ -34,6 +40,7 @@ final class SessionTable {
 
     private final Arrivals arrivals = new Arrivals();
     private final SessionServices services;
+    private final Account memory;
     private final Runnable onUsed;
     /** The will of the session that is being released, for the node that takes its client id. */
     private Optional<Testament> surrendered = Optional.empty();
@@ -46,7 +53,9 @@ final class SessionTable {
     SessionTable(MqttNode node, Wills wills, Runnable onUsed) {
         this.node = node;
         this.onUsed = onUsed;
-        services = new SessionServices(node, wills, new RetainedOrder(), new AbsentMembers(node), this::onEnded);
+        memory = node.bus().memory().open(Holder.SUBSCRIPTIONS);
+        RetainedOrder order = new RetainedOrder(node.bus().memory().limit() / ORDER_MEMORY_DIVISOR);
+        services = new SessionServices(node, wills, order, new AbsentMembers(node), this::onEnded);
     }
 
     void listen() {
@@ -309,6 +318,10 @@ final class SessionTable {
             Optional.ofNullable(byKey.get(correction.subscriber()))
                     .ifPresent(session -> session.filters().correct(correction));
         }
+        if (byKey.isEmpty()) {
+            services.order().clear();
+        }
+        memory.set(services.order().bytes() + arrivals.bytes());
     }
 
     boolean isEmpty() {

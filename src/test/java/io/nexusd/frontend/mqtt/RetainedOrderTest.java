@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class RetainedOrderTest {
     private static final long SECOND = 1_000_000_000L;
 
-    private final RetainedOrder order = new RetainedOrder();
+    private final RetainedOrder order = new RetainedOrder(64 * 1024);
 
     private void send(String subscriber, long timestampMs, String source, String payload) {
         order.onSent(
@@ -18,6 +18,17 @@ class RetainedOrderTest {
                 new Envelope(
                         "id", "t", Bytes.utf8(payload), "", timestampMs, source, true, "", 0, Map.of(), Envelope.NEVER),
                 0);
+    }
+
+    @Test
+    void shouldStayWithinItsMemory() {
+        for (int i = 0; i < 1000; i++) {
+            send("subscriber " + i, 1, "a", "online");
+        }
+        assertThat(order.bytes()).isEqualTo(64 * 1024);
+
+        order.clear();
+        assertThat(order.bytes()).isZero();
     }
 
     @Test

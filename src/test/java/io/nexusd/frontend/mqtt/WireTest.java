@@ -16,7 +16,15 @@ class WireTest {
         EmbeddedChannel channel = new EmbeddedChannel();
         channel.config().setWriteBufferWaterMark(new WriteBufferWaterMark(1, 2));
         Wire wire = new Wire(
-                new MqttNode(null, null, null, null, null, null, new MqttMeters(new Meters(new SimpleMeterRegistry()))),
+                new MqttNode(
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        new MqttMeters(new Meters(new SimpleMeterRegistry()))),
                 channel);
         PacketWriter writer = new PacketWriter(wire);
 
