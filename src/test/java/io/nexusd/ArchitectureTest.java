@@ -1,6 +1,7 @@
 package io.nexusd;
 
 import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -13,6 +14,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -29,6 +31,8 @@ import io.nexusd.cli.CliException;
 import io.nexusd.cli.SecurityOptions;
 import io.nexusd.core.routing.RouterVerticle;
 import io.nexusd.launch.sidecar.SidecarVerticle;
+
+import io.nexusd.frontend.admin.inspect.MeshReport;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.VerticleBase;
 
@@ -63,6 +67,7 @@ class ArchitectureTest {
         "io.nexusd.security..",
         "io.nexusd.codec..",
         "io.nexusd.transport..",
+        "io.nexusd.core.cluster.echo..",
         "io.nexusd.core.flow..",
         "io.nexusd.core.memory..",
         "io.nexusd.proto.."
@@ -180,6 +185,34 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .haveNameMatching(".*\\.core\\.session\\.(Backlog|CatchUp|DeliveryQueue|AcknowledgedDeliveries|GroupWorker"
                     + "|DurableSubscription)");
+
+    /** {@link MeshReport} only tells operators what the tables of the nodes show. */
+    @ArchTest
+    static final ArchRule ONLY_MESH_AND_CLUSTER_KNOW_WHETHER_THE_MESH_IS_SPARSE = noClasses()
+            .that()
+            .resideInAnyPackage("io.nexusd.core..", "io.nexusd.frontend..")
+            .and()
+            .resideOutsideOfPackage("io.nexusd.core.cluster..")
+            .should()
+            .accessTargetWhere(JavaAccess.Predicates.target(nameMatching("(?i).*sparse.*"))
+                    .and(not(JavaAccess.Predicates.targetOwner(type(MeshReport.class)))));
+
+    @ArchTest
+    static final ArchRule THE_CLUSTER_LAYER_DOES_NOT_KNOW_ITS_USERS = noClasses()
+            .that()
+            .resideInAPackage("io.nexusd.core.cluster..")
+            .should()
+            .dependOnClassesThat(
+                    resideInAPackage("io.nexusd.core..").and(not(resideInAPackage("io.nexusd.core.cluster.."))));
+
+    /** Router, gossip and admin port share it, and must not meet through it. */
+    @ArchTest
+    static final ArchRule THE_ECHO_ALGORITHM_IS_PURE = classes()
+            .that()
+            .resideInAPackage("io.nexusd.core.cluster.echo..")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage("io.nexusd.core.cluster.echo..", "io.nexusd.model..", "java..");
 
     /** The package is shared by subscribers and peers. */
     @ArchTest

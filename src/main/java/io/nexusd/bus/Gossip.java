@@ -9,6 +9,7 @@ import io.nexusd.bus.Links.KnownMember;
 import io.nexusd.bus.Links.PeerActive;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.NodeId;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 
@@ -71,6 +72,11 @@ public final class Gossip {
         /** Whether the link to a member lasts. */
         public boolean contains(NodeId id) {
             return !sparse || ids.contains(id);
+        }
+
+        /** Those of the members whose links last. */
+        public Collection<NodeId> among(Set<NodeId> members) {
+            return sparse ? ids.stream().filter(members::contains).toList() : members;
         }
     }
 

@@ -110,6 +110,11 @@ public final class Membership {
         public Peers {
             peers = List.copyOf(peers);
         }
+
+        /** Whether a call to each member opens no link, and takes at most this many calls. */
+        public boolean canCallEach(int maxCalls) {
+            return peers.size() <= maxCalls && peers.stream().allMatch(PeerView::neighbour);
+        }
     }
 
     /** The state of a member. A dead member is removed from the table and has no state. */

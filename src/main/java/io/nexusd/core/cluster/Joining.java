@@ -4,6 +4,7 @@ import io.nexusd.bus.Links.Prospect;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.note.News;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -66,9 +67,9 @@ public final class Joining {
         joinedAt = hasJoined() ? joinedAt : peers.clock().next();
     }
 
-    /** A greeting from a sparse mesh has named a running node, which gossip is about to name too. */
-    public void onAnnounced(NodeId id) {
-        if (!isSettled && !peers.isMember(id) && announced.size() < MAX_ANNOUNCED) {
+    /** A greeting has named a running node. If it came from a sparse mesh, gossip is about to name that node too. */
+    public void onAnnounced(News greeting, NodeId id) {
+        if (greeting.isSparse() && !isSettled && !peers.isMember(id) && announced.size() < MAX_ANNOUNCED) {
             announced.add(id);
         }
     }

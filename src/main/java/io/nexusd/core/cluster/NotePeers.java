@@ -5,6 +5,7 @@ import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.note.News;
 import io.nexusd.model.note.Note;
 import io.nexusd.model.note.WaveNote;
 import java.util.ArrayList;
@@ -120,11 +121,11 @@ public final class NotePeers {
     }
 
     /** Whether some members are no neighbours. */
-    public boolean isSparse() {
+    boolean isSparse() {
         return neighbours.sparse();
     }
 
-    public boolean isNeighbour(NodeId id) {
+    boolean isNeighbour(NodeId id) {
         return neighbours.contains(id);
     }
 
@@ -233,11 +234,16 @@ public final class NotePeers {
     public void send(NodeId to, Note note) {
         correspondents.putIfAbsent(to, false);
         if (peers.containsKey(to)) {
-            post.accept(to, note);
+            post.accept(to, marked(note));
         }
     }
 
-    public void sendToNeighbours(Note note) {
+    /** Marks news that its receivers have to pass on. */
+    Note marked(Note note) {
+        return isSparse() && note instanceof News news ? news.asSparse() : note;
+    }
+
+    void sendToNeighbours(Note note) {
         neighbours().forEach(id -> send(id, note));
     }
 

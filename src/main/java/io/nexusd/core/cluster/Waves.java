@@ -1,34 +1,30 @@
 package io.nexusd.core.cluster;
 
+import io.nexusd.core.cluster.echo.Echo;
 import io.nexusd.model.BoundedMap;
+import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.note.Note;
 import io.nexusd.model.note.WaveNote;
 import io.nexusd.model.note.WaveNote.Answer;
-import io.nexusd.model.note.WaveNote.Echo;
 import io.nexusd.model.note.WaveNote.Wave;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
- * Questions to all members, and their answers. In a sparse mesh, a question floods the links between neighbours, and the answers return
- * along its path, equal ones merged. Members that stay silent are asked directly, or by another round if they are many. In a full mesh both
+ * Questions to all members, and their answers. In a sparse mesh, a question and its answers travel by the {@link Echo}
+ * algorithm, equal answers merged. Members that stay silent are asked directly, or by another round if they are many. In a full mesh both
  * are ordinary notes. Does no I/O. Not thread-safe.
  */
 public final class Waves {
-    /** How often a search starts again because a member has left. During a rollout of a large mesh, one is always leaving. */
-    public static final int MAX_REPEATS = 2;
-    /** Up to this many members that are no neighbours are asked directly, unless they are most of the mesh. */
-    private static final int MAX_DIRECT = 16;
     /** The time without a new answer after which the missing members are asked again. It doubles each time. */
     private static final long STALL_NS = 500_000_000L;
 
@@ -36,24 +32,17 @@ public final class Waves {
     private static final long MEMORY_NS = ASKING_NS + NotePeers.PATIENCE_NS;
     private static final int MAX_WAVES = 65_536;
 
+    /** The members to ask, each by a note of its own or together by {@link #ask}. */
+    public record Audience(List<NodeId> singly, List<NodeId> together) {}
+
     private record Key(NodeId author, long id) {}
 
     private record Question(NodeId author, Note content) {}
 
-    /** A wave of another node. */
-    private static final class Passing {
-        private final Key key;
-        private final long untilNs;
-        private NodeId parent;
-        private int round;
-        private Optional<Note> answer = Optional.empty();
+    /** A wave of another node that this one has yet to answer. */
+    private record Unanswered(Key key, long untilNs) {}
 
-        Passing(Key key, NodeId parent, long untilNs) {
-            this.key = key;
-            this.parent = parent;
-            this.untilNs = untilNs;
-        }
-    }
+    private record Given(Note answer, long untilNs) {}
 
     /** A question of this node. */
     private static final class Asking {
@@ -77,9 +66,11 @@ public final class Waves {
     }
 
     private final NotePeers peers;
-    private final Map<Key, Passing> passing = new BoundedMap<>(MAX_WAVES);
-    private final Map<Question, List<Passing>> unanswered = new BoundedMap<>(MAX_WAVES);
-    private final Map<Passing, Map<Note, List<NodeId>>> echoes = new LinkedHashMap<>();
+    private final Echo<Key, NodeId, Map<Note, List<NodeId>>> echo = new Echo<>(MAX_WAVES, Echo::byValue, this::sendUp);
+    private final Map<Question, List<Unanswered>> unanswered = new BoundedMap<>(MAX_WAVES);
+    /** The answers of this node, which a further round repeats. */
+    private final Map<Key, Given> given = new BoundedMap<>(MAX_WAVES);
+
     private final Map<Long, Asking> asking = new BoundedMap<>(MAX_WAVES);
     private long lastId;
 
@@ -95,82 +86,116 @@ public final class Waves {
      */
     public Collection<NodeId> ask(Collection<NodeId> members, Note question, Predicate<NodeId> isAwaited) {
         long distant = members.stream().filter(id -> !peers.isNeighbour(id)).count();
-        if (distant <= 1 || (distant <= MAX_DIRECT && 2 * members.size() <= peers.size())) {
+        if (distant <= 1 || (distant <= Echo.MAX_DIRECT && 2 * members.size() <= peers.size())) {
             members.forEach(id -> peers.send(id, question));
             return members;
         }
         Set<NodeId> all = new LinkedHashSet<>(members);
         all.addAll(peers.reachable());
-        spread(question);
-        asking.put(lastId, new Asking(question, all, isAwaited, peers.clock().nowNs()));
+        Note content = peers.marked(question);
+        flood(content);
+        asking.put(lastId, new Asking(content, all, isAwaited, peers.clock().nowNs()));
         return all;
     }
 
-    /** Sends a note that needs no answer to all members, through the neighbours. */
-    public void spread(Note note) {
+    /**
+     * Divides the members that a question concerns. A full mesh asks all that have the capability, each by a note of its own. A sparse mesh
+     * does that only where notes are on their way which a wave could overtake.
+     */
+    public Audience audience(Capability capability, Collection<NodeId> concerned, Collection<NodeId> inOrder) {
+        return peers.isSparse()
+                ? new Audience(
+                        List.copyOf(inOrder),
+                        concerned.stream().filter(id -> !inOrder.contains(id)).toList())
+                : new Audience(peers.members(capability), List.of());
+    }
+
+    /** Has all members confirm what this node has just announced. In a full mesh, they all answer the announcement itself. */
+    public void confirmAnnouncement(Supplier<Note> announcement, Predicate<NodeId> isAwaited) {
+        if (peers.isSparse()) {
+            ask(peers.reachable(), announcement.get(), isAwaited);
+        }
+    }
+
+    /** Sends a note that needs no answer to all members that have a capability. */
+    public void tell(Capability capability, Note note) {
+        if (peers.isSparse()) {
+            flood(note);
+        } else {
+            peers.members(capability).forEach(member -> peers.send(member, note));
+        }
+    }
+
+    /** Sends a note that needs no answer through the neighbours, so that it also reaches nodes that are no members yet. */
+    public void flood(Note note) {
         peers.sendToNeighbours(new Wave(peers.self(), ++lastId, 1, note));
     }
 
     /** Answers a question on the path by which it came. */
     public void answer(NodeId author, Note question, Note answer) {
-        List<Passing> waves = unanswered.isEmpty() ? null : unanswered.remove(new Question(author, question));
+        List<Unanswered> waves = unanswered.isEmpty() ? null : unanswered.remove(new Question(author, question));
         if (waves == null) {
             peers.send(author, answer);
             return;
         }
-        for (Passing wave : waves) {
-            wave.answer = Optional.of(answer);
-            echo(wave, answer, List.of(peers.self()));
+        for (Unanswered wave : waves) {
+            given.put(wave.key(), new Given(answer, wave.untilNs()));
+            passUp(wave.key(), answer, List.of(peers.self()));
         }
     }
 
     void onNote(NodeId from, WaveNote note, BiConsumer<NodeId, Note> protocols) {
         if (note instanceof Wave wave && !wave.author().equals(peers.self())) {
             onWave(from, wave, protocols);
-        } else if (note instanceof Echo echo && echo.author().equals(peers.self())) {
-            onAnswers(echo, protocols);
-        } else if (note instanceof Echo echo) {
-            Optional.ofNullable(passing.get(new Key(echo.author(), echo.id())))
-                    .ifPresent(wave -> echo.answers().forEach(one -> echo(wave, one.content(), one.members())));
+        } else if (note instanceof WaveNote.Echo answers && answers.author().equals(peers.self())) {
+            onAnswers(answers, protocols);
+        } else if (note instanceof WaveNote.Echo answers) {
+            Key key = new Key(answers.author(), answers.id());
+            answers.answers().forEach(one -> passUp(key, one.content(), one.members()));
         }
     }
 
     private void onWave(NodeId from, Wave wave, BiConsumer<NodeId, Note> protocols) {
         Key key = new Key(wave.author(), wave.id());
-        boolean isNew = !passing.containsKey(key);
-        Passing known = passing.computeIfAbsent(
-                key, same -> new Passing(key, from, peers.clock().nowNs() + MEMORY_NS));
-        if (wave.round() != 0 && wave.round() <= known.round) {
-            return;
-        }
-        known.parent = from;
-        if (wave.round() != 0) {
-            known.round = wave.round();
+        boolean isNew = echo.find(key).isEmpty();
+        if (wave.round() == 0) {
+            echo.hearDirectly(key, from);
+        } else if (echo.hear(key, wave.round(), from).isPresent()) {
             peers.neighbours().stream()
                     .filter(id -> !id.equals(from) && !id.equals(wave.author()))
                     .forEach(id -> peers.send(id, wave));
+        } else {
+            return;
         }
-        known.answer.ifPresent(answer -> echo(known, answer, List.of(peers.self())));
         if (isNew) {
+            long untilNs = peers.clock().nowNs() + MEMORY_NS;
+            echo.find(key).orElseThrow().keepUntil(untilNs);
             unanswered
                     .computeIfAbsent(new Question(wave.author(), wave.content()), same -> new ArrayList<>(1))
-                    .add(known);
+                    .add(new Unanswered(key, untilNs));
             protocols.accept(wave.author(), wave.content());
+        } else if (given.containsKey(key)) {
+            passUp(key, given.get(key).answer(), List.of(peers.self()));
         }
     }
 
-    private void echo(Passing wave, Note answer, List<NodeId> members) {
-        echoes.computeIfAbsent(wave, same -> new LinkedHashMap<>())
-                .computeIfAbsent(answer, same -> new ArrayList<>())
-                .addAll(members);
+    private void passUp(Key key, Note answer, List<NodeId> members) {
+        echo.find(key).ifPresent(branch -> branch.add(Map.of(answer, members)));
     }
 
-    private void onAnswers(Echo echo, BiConsumer<NodeId, Note> protocols) {
-        Asking open = asking.get(echo.id());
+    private void sendUp(Key key, NodeId parent, Map<Note, List<NodeId>> merged) {
+        List<Answer> answers = merged.entrySet().stream()
+                .map(same -> new Answer(same.getKey(), same.getValue()))
+                .toList();
+        peers.send(parent, new WaveNote.Echo(key.author(), key.id(), answers));
+    }
+
+    private void onAnswers(WaveNote.Echo answers, BiConsumer<NodeId, Note> protocols) {
+        Asking open = asking.get(answers.id());
         if (open == null) {
             return;
         }
-        for (Answer answer : echo.answers()) {
+        for (Answer answer : answers.answers()) {
             for (NodeId member : answer.members()) {
                 // A further round repeats answers. A member that has just joined answers without being expected.
                 if (open.answered.add(member)) {
@@ -184,15 +209,7 @@ public final class Waves {
 
     /** Sends the collected answers, and repeats stalled questions; returns whether any are open. To be called after the protocols. */
     public boolean advance() {
-        echoes.forEach((wave, answers) -> peers.send(
-                wave.parent,
-                new Echo(
-                        wave.key.author(),
-                        wave.key.id(),
-                        answers.entrySet().stream()
-                                .map(same -> new Answer(same.getKey(), same.getValue()))
-                                .toList())));
-        echoes.clear();
+        echo.flush();
         long nowNs = peers.clock().nowNs();
         asking.entrySet().removeIf(entry -> isOver(entry.getKey(), entry.getValue(), nowNs));
         return !asking.isEmpty();
@@ -206,7 +223,7 @@ public final class Waves {
         List<NodeId> missing = open.silent.stream()
                 .filter(member -> peers.isReachable(member) && !open.askedDirectly.contains(member))
                 .toList();
-        if (missing.size() > MAX_DIRECT) {
+        if (missing.size() > Echo.MAX_DIRECT) {
             peers.sendToNeighbours(new Wave(peers.self(), id, ++open.round, open.content));
         } else {
             missing.forEach(member -> peers.send(member, new Wave(peers.self(), id, 0, open.content)));
@@ -220,7 +237,8 @@ public final class Waves {
     /** Forgets old waves. To be called about once a second. */
     public void tick() {
         long nowNs = peers.clock().nowNs();
-        passing.values().removeIf(wave -> wave.untilNs - nowNs <= 0);
-        unanswered.values().removeIf(waves -> waves.get(waves.size() - 1).untilNs - nowNs <= 0);
+        echo.expire(nowNs);
+        given.values().removeIf(answer -> answer.untilNs() - nowNs <= 0);
+        unanswered.values().removeIf(waves -> waves.get(waves.size() - 1).untilNs() - nowNs <= 0);
     }
 }

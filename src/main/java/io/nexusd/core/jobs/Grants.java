@@ -1,6 +1,7 @@
 package io.nexusd.core.jobs;
 
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.cluster.Waves;
 import io.nexusd.core.jobs.Job.State;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
@@ -214,32 +215,27 @@ final class Grants {
                         job -> backlog.takeBack(job, job.deliveries + 1, peers.isDraining(node) ? LAST_REPORTS_MS : 0));
     }
 
-    /** Asks every node what it holds, in a sparse mesh those with workers. Uncertain jobs wait for the answers. */
+    /** Asks the nodes that may hold jobs what they hold. Uncertain jobs wait for the answers. */
     void inquireOfAll() {
         isUncertain = true;
         inquiredNs = peers.clock().nowNs();
         inquire(peers.self());
-        if (!peers.isSparse()) {
-            peers.members(Capability.JOBS).forEach(this::inquire);
-            return;
-        }
-        Set<NodeId> others = new LinkedHashSet<>(
+        Set<NodeId> concerned = new LinkedHashSet<>(
                 inquiries.keySet().stream().filter(this::awaitsShared).toList());
-        backlog.queues().forEach(queue -> others.addAll(members.nodesWith(queue.group)));
-        // A wave could overtake the grants that are on their way.
-        backlog.select(job -> job.state == State.LEASED).stream()
-                .map(job -> job.node)
-                .distinct()
-                .filter(peers::isMember)
-                .forEach(node -> {
-                    others.remove(node);
-                    inquire(node);
-                });
-        Set<String> sources = new HashSet<>();
-        backlog.select(job -> true).forEach(job -> sources.add(job.id.source()));
-        sharedInquiry = ++lastInquiry;
-        others.forEach(node -> inquiries.put(node, sharedInquiry));
-        peers.waves().ask(others, new Inquire(sharedInquiry, sources), this::awaitsShared);
+        backlog.queues().forEach(queue -> concerned.addAll(members.nodesWith(queue.group)));
+        // The question must not overtake the grants that are on their way.
+        Set<NodeId> lessees = new LinkedHashSet<>();
+        backlog.select(job -> job.state == State.LEASED && peers.isMember(job.node))
+                .forEach(job -> lessees.add(job.node));
+        Waves.Audience audience = peers.waves().audience(Capability.JOBS, concerned, lessees);
+        audience.singly().forEach(this::inquire);
+        if (!audience.together().isEmpty()) {
+            Set<String> sources = new HashSet<>();
+            backlog.select(job -> true).forEach(job -> sources.add(job.id.source()));
+            sharedInquiry = ++lastInquiry;
+            audience.together().forEach(node -> inquiries.put(node, sharedInquiry));
+            peers.waves().ask(audience.together(), new Inquire(sharedInquiry, sources), this::awaitsShared);
+        }
     }
 
     private boolean awaitsShared(NodeId node) {

@@ -2,6 +2,7 @@ package io.nexusd.core.jobs;
 
 import io.nexusd.bus.Jobs.GroupTotals;
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.cluster.Polls;
 import io.nexusd.core.jobs.GroupTable.Group;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
@@ -12,49 +13,47 @@ import io.nexusd.model.note.JobNote.Figures;
 import io.nexusd.telemetry.Meters;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The figures of groups for operators, on this node and summed over the mesh, and their orders. Does no I/O. Not thread-safe. */
 public final class GroupCensus {
     private static final long TIMEOUT_NS = 2_000_000_000L;
     private static final int MAX_OPEN = 256;
 
-    private record Open(Map<String, Figures> sums, Set<NodeId> awaited, long untilNs, Consumer<GroupTotals> reply) {
-        void add(List<Figures> figures) {
-            figures.forEach(one -> sums.merge(one.group(), one, Figures::plus));
-        }
-    }
-
     private final NotePeers peers;
     private final GroupTable groups;
     private final Backlog backlog;
-    private final Map<Long, Open> open = new LinkedHashMap<>();
-    private long lastId;
+    private final Polls<List<Figures>> polls;
 
     GroupCensus(NotePeers peers, GroupTable groups, Backlog backlog) {
         this.peers = peers;
         this.groups = groups;
         this.backlog = backlog;
+        polls = new Polls<>(peers, List.of(), TIMEOUT_NS, MAX_OPEN);
     }
 
     /** Asks every node. An empty name or filter stands for any. */
     public void take(String name, String filter, Action action, Consumer<GroupTotals> reply) {
-        Census census = new Census(++lastId, name, filter, action);
-        Open taking = new Open(
-                new TreeMap<>(),
-                new TreeSet<>(peers.members(Capability.JOBS)),
-                peers.clock().nowNs() + (open.size() < MAX_OPEN ? TIMEOUT_NS : 0),
-                reply);
-        open.put(census.id(), taking);
-        taking.add(answer(census).groups());
-        peers.waves().ask(List.copyOf(taking.awaited()), census, node -> open.containsKey(census.id()));
+        polls.ask(
+                peers.members(Capability.JOBS),
+                id -> {
+                    Census census = new Census(id, name, filter, action);
+                    onCounted(peers.self(), answer(census));
+                    return census;
+                },
+                GroupCensus::sum,
+                (figures, silent) -> reply.accept(new GroupTotals(figures, silent)));
+    }
+
+    private static List<Figures> sum(List<Figures> some, List<Figures> others) {
+        Map<String, Figures> sums = new TreeMap<>();
+        Stream.concat(some.stream(), others.stream()).forEach(one -> sums.merge(one.group(), one, Figures::plus));
+        return List.copyOf(sums.values());
     }
 
     Counted answer(Census census) {
@@ -77,26 +76,12 @@ public final class GroupCensus {
     }
 
     void onCounted(NodeId from, Counted counted) {
-        Open taking = open.get(counted.id());
-        if (taking != null && taking.awaited().remove(from)) {
-            taking.add(counted.groups());
-        }
+        polls.onAnswer(from, counted.id(), counted.groups());
     }
 
     /** Answers what is complete or overdue; returns whether anything remains. */
     boolean advance() {
-        open.values().removeIf(taking -> {
-            boolean isOver = taking.awaited().isEmpty()
-                    || taking.untilNs() - peers.clock().nowNs() <= 0;
-            if (isOver) {
-                taking.reply()
-                        .accept(new GroupTotals(
-                                List.copyOf(taking.sums().values()),
-                                taking.awaited().stream().map(peers::name).toList()));
-            }
-            return isOver;
-        });
-        return !open.isEmpty();
+        return polls.advance();
     }
 
     /** The figures of every group on this node. */

@@ -1,6 +1,7 @@
 package io.nexusd.core.jobs;
 
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.cluster.Spread;
 import io.nexusd.core.jobs.GroupTable.Absence;
 import io.nexusd.core.jobs.GroupTable.Group;
 import io.nexusd.core.jobs.Workers.Worker;
@@ -28,8 +29,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Keeps the {@link GroupTable} current: announces the members and declarations of this node, applies those of others, and in a sparse mesh
- * passes them on. Does no I/O. Not thread-safe.
+ * Keeps the {@link GroupTable} current: announces the members and declarations of this node, and applies and spreads those of
+ * others. Does no I/O. Not thread-safe.
  */
 public final class GroupMembers {
     /** Notified when the state of a group on a node was set. */
@@ -52,7 +53,9 @@ public final class GroupMembers {
     private final Set<NodeId> greeted = new HashSet<>();
     private final Set<NodeId> askedToGreet = new HashSet<>();
     private final Rosters rosters;
-    private List<Roster> unrelayed = new ArrayList<>();
+    /** Each revision is relayed, because the next one builds on it. */
+    private final Spread<Roster, Roster> spread;
+
     private Map<String, BacklogPolicy> declared = Map.of();
 
     GroupMembers(NotePeers peers, GroupTable groups, Workers workers, Observer observer) {
@@ -61,6 +64,11 @@ public final class GroupMembers {
         this.workers = workers;
         this.observer = observer;
         rosters = new Rosters(peers);
+        spread = new Spread<>(
+                peers,
+                Integer.MAX_VALUE,
+                (first, same) -> first,
+                learned -> List.of(new Groups(List.copyOf(learned.values()), List.of(), false)));
     }
 
     /** Adds a worker, which has no credit yet. */
@@ -119,7 +127,7 @@ public final class GroupMembers {
             }
         }
         if (!states.isEmpty()) {
-            peers.sendToNeighbours(new Groups(List.of(rosters.change(states)), List.of(), false, peers.isSparse()));
+            spread.announce(new Groups(List.of(rosters.change(states)), List.of(), false));
         }
     }
 
@@ -147,7 +155,7 @@ public final class GroupMembers {
     /** A member is new, or notes to or from it may have been lost. */
     void onReset(NodeId peer) {
         askedToGreet.remove(peer);
-        greet(peer, peers.isSparse() && peers.wantsAll(peer));
+        greet(peer, spread.relaysTo(peer));
     }
 
     void greet(NodeId peer, boolean withOthers) {
@@ -155,7 +163,7 @@ public final class GroupMembers {
                 ? rosters.all()
                 : rosters.whole(peers.self()).stream().toList();
         peers.send(
-                peer, new Groups(stated, groups.all().stream().map(this::state).toList(), true, peers.isSparse()));
+                peer, new Groups(stated, groups.all().stream().map(this::state).toList(), true));
     }
 
     void onGroups(NodeId from, Groups note) {
@@ -167,9 +175,7 @@ public final class GroupMembers {
                     roster.node().equals(peers.self()) ? Rosters.Verdict.KNOWN : rosters.apply(roster);
             if (verdict == Rosters.Verdict.NEW) {
                 apply(roster);
-                if (note.isSparse() || peers.isSparse()) {
-                    unrelayed.add(roster);
-                }
+                spread.relay(roster, roster, note);
             } else if (verdict == Rosters.Verdict.PREMATURE && peers.isMember(from) && askedToGreet.add(from)) {
                 peers.send(from, new Confused());
             }
@@ -237,8 +243,8 @@ public final class GroupMembers {
         }
         rosters.whole(peer).ifPresent(roster -> {
             apply(roster);
-            if (peers.isSparse() && rosters.hasReturned(peer)) {
-                unrelayed.add(roster);
+            if (rosters.hasReturned(peer)) {
+                spread.relay(roster, roster);
             }
         });
     }
@@ -274,10 +280,7 @@ public final class GroupMembers {
 
     /** Passes on the rosters that this node has learned since the last call. */
     void relay() {
-        if (!unrelayed.isEmpty()) {
-            peers.sendToNeighbours(new Groups(unrelayed, List.of(), false, peers.isSparse()));
-            unrelayed = new ArrayList<>();
-        }
+        spread.flush();
     }
 
     /** To be called about once a second. */

@@ -1,20 +1,17 @@
 package io.nexusd.core.replay;
 
 import io.nexusd.bus.Recovery.LookUp;
+import io.nexusd.core.cluster.Canvass;
 import io.nexusd.core.cluster.NotePeers;
-import io.nexusd.core.cluster.Waves;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.note.ReplayNote.Bookmark;
 import io.nexusd.model.note.ReplayNote.Claim;
 import io.nexusd.model.note.ReplayNote.Claimed;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -25,14 +22,12 @@ final class Claims {
 
     private static final int MAX_DELAYED = 16_384;
 
-    private static final class Search {
+    private final class Search {
+        private final Canvass canvass = new Canvass(peers);
         private final Claim claim;
         private final Consumer<Optional<Bookmark>> reply;
         private final long untilNs;
-        private final Set<NodeId> asked = new HashSet<>();
-        private final Set<NodeId> awaited = new HashSet<>();
         private final List<Bookmark> found = new ArrayList<>();
-        private int repeats;
 
         Search(Claim claim, Consumer<Optional<Bookmark>> reply, long untilNs) {
             this.claim = claim;
@@ -67,24 +62,19 @@ final class Claims {
     void onClaimed(NodeId from, Claimed answer) {
         Search search = searches.get(answer.id());
         if (search != null) {
-            search.awaited.remove(from);
+            search.canvass.onAnswer(from);
             answer.bookmark().ifPresent(search.found::add);
         }
     }
 
     /** Asks a member again, because notes were lost. */
     void onReset(NodeId member) {
-        searches.values().forEach(search -> search.asked.remove(member));
+        searches.values().forEach(search -> search.canvass.repeat(member));
     }
 
     /** Asks all members again, because the bookmarks of one that has left may have moved. */
     void onDown(NodeId member) {
-        for (Search search : searches.values()) {
-            boolean hasAnswered = search.asked.contains(member) && !search.awaited.contains(member);
-            if (!peers.isSparse() || (!hasAnswered && search.repeats++ < Waves.MAX_REPEATS)) {
-                search.asked.clear();
-            }
-        }
+        searches.values().forEach(search -> search.canvass.onDown(member));
     }
 
     /**
@@ -113,18 +103,10 @@ final class Claims {
 
     private boolean isAnswered(Search search, List<NodeId> reachable, boolean isMoreExpected, long nowNs) {
         bookmarks.take(search.claim).ifPresent(search.found::add);
-        List<NodeId> gone =
-                search.awaited.stream().filter(id -> !peers.isReachable(id)).toList();
-        gone.forEach(search.awaited::remove);
-        gone.forEach(search.asked::remove);
-        List<NodeId> unasked =
-                reachable.stream().filter(id -> !search.asked.contains(id)).toList();
-        Collection<NodeId> asked =
-                peers.waves().ask(unasked, search.claim, id -> searches.containsKey(search.claim.id()));
-        search.asked.addAll(asked);
-        search.awaited.addAll(asked);
+        search.canvass.giveUp(id -> search.canvass.awaits(id) && !peers.isReachable(id));
+        search.canvass.ask(reachable, search.claim, id -> searches.containsKey(search.claim.id()));
         boolean isDone = search.untilNs - nowNs <= 0
-                || (search.awaited.isEmpty() && !(isMoreExpected && search.found.isEmpty()));
+                || (search.canvass.isAnswered() && !(isMoreExpected && search.found.isEmpty()));
         if (isDone) {
             search.reply.accept(search.found.stream().reduce(Bookmarks::newer));
         }

@@ -2,8 +2,10 @@ package io.nexusd.core.replay;
 
 import io.nexusd.bus.Recovery.Interrupted;
 import io.nexusd.bus.Recovery.Surveyed;
+import io.nexusd.core.cluster.Briefings;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.cluster.Spread;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
@@ -15,6 +17,7 @@ import io.nexusd.model.note.ReplayNote.Status;
 import io.nexusd.model.note.ReplayNote.Whereabouts;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,9 +27,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The directory of origins, this node included: who holds their logs, on which topics they have published, and how they ended. Members
- * exchange it when they meet, so that a new node can judge a position from before its start. In a sparse mesh, neighbours do, and pass
- * on what is new to them. Reports each origin of which messages may be missing. Does no I/O. Not thread-safe.
+ * The directory of origins, this node included: who holds their logs, on which topics they have published, and how they ended. Neighbours
+ * exchange it when they meet, so that a new node can judge a position from before its start, and spread its changes.
+ * Reports each origin of which messages may be missing. Does no I/O. Not thread-safe.
  */
 final class Origins {
     private static final int MAX_ORIGINS = 8192;
@@ -41,7 +44,11 @@ final class Origins {
     private final MeshClock clock;
     private final Consumer<Interrupted> interruptions;
     private final Map<String, Origin> origins = new LinkedHashMap<>();
-    private final Bulletins bulletins = new Bulletins();
+    /** Origins that have changed, each with its new topics. */
+    private final Spread<Origin, Set<String>> spread;
+    /** Bounded by the cover of the topics of this node. */
+    private final Briefings<Origin, String> briefings;
+
     private final Origin own;
     private long forgottenThrough;
 
@@ -52,6 +59,8 @@ final class Origins {
         this.peers = peers;
         this.clock = peers.clock();
         this.interruptions = interruptions;
+        spread = new Spread<>(peers, Integer.MAX_VALUE, Origins::union, news -> List.of(news(news)));
+        briefings = new Briefings<>(peers);
         own = obtain(peers.self().value());
         own.holders.add(peers.self());
     }
@@ -73,7 +82,7 @@ final class Origins {
     void onOwnTopic(String topic) {
         String added = own.topics.add(topic, 1);
         if (added != null) {
-            bulletins.onOwnTopic(own, added, clock.nowNs());
+            briefings.addLasting(own, List.of(added));
             announce(List.of(fact(own, List.of(added))));
         }
     }
@@ -98,11 +107,11 @@ final class Origins {
     }
 
     void announce(List<Fact> facts) {
-        peers.sendToNeighbours(status(Occasion.NEWS, facts));
+        spread.announce(status(Occasion.NEWS, facts));
     }
 
     private Status status(Occasion occasion, List<Fact> facts) {
-        return new Status(clock.next(), occasion, peers.isSparse(), facts, forgottenThrough);
+        return new Status(clock.next(), occasion, facts, forgottenThrough);
     }
 
     /** What this node says about itself. */
@@ -112,7 +121,7 @@ final class Origins {
 
     /** Tells a member that messages are forwarded to it from now on. */
     void greet(NodeId member) {
-        bulletins.forget(member);
+        briefings.forget(member);
         peers.send(
                 member,
                 peers.wantsAll(member)
@@ -122,26 +131,35 @@ final class Origins {
                         : ownStatus(Occasion.INTRODUCTION));
     }
 
-    /** Sends a member of a sparse mesh the news that has to precede the next message. */
+    /** False if {@link #brief} has nothing for any member. */
+    boolean mayBrief() {
+        return briefings.mayHaveAny();
+    }
+
+    /** Sends a member the news that has to precede the next message. */
     void brief(NodeId member) {
-        Map<Origin, Set<String>> news = bulletins.brief(member);
+        Map<Origin, Set<String>> news = briefings.take(member);
         if (!news.isEmpty()) {
-            peers.send(member, status(Occasion.NEWS, facts(news)));
+            peers.send(member, news(news));
         }
     }
 
     /** Passes on what this node has learned since the last call. */
     void relay() {
-        Map<Origin, Set<String>> news = bulletins.takeUnrelayed();
-        if (!news.isEmpty()) {
-            announce(facts(news));
-        }
+        spread.flush();
     }
 
-    private List<Fact> facts(Map<Origin, Set<String>> news) {
-        return news.entrySet().stream()
-                .map(one -> fact(one.getKey(), List.copyOf(one.getValue())))
-                .toList();
+    private static Set<String> union(Set<String> topics, Set<String> further) {
+        topics.addAll(further);
+        return topics;
+    }
+
+    private Status news(Map<Origin, Set<String>> news) {
+        return status(
+                Occasion.NEWS,
+                news.entrySet().stream()
+                        .map(one -> fact(one.getKey(), List.copyOf(one.getValue())))
+                        .toList());
     }
 
     private Fact fact(Origin origin) {
@@ -195,7 +213,7 @@ final class Origins {
 
     private void merge(NodeId from, Fact fact, Status status) {
         boolean isGreeting = status.occasion() == Occasion.GREETING || status.occasion() == Occasion.INTRODUCTION;
-        boolean isSparse = status.isSparse() || peers.isSparse();
+        boolean isRelayed = spread.isRelayed(status);
         boolean isNew = !origins.containsKey(fact.origin());
         boolean isOfSender = fact.origin().equals(from.value());
         Origin origin = obtain(fact.origin());
@@ -228,15 +246,11 @@ final class Origins {
                 isInterrupted |= peers.isMember(heir) && hold(origin, heir);
             }
         }
-        if (isSparse && !isNew) {
+        if (isRelayed && !isNew) {
             isNews |= mergeEnd(origin, fact);
         }
-        if (status.isSparse()
-                && isGreeting
-                && fact.whereabouts() == Whereabouts.REACHABLE
-                && fact.sealedAt() == 0
-                && !fact.isOlder()) {
-            peers.joining().onAnnounced(new NodeId(origin.id));
+        if (isGreeting && fact.whereabouts() == Whereabouts.REACHABLE && fact.sealedAt() == 0 && !fact.isOlder()) {
+            peers.joining().onAnnounced(status, new NodeId(origin.id));
         }
         if (fact.whereabouts() == Whereabouts.REACHABLE && origin.holders.isEmpty() && !origin.isVouchedFor) {
             // A publisher may have moved from there to the sender, whose messages must not overtake the earlier ones.
@@ -246,7 +260,7 @@ final class Origins {
             origin.expectedUntilNs = clock.nowNs() + NotePeers.PATIENCE_NS;
             isInterrupted = true;
         }
-        if (fact.sealedAt() > 0 && (isOfSender || isSparse)) {
+        if (fact.sealedAt() > 0 && (isOfSender || isRelayed)) {
             peers.onDraining(new NodeId(origin.id));
         }
         if (fact.sealedAt() > origin.sealedAt) {
@@ -259,13 +273,13 @@ final class Origins {
                     && !origin.topics.isEmpty()) {
                 // Its publishers may come to this node next. This note precedes their messages on every link.
                 origin.expectedUntilNs = clock.nowNs() + NotePeers.PATIENCE_NS;
-                bulletins.onSeal(origin, clock.nowNs());
+                briefings.addPassing(origin, origin.topics.filters());
                 announce(List.of(fact(origin)));
                 isNews = false;
             }
         }
-        if (isNews && isSparse && fact.endedAgoMs() < MAX_RELAYED_AGE_MS) {
-            bulletins.relay(origin, added);
+        if (isNews && fact.endedAgoMs() < MAX_RELAYED_AGE_MS) {
+            spread.relay(origin, new LinkedHashSet<>(added), status);
         }
         // The sender's own note precedes its messages, even if the topics are known by another way.
         List<String> newTopics = isOfSender ? fact.topics() : added;
@@ -373,9 +387,9 @@ final class Origins {
         boolean hasFailed = reason == RemovalReason.DEAD || reason == RemovalReason.REPLACED;
         Origin member = obtain(id.value());
         member.isRemoved = hasFailed;
-        bulletins.forget(id);
-        if (peers.isSparse() && hasFailed && (member.isSilent || member.isRefused)) {
-            bulletins.relay(member, List.of());
+        briefings.forget(id);
+        if (hasFailed && (member.isSilent || member.isRefused)) {
+            spread.relay(member, new LinkedHashSet<>());
         }
         for (Origin origin : List.copyOf(origins.values())) {
             if (!origin.holders.remove(id) || !origin.holders.isEmpty()) {
@@ -416,7 +430,7 @@ final class Origins {
     /** Gives up the logs that have stayed out of reach, and forgets origins that ended long ago. */
     void tick(ReplayLimits limits) {
         long nowNs = clock.nowNs();
-        bulletins.trim(nowNs);
+        briefings.trim();
         settledNs = limits.memoryNs() / 2;
         for (Origin origin : List.copyOf(origins.values())) {
             long unchangedNs = nowNs - origin.changedNs;

@@ -6,6 +6,7 @@ import io.nexusd.bus.Recovery.LookUp;
 import io.nexusd.bus.Recovery.Read;
 import io.nexusd.bus.Recovery.Survey;
 import io.nexusd.bus.Recovery.Surveyed;
+import io.nexusd.core.cluster.ClockReadings;
 import io.nexusd.core.cluster.Joining;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
@@ -44,12 +45,6 @@ import java.util.function.Consumer;
  * class. Does no I/O. Not thread-safe.
  */
 public final class ReplayNode {
-    /** Monotonic clocks drift by a few milliseconds in this time at most. */
-    private static final long CLOCK_INTERVAL_NS = 30_000_000_000L;
-
-    /** A larger jump of the clock is announced at once, because only neighbours get the regular readings. */
-    private static final long CLOCK_JUMP_NS = 20_000_000L;
-
     /** A longer time between two ticks means that the process was stopped. */
     private static final long PAUSE_NS = 2_000_000_000L;
 
@@ -60,6 +55,7 @@ public final class ReplayNode {
 
     private final NotePeers peers;
     private final MeshClock clock;
+    private final ClockReadings readings;
     private final Origins origins;
     private final LogStore logs;
     private final LogReads reads;
@@ -78,8 +74,6 @@ public final class ReplayNode {
     private ReplayLimits limits;
     private int cluster;
     private long lastNumber;
-    private long clockSentNs;
-    private long sentOffsetNs;
     private long trimmedNs;
 
     /** When this node last knew of no mesh that it may have. */
@@ -108,10 +102,9 @@ public final class ReplayNode {
         reads = new LogReads(peers, origins, logs, () -> this.limits);
         claims = new Claims(peers, bookmarks);
         estates = new Estates(peers, origins, logs, bookmarks);
-        clockSentNs = clock.nowNs();
-        sentOffsetNs = clock.offsetNs();
-        trimmedNs = clockSentNs;
-        aloneNs = clockSentNs;
+        readings = new ClockReadings(peers);
+        trimmedNs = clock.nowNs();
+        aloneNs = trimmedNs;
     }
 
     /** Changes the limits. Logs that are larger lose messages at once. */
@@ -238,7 +231,12 @@ public final class ReplayNode {
         Optional.ofNullable(origins.get(id.value())).ifPresent(origin -> origin.isRefused = isRefused);
     }
 
-    /** To be called in a sparse mesh before messages are forwarded to a member. */
+    /** False if {@link #beforeForward} has nothing to do for any member. */
+    public boolean mayPrecedeMessages() {
+        return origins.mayBrief();
+    }
+
+    /** To be called before messages are forwarded to a member. */
     public void beforeForward(NodeId id) {
         origins.brief(id);
     }
@@ -288,7 +286,7 @@ public final class ReplayNode {
                 // Positions no longer tell which of the messages beyond the age of the log a subscriber has.
                 trim();
             }
-            if (peers.isSparse() && peers.isMember(from)) {
+            if (peers.isMember(from)) {
                 origins.brief(from);
             }
             logs.onFetch(from, fetch);
@@ -311,9 +309,7 @@ public final class ReplayNode {
         origins.seal();
         if (!origins.own().topics.isEmpty()) {
             unaware.addAll(peers.reachable());
-            if (peers.isSparse()) {
-                peers.waves().ask(peers.reachable(), origins.ownStatus(Occasion.SEAL), unaware::contains);
-            }
+            peers.waves().confirmAnnouncement(() -> origins.ownStatus(Occasion.SEAL), unaware::contains);
         }
     }
 
@@ -364,7 +360,7 @@ public final class ReplayNode {
             return isDue;
         });
         origins.relay();
-        if (peers.isSparse() && clock.offsetNs() - sentOffsetNs > CLOCK_JUMP_NS) {
+        if (readings.isUrgent()) {
             announceClock();
         }
         boolean waits = logs.answerDue();
@@ -381,7 +377,7 @@ public final class ReplayNode {
         trim();
         bookmarks.removeBefore(clock.ago(limits.memoryNs()));
         ungreeted.values().removeIf(sinceNs -> clock.nowNs() - sinceNs > 2 * NotePeers.PATIENCE_NS);
-        if (clock.nowNs() - clockSentNs >= CLOCK_INTERVAL_NS) {
+        if (readings.isDue()) {
             announceClock();
         }
     }
@@ -408,8 +404,7 @@ public final class ReplayNode {
     }
 
     private void announceClock() {
-        clockSentNs = clock.nowNs();
-        sentOffsetNs = clock.offsetNs();
+        readings.onSent();
         origins.announce(List.of());
     }
 

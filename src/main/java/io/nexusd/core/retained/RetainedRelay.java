@@ -5,6 +5,7 @@ import io.nexusd.bus.Retention;
 import io.nexusd.bus.Retention.Version;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Parts;
+import io.nexusd.core.cluster.Spread;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
@@ -23,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Spreads retained messages through a sparse mesh. A node names its new versions to its neighbours, and each fetches those that it lacks,
+ * Brings retained messages to the members that their origin does not reach. Only versions are spread, and each node fetches those that it lacks,
  * so it gets a message once and at its own pace. {@link RetainedSync} repairs what is missed. Lives on the event loop of the router.
  */
 final class RetainedRelay {
@@ -40,11 +41,10 @@ final class RetainedRelay {
 
     private final Vertx vertx;
     private final Bus bus;
-    private final NotePeers peers;
     private final RetainedStore store;
     private final Predicate<String> hasSubscribers;
     private final Consumer<Envelope> onMessage;
-    private final Map<String, Change> unnamed = new BoundedMap<>(MAX_TOPICS);
+    private final Spread<String, Change> spread;
     private final Map<String, Wanted> wanted = new BoundedMap<>(MAX_TOPICS);
     private final Set<NodeId> fetchingFrom = new HashSet<>();
     private final Set<String> fetching = new HashSet<>();
@@ -60,7 +60,7 @@ final class RetainedRelay {
             Consumer<Envelope> onMessage) {
         this.vertx = vertx;
         this.bus = bus;
-        this.peers = peers;
+        spread = new Spread<>(peers, MAX_TOPICS, (older, newer) -> newer, RetainedRelay::notes);
         this.store = store;
         this.hasSubscribers = hasSubscribers;
         this.onMessage = onMessage;
@@ -68,21 +68,25 @@ final class RetainedRelay {
 
     /** The store has taken a message in place of an older one, or as the first of its topic. */
     void onStored(Envelope message) {
-        if (!peers.isSparse()) {
+        String topic = message.topic();
+        Change change = new Change(
+                topic,
+                message.timestampMs(),
+                message.source(),
+                message.messageId(),
+                message.payload().isEmpty());
+        if (!spread.relay(topic, change)) {
             return;
         }
-        String topic = message.topic();
-        unnamed.put(
-                topic,
-                new Change(
-                        topic,
-                        message.timestampMs(),
-                        message.source(),
-                        message.messageId(),
-                        message.payload().isEmpty()));
         // Direct copies are arriving, so a later version will probably come that way too.
         wanted.computeIfPresent(topic, (same, one) -> want(one.version(), one.from()));
         schedule();
+    }
+
+    private static List<RetainedNote> notes(Map<String, Change> byTopic) {
+        return Parts.of(List.copyOf(byTopic.values()), change -> 1, CHANGES_PER_NOTE).stream()
+                .map(RetainedNote::new)
+                .toList();
     }
 
     void onNote(NodeId from, RetainedNote note) {
@@ -110,9 +114,7 @@ final class RetainedRelay {
             isScheduled = true;
             vertx.setTimer(TURN_MS, timer -> {
                 isScheduled = false;
-                Parts.of(List.copyOf(unnamed.values()), change -> 1, CHANGES_PER_NOTE)
-                        .forEach(part -> peers.sendToNeighbours(new RetainedNote(part)));
-                unnamed.clear();
+                spread.flush();
                 fetchDue();
             });
         }

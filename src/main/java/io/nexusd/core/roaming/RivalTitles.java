@@ -95,13 +95,7 @@ final class RivalTitles {
     }
 
     void advance() {
-        for (Titles note : notes(unannounced)) {
-            if (peers.isSparse()) {
-                peers.waves().spread(note);
-            } else {
-                peers.members(Capability.ROAMING).forEach(member -> peers.send(member, note));
-            }
-        }
+        notes(unannounced).forEach(note -> peers.waves().tell(Capability.ROAMING, note));
         unannounced.clear();
         if (!pending.isEmpty()) {
             settlePending();

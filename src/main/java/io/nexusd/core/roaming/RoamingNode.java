@@ -8,8 +8,8 @@ import io.nexusd.bus.Roaming.Outcome;
 import io.nexusd.bus.Roaming.Protection;
 import io.nexusd.bus.Roaming.Release;
 import io.nexusd.bus.Roaming.Released;
+import io.nexusd.core.cluster.Canvass;
 import io.nexusd.core.cluster.NotePeers;
-import io.nexusd.core.cluster.Waves;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
@@ -26,7 +26,6 @@ import io.nexusd.model.note.RoamingNote.Testaments;
 import io.nexusd.model.note.RoamingNote.Title;
 import io.nexusd.model.note.RoamingNote.Titles;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -74,19 +73,16 @@ public final class RoamingNode {
     }
 
     /** A claim of this node. */
-    private static final class Search {
+    private final class Search {
         private final Claim claim;
         private final Title title;
         private final long firstStamp;
         private final long untilNs;
-        private final Set<NodeId> asked = new HashSet<>();
-        private final Set<NodeId> awaited = new HashSet<>();
+        private final Canvass canvass = new Canvass(peers);
         private boolean isForeign;
 
         /** The highest stamp under which the same principal is known to have got the id. */
         private long rival;
-
-        private int repeats;
 
         Search(Claim claim, long firstStamp, long stamp, long untilNs) {
             this.firstStamp = firstStamp;
@@ -195,11 +191,11 @@ public final class RoamingNode {
         } else {
             sought.will().ifPresent(wills::postpone);
         }
-        if (search != null && search.awaited.remove(from)) {
+        if (search != null && search.canvass.onAnswer(from)) {
             search.isForeign |= sought.isForeign();
             if (!sought.movedTo().isEmpty()) {
                 // That node may have answered before the session reached it.
-                search.asked.remove(new NodeId(sought.movedTo()));
+                search.canvass.repeat(new NodeId(sought.movedTo()));
             }
         }
     }
@@ -248,7 +244,7 @@ public final class RoamingNode {
         noteSilence();
         if (titlesDueNs.isPresent() && titlesDueNs.getAsLong() - peers.clock().nowNs() <= 0) {
             titlesDueNs = OptionalLong.empty();
-            RivalTitles.notes(holdings.titles()).forEach(peers.waves()::spread);
+            RivalTitles.notes(holdings.titles()).forEach(peers.waves()::flood);
         }
     }
 
@@ -265,7 +261,7 @@ public final class RoamingNode {
     public void onReset(NodeId peer) {
         holdings.transfers().onReset(peer);
         copies.onReset(peer);
-        searches.values().forEach(search -> search.asked.remove(peer));
+        searches.values().forEach(search -> search.canvass.repeat(peer));
         if (peers.has(peer, Capability.ROAMING)) {
             RivalTitles.notes(holdings.titles()).forEach(note -> peers.send(peer, note));
         }
@@ -276,12 +272,7 @@ public final class RoamingNode {
         wills.onDown(peer, reason);
         parcels.onDown(peer);
         unanswered.removeIf(asked -> asked.by().equals(peer));
-        for (Search search : searches.values()) {
-            boolean hasAnswered = search.asked.contains(peer) && !search.awaited.contains(peer);
-            if (!peers.isSparse() || (!hasAnswered && search.repeats++ < Waves.MAX_REPEATS)) {
-                search.asked.clear();
-            }
-        }
+        searches.values().forEach(search -> search.canvass.onDown(peer));
     }
 
     /** Whether sessions are on their way to other nodes. */
@@ -384,20 +375,14 @@ public final class RoamingNode {
 
     /** Asks the members that were not asked yet; returns whether all have answered. */
     private boolean ask(Search search, Set<NodeId> reachable, boolean isComplete) {
-        search.awaited.retainAll(reachable);
-        search.asked.retainAll(reachable);
-        List<NodeId> unasked = reachable.stream()
-                .filter(node -> !search.awaited.contains(node) && !search.asked.contains(node))
-                .toList();
-        Collection<NodeId> asked = peers.waves()
-                .ask(
-                        unasked,
-                        new Seek(search.title, search.claim.isClean()),
-                        node -> searches.containsKey(search.title.stamp()) && search.awaited.contains(node));
-        search.asked.addAll(asked);
-        search.awaited.addAll(asked);
+        Canvass canvass = search.canvass;
+        canvass.giveUp(node -> !reachable.contains(node));
+        canvass.ask(
+                reachable.stream().filter(node -> !canvass.awaits(node)).toList(),
+                new Seek(search.title, search.claim.isClean()),
+                node -> searches.containsKey(search.title.stamp()) && canvass.awaits(node));
         // A new session need not wait for the start of this node: an earlier one ends when its node gets the titles.
-        return search.awaited.isEmpty()
+        return canvass.isAnswered()
                 && isComplete
                 && (search.claim.isClean() || peers.joining().isSettled(false));
     }

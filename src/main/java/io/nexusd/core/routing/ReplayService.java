@@ -147,9 +147,9 @@ final class ReplayService implements NoteExchange.Protocol {
         return new Found(found.progress(), fitting, found.through(), found.loss(), found.lostThrough());
     }
 
-    /** Sends the notes that have to precede these messages in a sparse mesh. */
+    /** Sends the notes that have to precede these messages. */
     void beforeForward(List<Routing.Forwarding> forwardings) {
-        if (notes.peers().isSparse()) {
+        if (node.mayPrecedeMessages()) {
             List<Routing.Receiver> last = List.of();
             for (Routing.Forwarding forwarding : forwardings) {
                 // Messages on one topic share their list.

@@ -152,9 +152,7 @@ public final class RouteTable {
 
     /** The peers that get every retained message from its origin. The others get it from their neighbours. */
     Collection<NodeId> neighbours() {
-        return neighbours.sparse()
-                ? neighbours.ids().stream().filter(interestByPeer::containsKey).toList()
-                : peers();
+        return neighbours.among(peers());
     }
 
     void setNeighbours(Gossip.Neighbours changed) {

@@ -1,26 +1,19 @@
 package io.nexusd.mesh.gossip;
 
+import io.nexusd.core.cluster.echo.Echo;
 import io.nexusd.mesh.gossip.MembershipEvent.InterestAwaited;
 import io.nexusd.mesh.gossip.MembershipEvent.InterestConfirmed;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Rumour;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
- * Collects the confirmations for {@code await_interest} without a link to every member. The question is flooded. Each node confirms when
- * its router has applied the interest, to the neighbour from which it first heard the question, and passes on the confirmations of others.
- * They name their members, so the count is exact whatever is lost or repeated. Not thread-safe.
+ * Collects the confirmations for {@code await_interest} without a link to every member, by the {@link Echo} algorithm over rumours.
+ * A node confirms when its router has applied the interest. Not thread-safe.
  */
 final class Confirmations {
-    /** If no more members than these are missing after an interval, they are asked directly; otherwise the flood is repeated. */
-    private static final int MAX_ASKED_DIRECTLY = 16;
-
     /** The members in one rumour, which fits into a frame with the longest ids. */
     private static final int MAX_NAMED = 256;
 
@@ -36,20 +29,19 @@ final class Confirmations {
         List<NodeId> unconfirmed();
     }
 
-    /** The latest question of an origin, and the node from which it came. */
-    private record Question(long round, long revision, NodeId parent, long atMs) {}
-
-    private record Subject(NodeId origin, long revision) {}
+    /** The latest question of an origin. */
+    private record Question(long revision, long atMs) {}
 
     private final NodeId self;
     private final Members members;
     private final RumourQueue queue;
     private final OwnLag lag;
-    private final Map<NodeId, Question> byOrigin = new HashMap<>();
-    /** The origins whose question this node has not answered. */
-    private final Set<NodeId> open = new LinkedHashSet<>();
+    /** Has one question for each member, and the confirming members by revision as its answers. */
+    private final Echo<NodeId, NodeId, Map<Long, List<NodeId>>> echo =
+            new Echo<>(Integer.MAX_VALUE, Echo::byValue, this::sendUp);
+    /** The questions that this node has not answered, by origin. */
+    private final Map<NodeId, Question> open = new LinkedHashMap<>();
 
-    private final Map<Subject, Set<NodeId>> collected = new LinkedHashMap<>();
     private long round;
     private long askedAtMs = Long.MIN_VALUE / 2;
 
@@ -75,7 +67,7 @@ final class Confirmations {
         List<NodeId> missing = waits.unconfirmed().stream()
                 .filter(id -> members.gossiper(id) != null)
                 .toList();
-        if (missing.size() > MAX_ASKED_DIRECTLY) {
+        if (missing.size() > Echo.MAX_DIRECT) {
             ask(revision);
             return;
         }
@@ -89,13 +81,10 @@ final class Confirmations {
 
     void onAwait(NodeId from, Rumour.Await await, List<MembershipEvent> events) {
         RemoteMember origin = members.gossiper(await.origin());
-        Question before = byOrigin.get(await.origin());
-        if (origin == null || (before != null && before.round() >= await.round())) {
+        if (origin == null || echo.hear(origin.id(), await.round(), from).isEmpty()) {
             return;
         }
-        // The parent has heard this round earlier, or hears a later one, so confirmations cannot go in a circle.
-        byOrigin.put(origin.id(), new Question(await.round(), await.revision(), from, lag.awakeMs()));
-        open.add(origin.id());
+        open.put(origin.id(), new Question(await.revision(), lag.awakeMs()));
         if (await.relayed()) {
             queue.spread(await);
         }
@@ -104,16 +93,16 @@ final class Confirmations {
 
     /** Has the router confirm the stored interest of a member that waits. An earlier revision may end the wait of an earlier subscription. */
     void onStored(RemoteMember origin, List<MembershipEvent> events) {
-        if (open.contains(origin.id()) && origin.interestRevision() > 0) {
+        if (open.containsKey(origin.id()) && origin.interestRevision() > 0) {
             events.add(new InterestAwaited(origin.id(), origin.interestRevision()));
         }
     }
 
     /** The router of this node routes by a revision of the interest of a member. */
     void onApplied(NodeId origin, long revision) {
-        if (open.contains(origin)) {
-            collect(new Subject(origin, revision), List.of(self));
-            if (revision >= byOrigin.get(origin).revision()) {
+        if (open.containsKey(origin)) {
+            collect(origin, revision, List.of(self));
+            if (revision >= open.get(origin).revision()) {
                 open.remove(origin);
             }
         }
@@ -122,42 +111,45 @@ final class Confirmations {
     void onConfirmed(Rumour.Confirmed confirmed, List<MembershipEvent> events) {
         if (confirmed.origin().equals(self)) {
             events.add(new InterestConfirmed(confirmed.members(), confirmed.revision()));
-        } else if (byOrigin.containsKey(confirmed.origin())) {
-            collect(new Subject(confirmed.origin(), confirmed.revision()), confirmed.members());
+        } else {
+            collect(confirmed.origin(), confirmed.revision(), confirmed.members());
         }
     }
 
-    private void collect(Subject subject, List<NodeId> confirming) {
-        collected.computeIfAbsent(subject, key -> new LinkedHashSet<>()).addAll(confirming);
-        queue.hurry();
+    private void collect(NodeId origin, long revision, List<NodeId> confirming) {
+        echo.find(origin).ifPresent(branch -> {
+            branch.add(Map.of(revision, confirming));
+            queue.hurry();
+        });
     }
 
     /** Passes on the confirmations that have arrived since the last flush. */
     void flush() {
-        collected.forEach((subject, confirming) -> {
-            Question question = byOrigin.get(subject.origin());
-            List<NodeId> ids = new ArrayList<>(confirming);
-            for (int from = 0; question != null && from < ids.size(); from += MAX_NAMED) {
+        echo.flush();
+    }
+
+    private void sendUp(NodeId origin, NodeId parent, Map<Long, List<NodeId>> byRevision) {
+        byRevision.forEach((revision, ids) -> {
+            for (int from = 0; from < ids.size(); from += MAX_NAMED) {
                 List<NodeId> part = ids.subList(from, Math.min(ids.size(), from + MAX_NAMED));
-                queue.tell(question.parent(), new Rumour.Confirmed(subject.origin(), subject.revision(), part));
+                queue.tell(parent, new Rumour.Confirmed(origin, revision, part));
             }
         });
-        collected.clear();
     }
 
     /** Asks the router again, which does not answer while it holds an interest back. */
     void tick(int intervalMs, List<MembershipEvent> events) {
-        open.removeIf(id -> lag.awakeMs() - byOrigin.get(id).atMs() > OPEN_INTERVALS * intervalMs);
-        for (NodeId id : open) {
+        open.values().removeIf(question -> lag.awakeMs() - question.atMs() > OPEN_INTERVALS * intervalMs);
+        open.forEach((id, question) -> {
             RemoteMember origin = members.gossiper(id);
-            if (origin != null && origin.interestRevision() >= byOrigin.get(id).revision()) {
+            if (origin != null && origin.interestRevision() >= question.revision()) {
                 onStored(origin, events);
             }
-        }
+        });
     }
 
     void onRemoved(NodeId id) {
-        byOrigin.remove(id);
+        echo.forget(id);
         open.remove(id);
     }
 }

@@ -16,7 +16,16 @@ public sealed interface JobNote extends Note {
      * @param isSparse whether the sender has members that are no neighbours, so that the receiver passes on what is new to it
      */
     record Groups(List<Roster> rosters, List<GroupState> known, boolean isGreeting, boolean isSparse)
-            implements JobNote {}
+            implements JobNote, News {
+        public Groups(List<Roster> rosters, List<GroupState> known, boolean isGreeting) {
+            this(rosters, known, isGreeting, false);
+        }
+
+        @Override
+        public Groups asSparse() {
+            return new Groups(rosters, known, isGreeting, true);
+        }
+    }
 
     /** The sender has missed a change of a roster, and asks for a greeting. */
     record Confused() implements JobNote {}

@@ -17,7 +17,16 @@ public sealed interface ReplayNote extends Note {
      * @param forgottenThrough the end of the last origin with messages that the mesh no longer remembers
      */
     record Status(long clock, Occasion occasion, boolean isSparse, List<Fact> facts, long forgottenThrough)
-            implements ReplayNote {}
+            implements ReplayNote, News {
+        public Status(long clock, Occasion occasion, List<Fact> facts, long forgottenThrough) {
+            this(clock, occasion, false, facts, forgottenThrough);
+        }
+
+        @Override
+        public Status asSparse() {
+            return new Status(clock, occasion, true, facts, forgottenThrough);
+        }
+    }
 
     /** Why a status is sent. */
     enum Occasion {

@@ -120,7 +120,7 @@ public final class Inspector {
 
     /** Whether to ask each member would open links, or take too much. */
     private static boolean needsSurvey(Peers own) {
-        return own.peers().size() > MAX_ASKED || !own.peers().stream().allMatch(PeerView::neighbour);
+        return !own.canCallEach(MAX_ASKED);
     }
 
     /** The verdicts on all nodes. */

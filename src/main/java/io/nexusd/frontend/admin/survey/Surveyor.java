@@ -9,11 +9,12 @@ import io.nexusd.bus.Surveys.Question;
 import io.nexusd.bus.Surveys.Report;
 import io.nexusd.bus.Surveys.Result;
 import io.nexusd.bus.Surveys.Subject;
-import io.nexusd.model.BoundedMap;
+import io.nexusd.core.cluster.echo.Echo;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.note.JobNote.Figures;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,8 +27,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
 /**
- * The echo algorithm. A node passes a new question to its neighbours, and answers when they have answered or its time is over. It answers a
- * repeated question with nothing, so the answers return over a tree of the fastest paths. Does no I/O. Not thread-safe.
+ * Surveys by the {@link Echo} algorithm over calls. A call has one response, so a node answers when its neighbours have answered or its time
+ * is over, and answers a repeated question with nothing. Does no I/O. Not thread-safe.
  */
 final class Surveyor {
     /** Both attempts together end within the default time limit of the command line. */
@@ -56,7 +57,8 @@ final class Surveyor {
     }
 
     private final Node node;
-    private final Set<Long> seen = BoundedMap.newSet(MAX_REMEMBERED);
+    private final Echo<Long, Promise<Answer>, Answer> echo =
+            new Echo<>(MAX_REMEMBERED, Surveyor::merged, (id, caller, answer) -> caller.complete(answer));
     private int open;
 
     Surveyor(Node node) {
@@ -74,8 +76,9 @@ final class Surveyor {
 
     private Future<Answer> attempt(Subject subject, int withinMs, Set<NodeId> excluded, Peers members) {
         long id = ThreadLocalRandom.current().nextLong();
-        seen.add(id);
-        return spread(new Question(id, subject, withinMs, Set.of(), excluded), members);
+        Promise<Answer> answer = Promise.promise();
+        spread(new Question(id, subject, withinMs, Set.of(), excluded), members, echo.hearDirectly(id, answer));
+        return answer.future();
     }
 
     /**
@@ -104,18 +107,25 @@ final class Surveyor {
 
     /** Answers the question of a neighbour. */
     Future<Answer> onAsked(Question question) {
-        if (seen.contains(question.id())) {
+        if (echo.find(question.id()).isPresent()) {
             return Future.succeededFuture(Answer.EMPTY);
         }
         if (open >= MAX_OPEN) {
             return Future.failedFuture("it has " + MAX_OPEN + " open surveys, which is the limit");
         }
-        seen.add(question.id());
+        Promise<Answer> answer = Promise.promise();
+        Echo<Long, Promise<Answer>, Answer>.Branch branch =
+                echo.hear(question.id(), 1, answer).orElseThrow();
         open++;
-        return node.members().compose(members -> spread(question, members)).andThen(done -> open--);
+        return node.members()
+                .compose(members -> {
+                    spread(question, members, branch);
+                    return answer.future();
+                })
+                .andThen(done -> open--);
     }
 
-    private Future<Answer> spread(Question question, Peers members) {
+    private void spread(Question question, Peers members, Echo<Long, Promise<Answer>, Answer>.Branch branch) {
         List<NodeId> next = members.peers().stream()
                 .filter(member -> member.neighbour() && member.linked() && canAnswer(member))
                 .map(member -> member.peer().id())
@@ -134,8 +144,11 @@ final class Surveyor {
         // The answers of the others are passed on even if this node has none, as during its start.
         parts.add(node.own(question.subject(), members)
                 .otherwise(e -> failure(members.self().id(), "it is starting or stopping")));
-        return Future.all(parts)
-                .map(all -> merged(parts.stream().map(Future::result).toList()));
+        branch.expect(parts.size());
+        parts.forEach(part -> part.onSuccess(answer -> {
+            branch.add(answer);
+            echo.flush();
+        }));
     }
 
     private static Answer failure(NodeId neighbour, Throwable e, Peers members) {

@@ -1,0 +1,79 @@
+package io.nexusd.core.cluster;
+
+import io.nexusd.model.BoundedMap;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.note.News;
+import io.nexusd.model.note.Note;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+
+/**
+ * Brings changes of state to every member. A node announces its own to its neighbours. In a full mesh these are all members; in a sparse
+ * one, each node relays the changes that were new to it, so a change stops where it is known. What is new is for the user to decide. Does no
+ * I/O. Not thread-safe.
+ *
+ * @param <K> what has changed
+ * @param <C> a change
+ */
+public final class Spread<K, C> {
+    private final NotePeers peers;
+    private final BinaryOperator<C> merge;
+    private final Function<Map<K, C>, List<? extends Note>> notes;
+    private final Map<K, C> unrelayed;
+
+    /**
+     * Creates the spread of one kind of state.
+     *
+     * @param maxKeys the most changes between two flushes; the oldest gives way
+     * @param merge makes one change of an earlier and a later one with the same key
+     * @param notes makes the notes for changes, and must not keep the map
+     */
+    public Spread(
+            NotePeers peers, int maxKeys, BinaryOperator<C> merge, Function<Map<K, C>, List<? extends Note>> notes) {
+        this.peers = peers;
+        this.merge = merge;
+        this.notes = notes;
+        unrelayed = new BoundedMap<>(maxKeys);
+    }
+
+    /** Sends news of this node at once, so that it precedes the messages that are routed next. */
+    public void announce(Note news) {
+        peers.sendToNeighbours(news);
+    }
+
+    /** Relays a change with the next {@link #flush}, unless every member gets it from its owner. Returns whether it does. */
+    public boolean relay(K key, C change) {
+        if (peers.isSparse()) {
+            unrelayed.merge(key, change, merge);
+        }
+        return peers.isSparse();
+    }
+
+    /** The same for a change that came with a note, whose sender may rely on this node to relay it. */
+    public void relay(K key, C change, News source) {
+        if (isRelayed(source)) {
+            unrelayed.merge(key, change, merge);
+        }
+    }
+
+    /** Whether a note may be the only way by which this node learns what it says about third nodes. */
+    public boolean isRelayed(News note) {
+        return note.isSparse() || peers.isSparse();
+    }
+
+    /** Whether a member relies on this node for the state of third nodes. */
+    public boolean relaysTo(NodeId member) {
+        return peers.isSparse() && peers.wantsAll(member);
+    }
+
+    /** Sends the changes that have waited since the last call. */
+    public void flush() {
+        if (!unrelayed.isEmpty()) {
+            List<? extends Note> due = notes.apply(unrelayed);
+            unrelayed.clear();
+            due.forEach(peers::sendToNeighbours);
+        }
+    }
+}
