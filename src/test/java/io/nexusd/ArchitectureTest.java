@@ -186,6 +186,28 @@ class ArchitectureTest {
             .haveNameMatching(".*\\.core\\.session\\.(Backlog|CatchUp|DeliveryQueue|AcknowledgedDeliveries|GroupWorker"
                     + "|DurableSubscription)");
 
+    /** One class creates each: a link of protocol 1, its calls, and the messages for a restarted node. */
+    @ArchTest
+    static final ArchRule LINKS_DO_NOT_KNOW_THE_COMPAT_CLASSES_OF_THE_MESH = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.nexusd.mesh.*.compat..")
+            .and()
+            .haveNameNotMatching(".*\\.(PeerConnector|MeshApiVerticle|UndeliveredMessages)")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.nexusd.mesh.*.compat..");
+
+    /** The rest of the core asks {@code NotePeers}. */
+    @ArchTest
+    static final ArchRule THE_CORE_HAS_ONE_VIEW_OF_LINKS = noClasses()
+            .that()
+            .resideInAPackage("io.nexusd.core..")
+            .and()
+            .resideOutsideOfPackage("io.nexusd.core.cluster..")
+            .should()
+            .accessTargetWhere(
+                    JavaAccess.Predicates.target(nameMatching("LINK_UP|LINK_DOWN|DIAL_REFUSED|PEER_SUSPECTED")));
+
     /** {@link MeshReport} only tells operators what the tables of the nodes show. */
     @ArchTest
     static final ArchRule ONLY_MESH_AND_CLUSTER_KNOW_WHETHER_THE_MESH_IS_SPARSE = noClasses()

@@ -10,6 +10,7 @@ import io.nexusd.model.note.Note;
 import io.nexusd.model.note.WaveNote;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,6 +55,8 @@ public final class NotePeers {
     private final MeshClock clock;
     private final BiConsumer<NodeId, Note> post;
     private final Map<NodeId, Peer> peers = new LinkedHashMap<>();
+    /** Also those of members that exchange no notes. */
+    private final Map<NodeId, String> names = new HashMap<>();
     /** A link may be up before its node is a member. */
     private final Set<NodeId> linked = new HashSet<>();
 
@@ -88,13 +91,14 @@ public final class NotePeers {
     }
 
     /** Sets the failure domain of this node. */
-    public void locate(NodeIdentity own) {
+    void locate(NodeIdentity own) {
         host = own.mesh().host();
         zone = own.zone();
     }
 
-    public void onUp(NodeIdentity peer) {
+    void onUp(NodeIdentity peer) {
         joining.onUp(peer);
+        names.put(peer.id(), peer.name());
         if (peer.has(Capability.REPLAY)) {
             Peer added = new Peer(peer, clock.nowNs());
             added.isOnDemand = !isNeighbour(peer.id());
@@ -104,7 +108,7 @@ public final class NotePeers {
     }
 
     /** Sets the neighbours. Returns the members with which this node has to {@link #start} again, because they relay for it from now on. */
-    public List<NodeId> setNeighbours(Gossip.Neighbours changed) {
+    List<NodeId> setNeighbours(Gossip.Neighbours changed) {
         Gossip.Neighbours before = neighbours;
         neighbours = changed;
         List<NodeId> promoted = new ArrayList<>();
@@ -139,7 +143,7 @@ public final class NotePeers {
      * Says hello to a member whose queue of notes is new or was emptied, unless it is no neighbour and no note can have been lost. Returns
      * whether the protocols have to start again with it.
      */
-    public boolean start(NodeId id) {
+    boolean start(NodeId id) {
         Peer peer = peers.get(id);
         if (peer == null) {
             return false;
@@ -156,7 +160,7 @@ public final class NotePeers {
      * Takes a note from a link, and passes on the notes for the protocols that it yields, each with its author. A hello is passed on only if
      * it is that of a member.
      */
-    public void receive(NodeId from, Note note, BiConsumer<NodeId, Note> protocols) {
+    void receive(NodeId from, Note note, BiConsumer<NodeId, Note> protocols) {
         correspondents.putIfAbsent(from, false);
         if (note instanceof WaveNote wave) {
             waves.onNote(from, wave, protocols);
@@ -179,18 +183,19 @@ public final class NotePeers {
         return waves;
     }
 
-    public void onDown(NodeId id) {
+    void onDown(NodeId id) {
         peers.remove(id);
+        names.remove(id);
         linked.remove(id);
     }
 
     /** A link was closed because nothing needed it. */
-    public void onIdle(NodeId id) {
+    void onIdle(NodeId id) {
         linked.remove(id);
     }
 
     /** A link is up, or has broken or could not be opened. */
-    public void setLinked(NodeId id, boolean isLinked) {
+    void setLinked(NodeId id, boolean isLinked) {
         find(id).ifPresent(peer -> peer.isBroken = !isLinked);
         if (isLinked) {
             linked.add(id);
@@ -200,7 +205,7 @@ public final class NotePeers {
         }
     }
 
-    public void setSuspected(NodeId id, boolean isSuspected) {
+    void setSuspected(NodeId id, boolean isSuspected) {
         find(id).ifPresent(peer -> peer.isSuspected = isSuspected);
     }
 
@@ -211,7 +216,7 @@ public final class NotePeers {
     }
 
     /** The host of a member has refused a connection to it, or has accepted one. */
-    public void setRefused(NodeId id, boolean isRefused) {
+    void setRefused(NodeId id, boolean isRefused) {
         find(id).ifPresent(peer -> peer.isRefused = isRefused);
     }
 
@@ -320,6 +325,11 @@ public final class NotePeers {
                 .filter(condition)
                 .map(peer -> peer.identity.id())
                 .toList();
+    }
+
+    /** The name that a member has stated; empty if there is none. */
+    public String statedName(NodeId id) {
+        return names.getOrDefault(id, "");
     }
 
     /** The name of a member, or its id if there is none. */

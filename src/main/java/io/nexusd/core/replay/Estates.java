@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Logs and bookmarks as the cargo of a draining node, and their arrival at an heir. A node that drains itself inherits nothing more; the
+ * Logs and their {@link Annex} as the cargo of a draining node, and their arrival at an heir. A node that drains itself inherits nothing more; the
  * sender learns of its drain and starts again with another one. Does no I/O. Not thread-safe.
  */
 final class Estates implements Transfer.Cargo<Estates.Parcel> {
@@ -26,7 +26,7 @@ final class Estates implements Transfer.Cargo<Estates.Parcel> {
     private static final int PART_BYTES = 512 * 1024;
 
     /** What goes to one heir. */
-    record Parcel(List<Estate> bookmarks, List<OriginLog> logs) {}
+    record Parcel(List<Estate> annex, List<OriginLog> logs) {}
 
     /** The logs of a parcel that is not complete. */
     private static final class Arriving {
@@ -38,25 +38,25 @@ final class Estates implements Transfer.Cargo<Estates.Parcel> {
     private final NotePeers peers;
     private final Origins origins;
     private final LogStore logs;
-    private final Bookmarks bookmarks;
+    private final Annex annex;
     private final Transfer<Parcel> transfer;
     private final Map<NodeId, Arriving> arriving = new HashMap<>();
     private final Deque<Parcel> unsent = new ArrayDeque<>();
     private final List<Parcel> unplaced = new ArrayList<>();
 
-    Estates(NotePeers peers, Origins origins, LogStore logs, Bookmarks bookmarks) {
+    Estates(NotePeers peers, Origins origins, LogStore logs, Annex annex) {
         this.peers = peers;
         this.origins = origins;
         this.logs = logs;
-        this.bookmarks = bookmarks;
+        this.annex = annex;
         transfer = new Transfer<>(peers, this);
     }
 
     void handOver() {
         Parcel own = new Parcel(
-                bookmarks.estates(peers.self().value(), PART_BYTES),
+                annex.estates(peers.self().value(), PART_BYTES),
                 origins.own().topics.isEmpty() ? List.of() : List.of(logs.own()));
-        if (!own.bookmarks().isEmpty() || !own.logs().isEmpty()) {
+        if (!own.annex().isEmpty() || !own.logs().isEmpty()) {
             unsent.add(own);
         }
         logs.inherited().values().forEach(log -> unsent.add(new Parcel(List.of(), List.of(log))));
@@ -97,8 +97,8 @@ final class Estates implements Transfer.Cargo<Estates.Parcel> {
     @Override
     public Iterator<Transfer.Piece> pieces(Parcel parcel, NodeId receiver, long id) {
         Deque<Iterator<Estate>> sources = new ArrayDeque<>();
-        if (!parcel.bookmarks().isEmpty()) {
-            sources.add(parcel.bookmarks().iterator());
+        if (!parcel.annex().isEmpty()) {
+            sources.add(parcel.annex().iterator());
         }
         // On the wire, each message repeats its topic.
         parcel.logs().forEach(log -> sources.add(log.estates(PART_BYTES / 2)));
@@ -174,9 +174,7 @@ final class Estates implements Transfer.Cargo<Estates.Parcel> {
         }
         bequest.parts++;
         Estate estate = part.estate();
-        estate.bookmarks().forEach(bookmarks::add);
-        bookmarks.addTrail(estate.origin(), estate.trail());
-        if (estate.bookmarks().isEmpty() && estate.trail().isEmpty()) {
+        if (!annex.inherit(estate)) {
             bequest.logs
                     .computeIfAbsent(estate.origin(), origin -> new OriginLog(new Store(origin)))
                     .inherit(estate, limits.inheritedBytes());

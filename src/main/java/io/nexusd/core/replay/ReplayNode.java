@@ -2,7 +2,6 @@ package io.nexusd.core.replay;
 
 import io.nexusd.bus.Recovery.Found;
 import io.nexusd.bus.Recovery.Interrupted;
-import io.nexusd.bus.Recovery.LookUp;
 import io.nexusd.bus.Recovery.Read;
 import io.nexusd.bus.Recovery.Survey;
 import io.nexusd.bus.Recovery.Surveyed;
@@ -19,16 +18,12 @@ import io.nexusd.model.RemovalReason;
 import io.nexusd.model.note.ReplayNote;
 import io.nexusd.model.note.ReplayNote.Aware;
 import io.nexusd.model.note.ReplayNote.Bequest;
-import io.nexusd.model.note.ReplayNote.Bookmark;
-import io.nexusd.model.note.ReplayNote.Claim;
-import io.nexusd.model.note.ReplayNote.Claimed;
 import io.nexusd.model.note.ReplayNote.Fetch;
 import io.nexusd.model.note.ReplayNote.Hole;
 import io.nexusd.model.note.ReplayNote.Inherited;
 import io.nexusd.model.note.ReplayNote.Occasion;
 import io.nexusd.model.note.ReplayNote.Page;
 import io.nexusd.model.note.ReplayNote.Status;
-import io.nexusd.model.note.ReplayNote.Step;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -59,8 +54,7 @@ public final class ReplayNode {
     private final Origins origins;
     private final LogStore logs;
     private final LogReads reads;
-    private final Bookmarks bookmarks = new Bookmarks();
-    private final Claims claims;
+    private final Annex annex;
     private final Estates estates;
     /** The members whose interest is known. */
     private final Set<NodeId> routed = new HashSet<>();
@@ -89,6 +83,7 @@ public final class ReplayNode {
     public ReplayNode(
             NotePeers peers,
             Store store,
+            Annex annex,
             String clusterId,
             ReplayLimits limits,
             BiPredicate<NodeId, List<String>> isRouted,
@@ -100,8 +95,8 @@ public final class ReplayNode {
         origins = new Origins(peers, interruptions);
         logs = new LogStore(peers, store, isRouted);
         reads = new LogReads(peers, origins, logs, () -> this.limits);
-        claims = new Claims(peers, bookmarks);
-        estates = new Estates(peers, origins, logs, bookmarks);
+        this.annex = annex;
+        estates = new Estates(peers, origins, logs, annex);
         readings = new ClockReadings(peers);
         trimmedNs = clock.nowNs();
         aloneNs = trimmedNs;
@@ -119,7 +114,7 @@ public final class ReplayNode {
             cluster = clusterId.hashCode();
             logs.clear();
             origins.clear();
-            bookmarks.removeBefore(Long.MAX_VALUE);
+            annex.removeBefore(Long.MAX_VALUE);
         }
     }
 
@@ -192,18 +187,9 @@ public final class ReplayNode {
         reads.read(read, reply);
     }
 
-    public void lookUp(LookUp wanted, Consumer<Optional<Bookmark>> reply) {
-        afterStart.add(new AfterStart(wanted.awaitsPeers(), () -> claims.search(wanted, reply)));
-    }
-
-    /** Keeps the position of a subscription that the drain has ended. */
-    public void addBookmark(Bookmark made) {
-        bookmarks.add(new Bookmark(made.key(), made.filters(), made.position(), made.lastMessageId(), clock.next()));
-    }
-
-    /** Keeps the last messages that this node has delivered, by which bookmarks are rewound. */
-    public void setTrail(List<Step> trail) {
-        bookmarks.addTrail(peers.self().value(), trail);
+    /** Whether a running node that is not reachable yet will probably be so in a moment. */
+    public boolean expectsPeers() {
+        return origins.expectsPeers();
     }
 
     public void onUp(NodeIdentity peer) {
@@ -216,7 +202,6 @@ public final class ReplayNode {
         ungreeted.remove(id);
         origins.onDown(id, reason);
         estates.onDown(id);
-        claims.onDown(id);
     }
 
     /** A member has become silent, or was heard again. */
@@ -227,7 +212,6 @@ public final class ReplayNode {
 
     /** The host of a member has refused a connection to it, or has accepted one. */
     public void onDialed(NodeId id, boolean isRefused) {
-        peers.setRefused(id, isRefused);
         Optional.ofNullable(origins.get(id.value())).ifPresent(origin -> origin.isRefused = isRefused);
     }
 
@@ -262,7 +246,6 @@ public final class ReplayNode {
             origins.greet(id);
         }
         reads.onReset(id);
-        claims.onReset(id);
         estates.onReset(id);
     }
 
@@ -296,10 +279,6 @@ public final class ReplayNode {
             estates.onBequest(from, part, limits);
         } else if (note instanceof Inherited inherited) {
             estates.onInherited(from, inherited);
-        } else if (note instanceof Claim claim) {
-            claims.onClaim(from, claim);
-        } else if (note instanceof Claimed claimed) {
-            claims.onClaimed(from, claimed);
         }
     }
 
@@ -318,7 +297,7 @@ public final class ReplayNode {
         return unaware.stream().filter(peers::isReachable).count();
     }
 
-    /** Begins to hand logs and bookmarks to other members. */
+    /** Begins to hand the logs and their annex to other members. */
     public void handOver() {
         // Dead letters can follow the seal.
         if (lastNumber >= origins.own().sealedAt) {
@@ -328,7 +307,7 @@ public final class ReplayNode {
         isHandingOver = true;
     }
 
-    /** Whether logs or bookmarks are left, and a member can take them or may need them. */
+    /** Whether logs or their annex are left, and a member can take them or may need them. */
     public boolean isHandingOver() {
         return isHandingOver
                 && !estates.isPlaced()
@@ -365,7 +344,6 @@ public final class ReplayNode {
         }
         boolean waits = logs.answerDue();
         waits |= reads.advance();
-        waits |= claims.advance(origins::expectsPeers);
         waits |= estates.advance();
         return waits || !afterStart.isEmpty();
     }
@@ -375,7 +353,7 @@ public final class ReplayNode {
         origins.tick(limits);
         logs.inherited().keySet().removeIf(id -> origins.get(id) == null);
         trim();
-        bookmarks.removeBefore(clock.ago(limits.memoryNs()));
+        annex.removeBefore(clock.ago(limits.memoryNs()));
         ungreeted.values().removeIf(sinceNs -> clock.nowNs() - sinceNs > 2 * NotePeers.PATIENCE_NS);
         if (readings.isDue()) {
             announceClock();

@@ -3,6 +3,7 @@ package io.nexusd.core.routing;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Calls;
 import io.nexusd.core.cluster.CallForwarder;
+import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.note.CallNote.Call;
 import io.nexusd.model.note.CallNote.Outcome;

@@ -1,23 +1,19 @@
 package io.nexusd.core.routing;
 
 import io.nexusd.bus.Bus;
-import io.nexusd.bus.Links;
-import io.nexusd.bus.Membership;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.Forwarding;
 import io.nexusd.bus.Routing.NodeReceipt;
 import io.nexusd.bus.Routing.Receiver;
 import io.nexusd.bus.Routing.Settlement;
+import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.NodeId;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -29,31 +25,22 @@ final class Confirmations {
 
     private final Vertx vertx;
     private final Bus bus;
+    private final NotePeers peers;
     private final NodeId self;
     private final Supplier<String> selfName;
     private final Receipts receipts = new Receipts();
-    private final Map<NodeId, String> nameByPeer = new HashMap<>();
-    private final Set<NodeId> linked = new HashSet<>();
     private boolean isCheckScheduled;
 
-    Confirmations(Vertx vertx, Bus bus, NodeId self, Supplier<String> selfName) {
+    Confirmations(Vertx vertx, Bus bus, NotePeers peers, Supplier<String> selfName) {
         this.vertx = vertx;
         this.bus = bus;
-        this.self = self;
+        this.peers = peers;
+        self = peers.self();
         this.selfName = selfName;
     }
 
     void listen() {
         bus.on(Routing.SETTLED, settled -> settled.settlements().forEach(this::settle));
-        bus.on(
-                Membership.PEER_UP,
-                up -> nameByPeer.put(up.peer().id(), up.peer().name()));
-        bus.on(Membership.PEER_DOWN, down -> {
-            nameByPeer.remove(down.id());
-            linked.remove(down.id());
-        });
-        bus.on(Links.LINK_UP, up -> linked.add(up.peer().id()));
-        bus.on(Links.LINK_DOWN, down -> linked.remove(down.id()));
     }
 
     /** Tracks the only message of a batch, which is not sent yet. Completes when all outcomes are known or the time has expired. */
@@ -113,7 +100,7 @@ final class Confirmations {
     }
 
     private NodeReceipt receipt(Receipts.NodeCount node) {
-        String name = node.id().equals(self) ? selfName.get() : nameByPeer.getOrDefault(node.id(), "");
+        String name = node.id().equals(self) ? selfName.get() : peers.statedName(node.id());
         return new NodeReceipt(node.id(), name, node.outcome(), node.subscribers(), node.dropped());
     }
 
@@ -122,7 +109,7 @@ final class Confirmations {
             isCheckScheduled = true;
             vertx.setTimer(EXPIRY_CHECK_MS, timer -> {
                 isCheckScheduled = false;
-                receipts.expire(System.nanoTime(), id -> id.equals(self) || linked.contains(id));
+                receipts.expire(System.nanoTime(), id -> id.equals(self) || peers.isLinked(id));
                 scheduleCheck();
             });
         }

@@ -1,6 +1,7 @@
 package io.nexusd.core.routing;
 
 import io.nexusd.core.cluster.Joining;
+import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.Meters.Unplaced;

@@ -5,6 +5,7 @@ import io.nexusd.bus.Interests;
 import io.nexusd.bus.Jobs;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Routing;
+import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.Intake.Admission;
 import io.nexusd.core.jobs.JobNode;

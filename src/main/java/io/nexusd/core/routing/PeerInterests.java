@@ -7,6 +7,7 @@ import io.nexusd.bus.Membership;
 import io.nexusd.bus.Routing;
 import io.nexusd.core.cluster.Joining;
 import io.nexusd.core.cluster.Latecomers;
+import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;

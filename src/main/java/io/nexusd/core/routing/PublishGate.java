@@ -2,6 +2,7 @@ package io.nexusd.core.routing;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Lifecycle;
+import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.model.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -2,35 +2,28 @@ package io.nexusd.core.routing;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Lifecycle;
-import io.nexusd.bus.Links;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Recovery;
 import io.nexusd.bus.Recovery.Found;
-import io.nexusd.bus.Recovery.LookedUp;
 import io.nexusd.bus.Routing;
 import io.nexusd.codec.EventSize;
+import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.flow.DrainWait;
+import io.nexusd.core.replay.Annex;
 import io.nexusd.core.replay.ReplayLimits;
 import io.nexusd.core.replay.ReplayNode;
-import io.nexusd.core.store.History;
 import io.nexusd.core.store.Store;
-import io.nexusd.model.BoundedMap;
-import io.nexusd.model.Endpoint;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
-import io.nexusd.model.Position;
 import io.nexusd.model.Settings;
 import io.nexusd.model.note.Note;
 import io.nexusd.model.note.ReplayNote;
-import io.nexusd.model.note.ReplayNote.Bookmark;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -38,7 +31,6 @@ import java.util.concurrent.atomic.AtomicLong;
 final class ReplayService implements NoteExchange.Protocol {
 
     private static final int TICKS_PER_FLOOR = 5;
-    private static final int TRAIL_MESSAGES = 4096;
     /** The subscribers of a draining node get this time to resume elsewhere, before a large handover keeps both nodes busy. */
     private static final int RESUME_MS = 1000;
 
@@ -49,15 +41,13 @@ final class ReplayService implements NoteExchange.Protocol {
     private final NoteExchange notes;
     private final ReplayNode node;
     private final Runnable balance;
-    /** Where each member answered last. */
-    private final Map<NodeId, Endpoint> dialed = new BoundedMap<>(Position.MAX_ORIGINS);
+    private final Annex annex;
     /** Read by metrics scrapes on other threads. */
     private final AtomicLong coveredSeconds = new AtomicLong();
 
     private final AtomicLong bytes = new AtomicLong();
     private long maxEventBytes;
     private long ticks;
-    private boolean hasTrail;
     private boolean isHandoverDue;
 
     /** Creates the service. {@code balance} sets the limits of its logs, and charges them to the budget. */
@@ -67,15 +57,18 @@ final class ReplayService implements NoteExchange.Protocol {
             NoteExchange notes,
             RouteTable routes,
             Store store,
+            Annex annex,
             Settings settings,
             Runnable balance) {
         this.balance = balance;
         this.bus = bus;
         this.meters = meters;
         this.notes = notes;
+        this.annex = annex;
         node = new ReplayNode(
                 notes.peers(),
                 store,
+                annex,
                 settings.cluster().id(),
                 new ReplayLimits(0, 0, settings.history().lingerMs() * 1_000_000L),
                 routes::isRouted,
@@ -96,37 +89,11 @@ final class ReplayService implements NoteExchange.Protocol {
         return node;
     }
 
-    void listen(Vertx vertx, History history) {
+    void listen(Vertx vertx) {
         bus.answer(Recovery.SURVEY, survey -> notes.ask(reply -> node.survey(survey, reply)));
         bus.answer(
                 Recovery.READ,
                 read -> notes.<Found>ask(reply -> node.read(read, reply)).map(this::withoutOversized));
-        bus.answer(
-                Recovery.LOOK_UP,
-                wanted -> notes.<Optional<Bookmark>>ask(reply -> node.lookUp(wanted, reply))
-                        .map(LookedUp::new));
-        bus.on(Recovery.BOOKMARK, bookmark -> {
-            // A drain stops routing to all subscriptions before it ends the first, so the history is final.
-            if (!hasTrail) {
-                hasTrail = true;
-                node.setTrail(history.trail(TRAIL_MESSAGES));
-            }
-            node.addBookmark(bookmark);
-            notes.wake();
-        });
-
-        bus.on(Membership.PEER_SUSPECTED, changed -> node.onSuspected(changed.id(), changed.suspected()));
-        bus.on(Links.LINK_UP, up -> {
-            dialed.put(up.peer().id(), up.dialed());
-            node.onDialed(up.peer().id(), false);
-        });
-        bus.on(
-                Links.DIAL_REFUSED,
-                refused -> dialed.forEach((id, endpoint) -> {
-                    if (endpoint.equals(refused)) {
-                        node.onDialed(id, true);
-                    }
-                }));
         bus.answer(Lifecycle.SEAL, flush -> {
             node.seal();
             notes.wake();
@@ -173,7 +140,7 @@ final class ReplayService implements NoteExchange.Protocol {
 
     /** Begins to hand over the logs. */
     void handOver(Vertx vertx, int withinMs) {
-        long delayMs = hasTrail
+        long delayMs = annex.hasOwn()
                         && notes.peers().joining().hasMet()
                         && node.bytes() > SMALL_LOG_BYTES
                         && withinMs >= 4 * RESUME_MS
@@ -212,8 +179,17 @@ final class ReplayService implements NoteExchange.Protocol {
 
     @Override
     public void onDown(Membership.PeerDown down) {
-        dialed.remove(down.id());
         node.onDown(down.id(), down.reason());
+    }
+
+    @Override
+    public void onSuspected(NodeId peer, boolean isSuspected) {
+        node.onSuspected(peer, isSuspected);
+    }
+
+    @Override
+    public void onDialed(NodeId peer, boolean isRefused) {
+        node.onDialed(peer, isRefused);
     }
 
     @Override

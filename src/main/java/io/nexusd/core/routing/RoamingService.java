@@ -3,6 +3,7 @@ package io.nexusd.core.routing;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Roaming;
+import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.roaming.ClientCensus;

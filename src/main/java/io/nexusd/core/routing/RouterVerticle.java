@@ -16,6 +16,9 @@ import io.nexusd.bus.Routing.Published;
 import io.nexusd.bus.Routing.Received;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.codec.EventSize;
+import io.nexusd.core.cluster.NoteExchange;
+import io.nexusd.core.compat.BookmarkService;
+import io.nexusd.core.compat.Bookmarks;
 import io.nexusd.core.compat.ReplayQuery;
 import io.nexusd.core.compat.StartupReplay;
 import io.nexusd.core.compat.V1Messages;
@@ -109,19 +112,22 @@ public final class RouterVerticle extends VerticleBase {
                 retainedStore,
                 EventSize.limit(settings.app().maxPayloadBytes()),
                 fetched -> replay.node().onRetainedFetched(fetched));
-        confirmations =
-                new Confirmations(vertx, bus, self, () -> settings.node().name());
+        confirmations = new Confirmations(
+                vertx, bus, notes.peers(), () -> settings.node().name());
         confirmations.listen();
-        replay = new ReplayService(bus, meters, notes, routes, store, settings, this::balance);
+        Bookmarks bookmarks = new Bookmarks();
+        replay = new ReplayService(bus, meters, notes, routes, store, bookmarks, settings, this::balance);
+        BookmarkService bookmarking = new BookmarkService(notes, bookmarks, replay.node()::expectsPeers);
         storeMemory = new StoreMemory(bus.memory(), store, history, replay.node(), settings.history());
         JobOutlet outlet = new JobOutlet(
                 bus, meters, notes.peers(), routes, history, replay.node(), confirmations, this::onRouted);
         jobs = new JobService(bus.memory(), notes, routes, outlet, meters, settings, this::redeliver);
         RoamingService roaming = new RoamingService(bus, notes);
-        notes.listen(List.of(jobs, replay, roaming, new CallService(bus, notes), this::onRetainedNote));
+        notes.listen(List.of(jobs, replay, bookmarking, roaming, new CallService(bus, notes), this::onRetainedNote));
         roaming.listen();
         jobs.listen(bus);
-        replay.listen(vertx, history);
+        replay.listen(vertx);
+        bookmarking.listen(bus, history);
         dispatch = new Dispatch(routes, history, replay.node()::append, jobs, startupReplay, retained, this::onRouted);
         LocalSubscriptions subscriptions =
                 new LocalSubscriptions(vertx, bus, meters, routes, retained, replay.node()::start, jobs);

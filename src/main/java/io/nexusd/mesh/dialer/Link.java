@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** An outbound link to a peer that has stated its identity. Used on the event loop of the dialer. */
-interface Link {
+public interface Link {
     NodeIdentity peer();
 
     /** The address at which the peer answered. */

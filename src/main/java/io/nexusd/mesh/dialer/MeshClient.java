@@ -10,7 +10,6 @@ import io.nexusd.codec.MeshProtoMapper;
 import io.nexusd.codec.MessageSlice;
 import io.nexusd.model.Crc64;
 import io.nexusd.model.Endpoint;
-import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.SharedFilter;
@@ -42,7 +41,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The client of the MeshService of one peer, over one connection. Runs on dialer's event loop. */
-final class MeshClient {
+public final class MeshClient {
     private static final Logger LOG = LoggerFactory.getLogger(MeshClient.class);
     private static final String SERVICE = ServiceNames.path(ServiceNames.MESH, "");
 
@@ -85,17 +84,17 @@ final class MeshClient {
         return PeerCertificates.of(connection);
     }
 
-    Endpoint peer() {
+    public Endpoint peer() {
         return peer;
     }
 
     /** When bytes were last read from the peer. */
-    ConnectionActivity activity() {
+    public ConnectionActivity activity() {
         return activity;
     }
 
     /** The local address of the connection, empty when unknown. */
-    String localIp() {
+    public String localIp() {
         String ip = connection.localAddress() == null
                 ? null
                 : connection.localAddress().hostAddress();
@@ -103,18 +102,18 @@ final class MeshClient {
     }
 
     /** Opens a streaming call. */
-    Future<ClientCall> open(String method) {
+    public Future<ClientCall> open(String method) {
         return ClientCall.open(connection, peer, SERVICE + method, MAX_MESSAGE_BYTES);
     }
 
     /** Makes a unary call. It has no time limit while bytes are received. */
-    Future<MessageSlice> unary(String method, MessageLite request) {
+    public Future<MessageSlice> unary(String method, MessageLite request) {
         return new UnaryCalls(connection, peer, MAX_MESSAGE_BYTES)
                 .callWhileHeard(SERVICE + method, request, SILENCE_MS);
     }
 
     /** Fetches the peer's identity and interest. */
-    Future<NodeState> nodeState() {
+    public Future<NodeState> nodeState() {
         return nodeState(NodeStateRequest.newBuilder()
                 .setWithoutRetained(true)
                 .setWithSharedFilters(true)
@@ -142,7 +141,7 @@ final class MeshClient {
     }
 
     /** Extracts the interest from a state, without invalid and repeated filters. The hash is the one that the peer has sent. */
-    NodeInterest interest(NodeId id, NodeState state) {
+    public NodeInterest interest(NodeId id, NodeState state) {
         // Nodes of this version send the filters in order, so sorting is cheap; there may be 100,000.
         List<String> sorted = state.getTopicsList().stream()
                 .filter(filter -> SharedFilter.isShared(filter)
@@ -159,15 +158,6 @@ final class MeshClient {
         // A peer of protocol version 1 may omit the hash; a computed one serves the same purpose.
         long hash = state.getTopicStateHash() == 0 ? Crc64.ofLines(valid) : state.getTopicStateHash();
         return new NodeInterest(id, valid, hash, state.getInterestRevision());
-    }
-
-    /** Extracts the retained messages from a state, without those on invalid topics. */
-    static List<Envelope> retained(NodeState state) {
-        long nowNs = System.nanoTime();
-        return state.getRetainedMessagesMap().values().stream()
-                .filter(envelope -> Topic.problemWithTopic(envelope.getTopic()).isEmpty())
-                .map(envelope -> MeshProtoMapper.fromV1Peer(envelope, nowNs))
-                .toList();
     }
 
     /** Fetches a page of the versions in the buckets whose hashes differ. An older node sends all of them at once. */
@@ -229,11 +219,11 @@ final class MeshClient {
         });
     }
 
-    void close() {
+    public void close() {
         connection.close();
     }
 
-    void onClosed(Runnable handler) {
+    public void onClosed(Runnable handler) {
         connection.closeHandler(v -> handler.run());
     }
 }

@@ -15,20 +15,20 @@ import java.util.List;
  * that were never sent. All of them count against the limits of the queue. A message gets its sequence number when it is first sent, and
  * keeps it. Not thread-safe.
  */
-final class Outbox {
+public final class Outbox {
     /** A batch ends when it holds this many messages or bytes. */
     static final int BATCH_MESSAGES = 1024;
 
     static final int BATCH_BYTES = 256 * 1024;
 
     /** Messages of consecutive sequence numbers, in order. */
-    record Batch(long firstSequence, List<Entry> entries, int bytes) {}
+    public record Batch(long firstSequence, List<Entry> entries, int bytes) {}
 
     /** A message for the peer. */
-    static final class Entry implements BoundedQueue.Element {
-        final Envelope envelope;
+    public static final class Entry implements BoundedQueue.Element {
+        public final Envelope envelope;
         /** The encoded form, shared by all peers. */
-        final EncodedEnvelope encoded;
+        public final EncodedEnvelope encoded;
         /** Whether the message is for the peer's subscriptions without a group. */
         final boolean direct;
         /** The groups of which the message is for one member each. */

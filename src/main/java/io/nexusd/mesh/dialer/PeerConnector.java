@@ -2,6 +2,7 @@ package io.nexusd.mesh.dialer;
 
 import io.nexusd.bus.Links.LocalHeartbeat;
 import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.mesh.dialer.compat.V1Link;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Settings;

@@ -16,7 +16,7 @@ import java.util.Deque;
  * behind them, such as jobs, do not wait for a slow subscriber; their sender waits for the acknowledgements. Above a second limit the call
  * is not read, and HTTP/2 flow control stops the sender. Runs on meshapi's event loop.
  */
-final class InboundFlowControl {
+public final class InboundFlowControl {
     private static final int MAX_BURSTS = 8;
     private static final long MAX_BYTES = 1024 * 1024;
 
@@ -27,7 +27,7 @@ final class InboundFlowControl {
 
     /** Notified when messages are routed. */
     @FunctionalInterface
-    interface RoutedHandler {
+    public interface RoutedHandler {
         void onRouted(Received received);
     }
 
@@ -43,7 +43,7 @@ final class InboundFlowControl {
     private long waitingBytes;
 
     /** Creates the control of a call. One without notes is not read ahead. */
-    InboundFlowControl(Bus bus, ServerCall call, boolean hasNotes) {
+    public InboundFlowControl(Bus bus, ServerCall call, boolean hasNotes) {
         this.hasNotes = hasNotes;
         this.bus = bus;
         this.call = call;
@@ -54,7 +54,7 @@ final class InboundFlowControl {
      *
      * @param onRouted runs when the messages are routed
      */
-    void route(PeerMessages messages, long burstBytes, RoutedHandler onRouted) {
+    public void route(PeerMessages messages, long burstBytes, RoutedHandler onRouted) {
         if (hasNotes && (!waiting.isEmpty() || hasReached(1))) {
             waiting.add(new Waiting(messages, burstBytes, onRouted));
             waitingBytes += burstBytes;

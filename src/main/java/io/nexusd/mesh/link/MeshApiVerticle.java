@@ -9,6 +9,7 @@ import io.nexusd.bus.Links;
 import io.nexusd.bus.Links.LocalHeartbeat;
 import io.nexusd.bus.Membership;
 import io.nexusd.codec.EventSize;
+import io.nexusd.mesh.link.compat.V1Calls;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.RemovalReason;

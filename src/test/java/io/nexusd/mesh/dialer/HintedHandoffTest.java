@@ -3,6 +3,7 @@ package io.nexusd.mesh.dialer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.codec.EncodedEnvelope;
+import io.nexusd.mesh.dialer.compat.HintedHandoff;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;

@@ -1,4 +1,4 @@
-package io.nexusd.mesh.link;
+package io.nexusd.mesh.link.compat;
 
 import com.google.protobuf.CodedOutputStream;
 import io.nexusd.bus.Bus;
@@ -11,6 +11,7 @@ import io.nexusd.codec.EventSize;
 import io.nexusd.codec.HeaderDecoder;
 import io.nexusd.codec.MeshProtoMapper;
 import io.nexusd.codec.MessageSlice;
+import io.nexusd.mesh.link.InboundFlowControl;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.SharedFilter;
@@ -36,7 +37,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** The calls of protocol version 1: the state of this node, and messages with an Ack for each. Runs on meshapi's event loop. */
-final class V1Calls {
+public final class V1Calls {
     /**
      * The most bytes of filters in a state for a peer of protocol version 1. The rest of the response is for retained messages.
      */
@@ -56,7 +57,7 @@ final class V1Calls {
 
     private final LongSupplier maxEventBytes;
 
-    V1Calls(Bus bus, Meters meters, Supplier<String> clusterId, LongSupplier maxEventBytes) {
+    public V1Calls(Bus bus, Meters meters, Supplier<String> clusterId, LongSupplier maxEventBytes) {
         this.maxEventBytes = maxEventBytes;
         this.bus = bus;
         this.meters = meters;
@@ -64,7 +65,7 @@ final class V1Calls {
     }
 
     /** Returns the interest of this node and, unless the request excludes them, its retained messages. */
-    Future<NodeState> getNodeState(Caller caller, NodeStateRequest request) {
+    public Future<NodeState> getNodeState(Caller caller, NodeStateRequest request) {
         Future<Retention.Messages> retained = request.getWithoutRetained() || request.getIdentityOnly()
                 ? Future.succeededFuture(new Retention.Messages(List.of()))
                 : bus.request(Retention.ALL, new Retention.AllWanted(BoundedResponse.CLIENT_MESSAGE_BYTES));
@@ -123,13 +124,13 @@ final class V1Calls {
     }
 
     /** Accepts one message. */
-    void pushMessage(Caller caller, ServerCall call) {
+    public void pushMessage(Caller caller, ServerCall call) {
         InboundFlowControl flowControl = new InboundFlowControl(bus, call, false);
         call.onMessages(messages -> accept(call, flowControl, messages, () -> call.end(GrpcStatus.OK, "")));
     }
 
     /** Accepts a stream of messages. Their Acks are sent in order, those of one read together. */
-    void pushMessageStream(Caller caller, ServerCall call) {
+    public void pushMessageStream(Caller caller, ServerCall call) {
         InboundFlowControl flowControl = new InboundFlowControl(bus, call, false);
         Acks acks = new Acks(call);
         call.sendHeaders();

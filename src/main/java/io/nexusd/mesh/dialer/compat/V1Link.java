@@ -1,4 +1,4 @@
-package io.nexusd.mesh.dialer;
+package io.nexusd.mesh.dialer.compat;
 
 import io.nexusd.bus.Links.HeartbeatReceived;
 import io.nexusd.bus.Links.KnownMembers;
@@ -9,12 +9,17 @@ import io.nexusd.bus.Retention;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MeshProtoMapper;
 import io.nexusd.codec.MessageSlice;
+import io.nexusd.mesh.dialer.Link;
+import io.nexusd.mesh.dialer.LinkEnd;
+import io.nexusd.mesh.dialer.MeshClient;
+import io.nexusd.mesh.dialer.Outbox;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Heartbeat;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.Topic;
 import io.nexusd.proto.mesh.Ack;
 import io.nexusd.proto.mesh.NodeState;
 import io.nexusd.telemetry.Meters;
@@ -35,7 +40,7 @@ import java.util.function.IntSupplier;
  * PushMessage calls if the peer does not know the stream. The peer shows by beacons that it is alive; when none are received, its
  * state is polled. Runs on dialer's event loop.
  */
-final class V1Link implements Link {
+public final class V1Link implements Link {
     /** The most messages without an Ack. Further ones remain in the outbox. */
     private static final int WINDOW = 4096;
 
@@ -84,7 +89,7 @@ final class V1Link implements Link {
      *
      * @param state the state that the peer has sent, with its identity
      */
-    static Future<V1Link> open(
+    public static Future<V1Link> open(
             MeshClient client, NodeState state, String ownCluster, IntSupplier beaconIntervalMs, Meters meters) {
         NodeIdentity peer = new NodeIdentity(
                 new NodeId(state.getInstanceUuid()),
@@ -96,13 +101,22 @@ final class V1Link implements Link {
                 "",
                 0);
         long hash = client.interest(peer.id(), state).topicHash();
-        List<Envelope> retained = MeshClient.retained(state);
+        List<Envelope> retained = retainedOf(state);
         V1Link link = new V1Link(client, peer, hash, retained, beaconIntervalMs, meters);
         return client.open("PushMessageStream").map(call -> {
             link.stream = call.onMessages(link::onAcks).onEnd(link::onStreamEnd);
             call.onWritable(link::onWritable);
             return link;
         });
+    }
+
+    /** Extracts the retained messages from a state, without those on invalid topics. */
+    private static List<Envelope> retainedOf(NodeState state) {
+        long nowNs = System.nanoTime();
+        return state.getRetainedMessagesMap().values().stream()
+                .filter(envelope -> Topic.problemWithTopic(envelope.getTopic()).isEmpty())
+                .map(envelope -> MeshProtoMapper.fromV1Peer(envelope, nowNs))
+                .toList();
     }
 
     @Override

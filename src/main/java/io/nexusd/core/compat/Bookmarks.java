@@ -1,6 +1,7 @@
-package io.nexusd.core.replay;
+package io.nexusd.core.compat;
 
 import io.nexusd.core.cluster.Parts;
+import io.nexusd.core.replay.Annex;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Position;
 import io.nexusd.model.Topic;
@@ -17,19 +18,38 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The positions at which drains have ended subscriptions, for clients that keep none. Not thread-safe. */
-final class Bookmarks {
+public final class Bookmarks implements Annex {
     private static final int MAX_BOOKMARKS = 20_000;
     private static final int MAX_TRAILS = 4;
     private static final int ENTRY_BYTES = 100;
 
     private final Map<String, Bookmark> byKey = new BoundedMap<>(MAX_BOOKMARKS);
     private final Map<String, List<Step>> trailsByHome = new BoundedMap<>(MAX_TRAILS);
+    private boolean hasOwn;
 
     void add(Bookmark bookmark) {
         byKey.merge(bookmark.key(), bookmark, Bookmarks::newer);
     }
 
-    void addTrail(String home, List<Step> trail) {
+    /** Keeps the last messages that this node has delivered, by which its bookmarks are rewound. */
+    void setOwnTrail(String self, List<Step> trail) {
+        hasOwn = true;
+        addTrail(self, trail);
+    }
+
+    @Override
+    public boolean hasOwn() {
+        return hasOwn;
+    }
+
+    @Override
+    public boolean inherit(Estate estate) {
+        estate.bookmarks().forEach(this::add);
+        addTrail(estate.origin(), estate.trail());
+        return !estate.bookmarks().isEmpty() || !estate.trail().isEmpty();
+    }
+
+    private void addTrail(String home, List<Step> trail) {
         if (!trail.isEmpty()) {
             trailsByHome.put(home, trail);
         }
@@ -69,15 +89,16 @@ final class Bookmarks {
         return isExact && hasPassedId == isById ? position : position.with(Position.Flag.INEXACT);
     }
 
-    void removeBefore(long reading) {
+    @Override
+    public void removeBefore(long reading) {
         byKey.values().removeIf(bookmark -> bookmark.madeAt() < reading);
         if (byKey.isEmpty()) {
             trailsByHome.clear();
         }
     }
 
-    /** Everything in parts of about the given size. */
-    List<Estate> estates(String self, int partBytes) {
+    @Override
+    public List<Estate> estates(String self, int partBytes) {
         List<Estate> estates = new ArrayList<>();
         Parts.of(List.copyOf(byKey.values()), Bookmarks::bytes, partBytes)
                 .forEach(part -> estates.add(new Estate(self, List.of(), Map.of(), part, List.of())));

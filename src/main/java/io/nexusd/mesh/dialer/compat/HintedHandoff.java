@@ -1,5 +1,6 @@
-package io.nexusd.mesh.dialer;
+package io.nexusd.mesh.dialer.compat;
 
+import io.nexusd.mesh.dialer.Outbox;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Topic;
 import java.util.ArrayList;
@@ -12,25 +13,25 @@ import java.util.Map;
  * subscribers without a position, which cannot read the origin log after a kill. Bounded by the
  * limits of an outbound queue and by time. Not thread-safe.
  */
-final class HintedHandoff {
+public final class HintedHandoff {
     private record Hints(List<Outbox.Entry> entries, long untilNs) {}
 
     private final Map<NodeId, Hints> bySuccessor = new HashMap<>();
 
     /** Keeps messages for the next instance of a node. */
-    void keep(NodeId successor, List<Outbox.Entry> entries, long untilNs) {
+    public void keep(NodeId successor, List<Outbox.Entry> entries, long untilNs) {
         Hints before = bySuccessor.get(successor);
         List<Outbox.Entry> all = new ArrayList<>(before == null ? List.of() : before.entries());
         all.addAll(entries);
         bySuccessor.put(successor, new Hints(all, untilNs));
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return bySuccessor.isEmpty();
     }
 
     /** Removes and returns the messages that match the interest of the successor, in order. */
-    List<Outbox.Entry> claim(NodeId successor, List<String> filters) {
+    public List<Outbox.Entry> claim(NodeId successor, List<String> filters) {
         Hints hints = bySuccessor.get(successor);
         List<Outbox.Entry> claimed = new ArrayList<>();
         if (hints == null) {
@@ -54,7 +55,7 @@ final class HintedHandoff {
     }
 
     /** Removes and returns the messages that were not claimed in time. */
-    List<Outbox.Entry> takeExpired(long nowNs) {
+    public List<Outbox.Entry> takeExpired(long nowNs) {
         List<Outbox.Entry> expired = new ArrayList<>();
         bySuccessor.values().removeIf(hints -> {
             boolean isExpired = hints.untilNs() - nowNs <= 0;
@@ -67,13 +68,13 @@ final class HintedHandoff {
     }
 
     /** Removes and returns the messages kept for a successor that was removed itself. */
-    List<Outbox.Entry> takeBack(NodeId successor) {
+    public List<Outbox.Entry> takeBack(NodeId successor) {
         Hints hints = bySuccessor.remove(successor);
         return hints == null ? List.of() : hints.entries();
     }
 
     /** The number of kept messages. */
-    int size() {
+    public int size() {
         return bySuccessor.values().stream()
                 .mapToInt(hints -> hints.entries().size())
                 .sum();

@@ -1,4 +1,4 @@
-package io.nexusd.core.replay;
+package io.nexusd.core.compat;
 
 import io.nexusd.bus.Recovery.LookUp;
 import io.nexusd.core.cluster.Canvass;

@@ -1,4 +1,4 @@
-package io.nexusd.core.routing;
+package io.nexusd.core.cluster;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Gossip;
@@ -8,10 +8,11 @@ import io.nexusd.bus.Membership;
 import io.nexusd.bus.Notes;
 import io.nexusd.bus.Routing;
 import io.nexusd.codec.NoteCodec;
-import io.nexusd.core.cluster.MeshClock;
-import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.model.BoundedMap;
+import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.Position;
 import io.nexusd.model.note.Note;
 import io.nexusd.telemetry.RateLimitedLog;
 import io.nexusd.telemetry.SafeText;
@@ -34,13 +35,13 @@ import org.slf4j.LoggerFactory;
  * Connects the protocols between routers to the bus. In: members, links, notes. Out: notes. Lets the protocols advance after each input, and
  * by a timer while they wait for a timeout. Lives on the event loop of the router.
  */
-final class NoteExchange {
+public final class NoteExchange {
     private static final Logger LOG = LoggerFactory.getLogger(NoteExchange.class);
     private static final long POLL_MS = 20;
     private static final long TICK_MS = 1000;
 
     /** One of the protocols. */
-    interface Protocol {
+    public interface Protocol {
         void onNote(NodeId from, Note note);
 
         /** A member was added to the table of peers. */
@@ -51,6 +52,12 @@ final class NoteExchange {
 
         /** A member was removed. The table of peers still has it. */
         default void onDown(Membership.PeerDown down) {}
+
+        /** A member has become silent, or was heard again. */
+        default void onSuspected(NodeId peer, boolean isSuspected) {}
+
+        /** The host of a node has refused a connection to it, or has accepted one. */
+        default void onDialed(NodeId peer, boolean isRefused) {}
 
         /** Does what the last inputs allow; returns whether something waits for a timeout. */
         default boolean advance() {
@@ -67,11 +74,14 @@ final class NoteExchange {
     private final RateLimitedLog log;
     private final List<Protocol> protocols = new ArrayList<>();
     private final Map<Promise<Void>, BooleanSupplier> conditions = new LinkedHashMap<>();
+    /** Where each member answered last. */
+    private final Map<NodeId, Endpoint> dialed = new BoundedMap<>(Position.MAX_ORIGINS);
+
     private final Runnable onAdvanced;
     private boolean isAdvanceScheduled;
     private boolean isPolling;
 
-    NoteExchange(Vertx vertx, Bus bus, NodeId self, Runnable onAdvanced) {
+    public NoteExchange(Vertx vertx, Bus bus, NodeId self, Runnable onAdvanced) {
         this.onAdvanced = onAdvanced;
         this.vertx = vertx;
         this.bus = bus;
@@ -80,11 +90,11 @@ final class NoteExchange {
         log = new RateLimitedLog(vertx, 10, 60_000, suppressed -> LOG.warn("more invalid notes count={}", suppressed));
     }
 
-    NotePeers peers() {
+    public NotePeers peers() {
         return peers;
     }
 
-    void listen(List<Protocol> all) {
+    public void listen(List<Protocol> all) {
         protocols.addAll(all);
         bus.answer(Notes.RECEIVED, received -> {
             decode(received).ifPresent(note -> peers.receive(received.peer(), note, this::onNote));
@@ -101,16 +111,27 @@ final class NoteExchange {
         bus.on(Membership.PEER_DOWN, down -> {
             protocols.forEach(protocol -> protocol.onDown(down));
             peers.onDown(down.id());
+            dialed.remove(down.id());
             wake();
         });
         bus.on(Membership.PEER_SUSPECTED, changed -> {
             peers.setSuspected(changed.id(), changed.suspected());
+            protocols.forEach(protocol -> protocol.onSuspected(changed.id(), changed.suspected()));
             wake();
         });
         bus.on(Links.LINK_UP, up -> {
             peers.setLinked(up.peer().id(), true);
+            dialed.put(up.peer().id(), up.dialed());
+            onDialed(up.peer().id(), false);
             wake();
         });
+        bus.on(
+                Links.DIAL_REFUSED,
+                refused -> dialed.forEach((id, endpoint) -> {
+                    if (endpoint.equals(refused)) {
+                        onDialed(id, true);
+                    }
+                }));
         bus.on(Links.LINK_DOWN, down -> {
             if (down.idle()) {
                 peers.onIdle(down.id());
@@ -129,8 +150,12 @@ final class NoteExchange {
         });
     }
 
-    private void post(NodeId to, Note note) {
+    private void onDialed(NodeId peer, boolean isRefused) {
+        peers.setRefused(peer, isRefused);
+        protocols.forEach(protocol -> protocol.onDialed(peer, isRefused));
+    }
 
+    private void post(NodeId to, Note note) {
         bus.publish(Notes.SEND, new Notes.Encoded(to, NoteCodec.encode(note, System.nanoTime())));
     }
 
@@ -164,7 +189,7 @@ final class NoteExchange {
     }
 
     /** Lets the protocols advance at the end of this turn of the event loop. */
-    void wake() {
+    public void wake() {
         if (!isAdvanceScheduled) {
             isAdvanceScheduled = true;
             vertx.runOnContext(v -> advance());
@@ -195,7 +220,7 @@ final class NoteExchange {
     }
 
     /** Completes when a condition holds that inputs or time will bring about. */
-    Future<Void> when(BooleanSupplier condition) {
+    public Future<Void> when(BooleanSupplier condition) {
         Promise<Void> met = Promise.promise();
         conditions.put(met, condition);
         wake();
@@ -203,7 +228,7 @@ final class NoteExchange {
     }
 
     /** Starts an operation of a protocol, and returns its result. */
-    <T> Future<T> ask(Consumer<Consumer<T>> operation) {
+    public <T> Future<T> ask(Consumer<Consumer<T>> operation) {
         Promise<T> result = Promise.promise();
         operation.accept(result::tryComplete);
         wake();

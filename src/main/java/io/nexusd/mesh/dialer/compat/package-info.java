@@ -1,0 +1,2 @@
+/** What the dialer keeps for peers of protocol 1 and for clients without positions. */
+package io.nexusd.mesh.dialer.compat;
