@@ -30,9 +30,8 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.SecurityOptions;
 import io.nexusd.core.routing.RouterVerticle;
-import io.nexusd.launch.sidecar.SidecarVerticle;
-
 import io.nexusd.frontend.admin.inspect.MeshReport;
+import io.nexusd.launch.sidecar.SidecarVerticle;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.VerticleBase;
 
