@@ -125,6 +125,39 @@ class MemoryAccountsIT {
         }
     }
 
+    @Test
+    void shouldChargeWhatWaitsForAFrozenPeer() throws Throwable {
+        try (LoopbackMesh mesh = new LoopbackMesh(
+                "accounts-links",
+                node -> PodDaemon.sized(node, 512, LEAVE_NO_GARBAGE)
+                        .environment("NEXUSD_HISTORY_LOG_BYTES", "0")
+                        .environment("NEXUSD_DISCOVERY_PEER_TIMEOUT_MS", "600000"))) {
+            mesh.complete();
+            TestDaemon origin = mesh.node(0);
+            TestDaemon receiver = mesh.node(1);
+            mesh.stop(2);
+            receiver.client()
+                    .subscribe(SubscribeRequest.newBuilder()
+                            .addTopics("events/#")
+                            .setAwaitInterestMs(10_000)
+                            .build())
+                    .counting();
+            // The first burst allocates the buffers that a daemon uses again.
+            publish(origin, 30_000, i -> Message.of("events/" + i % 1000, new byte[256]));
+            await().atMost(LoopbackMesh.LIMIT).until(() -> PodDaemon.held(origin, "links") == 0);
+            receiver.freeze();
+            try {
+                compare(
+                        origin,
+                        "links",
+                        () -> publish(origin, 30_000, i -> Message.of("events/" + i % 1000, new byte[256])));
+            } finally {
+                receiver.thaw();
+            }
+            softly.assertAll();
+        }
+    }
+
     private TestDaemon.Builder builder(String name) {
         return PodDaemon.sized(TestDaemon.onLoopback(name), 512, LEAVE_NO_GARBAGE)
                 .environment("NEXUSD_MQTT_PORT", String.valueOf(mqttPort));

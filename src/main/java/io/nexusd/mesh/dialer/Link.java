@@ -50,6 +50,11 @@ public interface Link {
     /** Whether another batch may be sent now. */
     boolean writable();
 
+    /** The size of the frames of batches that have not reached the socket. They are copies of messages in the queue. */
+    default long unwrittenBytes() {
+        return 0;
+    }
+
     /** Sends a batch; {@link #writable()} must hold. */
     void send(Outbox.Batch batch);
 

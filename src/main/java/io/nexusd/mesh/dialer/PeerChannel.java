@@ -7,6 +7,8 @@ import io.nexusd.bus.Notes;
 import io.nexusd.core.flow.BackpressureMonitor;
 import io.nexusd.core.flow.BoundedQueue;
 import io.nexusd.core.flow.ProducerThrottle;
+import io.nexusd.core.memory.Account;
+import io.nexusd.core.memory.Holder;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
@@ -53,6 +55,7 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
     private final NodeId id;
     private final Demand demand;
     private final QueueBudget budget;
+    private final Account frames;
     private final Bus bus;
     private final Meters meters;
     private final Outbox outbox;
@@ -82,6 +85,7 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
             Demand demand,
             BrokenLinkHandler onBroken) {
         this.budget = budget;
+        frames = bus.memory().open(Holder.LINKS);
         this.demand = demand;
         this.settlements = settlements;
         outbox.queue().recoverWith((lost, loss) -> {
@@ -123,6 +127,7 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
         BoundedQueue<?> queue = outbox.queue();
         long bytes = queue.bytes() + outbox.notes().bytes();
         budget.charge(bytes - chargedBytes, queue.size() - chargedMessages);
+        frames.set(link == null ? 0 : link.unwrittenBytes());
         chargedMessages = queue.size();
         chargedBytes = bytes;
         queue.setLimits(queue.limit(), budget.nextLimitBytes(queue.byteLimit(), queue.bytes()));
@@ -235,6 +240,7 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
         logLosses();
         List<Outbox.Entry> left = outbox.takeAll();
         budget.charge(-chargedBytes, -chargedMessages);
+        frames.set(0);
         chargedMessages = 0;
         chargedBytes = 0;
         throttle.release();

@@ -64,6 +64,7 @@ final class V2Link implements Link {
     private boolean closed;
     private boolean isIdle;
     private int waitingGossipBytes;
+    private long unwrittenBytes;
 
     private V2Link(MeshClient client, ClientCall call, Meters meters) {
         this.client = client;
@@ -145,7 +146,16 @@ final class V2Link implements Link {
         FrameArrays arrays = ARRAYS.get();
         Buffer frames = LinkFrames.batch(
                 batch, peer.has(Capability.REPLAY), System.currentTimeMillis(), System.nanoTime(), arrays);
-        arrays.onWrite(frames, write(frames));
+        int bytes = frames.length();
+        unwrittenBytes += bytes;
+        Future<Void> written = write(frames);
+        written.onComplete(result -> unwrittenBytes -= bytes);
+        arrays.onWrite(frames, written);
+    }
+
+    @Override
+    public long unwrittenBytes() {
+        return unwrittenBytes;
     }
 
     @Override
