@@ -141,6 +141,25 @@ class ArchitectureRulesTest {
     }
 
     @Test
+    void shouldFindACoreThatKnowsLinksOrTopology() throws ClassNotFoundException {
+        JavaClasses core = classes("io.nexusd.core.fixture.KnowsTheMesh");
+        assertThat(Stream.of(
+                        ArchitectureTest.LINKS_DO_NOT_KNOW_THE_COMPAT_CLASSES_OF_THE_MESH,
+                        ArchitectureTest.THE_CORE_HAS_ONE_VIEW_OF_LINKS,
+                        ArchitectureTest.ONLY_MESH_AND_CLUSTER_KNOW_WHETHER_THE_MESH_IS_SPARSE))
+                .allMatch(rule -> rule.evaluate(core).hasViolation());
+    }
+
+    @Test
+    void shouldFindAClusterLayerThatKnowsAUser() throws ClassNotFoundException {
+        JavaClasses echo = classes("io.nexusd.core.cluster.echo.fixture.KnowsAUser");
+        assertThat(Stream.of(
+                        ArchitectureTest.THE_CLUSTER_LAYER_DOES_NOT_KNOW_ITS_USERS,
+                        ArchitectureTest.THE_ECHO_ALGORITHM_IS_PURE))
+                .allMatch(rule -> rule.evaluate(echo).hasViolation());
+    }
+
+    @Test
     void shouldFindACycleOfCliPackages() throws ClassNotFoundException {
         assertViolated(ArchitectureTest.CLI_PACKAGES_HAVE_NO_CYCLES, "cli.one.KnowsTwo", "cli.two.KnowsOne");
     }
