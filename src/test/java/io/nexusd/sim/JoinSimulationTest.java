@@ -6,7 +6,11 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a node accepts before it has joined its mesh reaches the groups and subscribers that were there. */
 @Simulated
@@ -53,6 +57,30 @@ class JoinSimulationTest {
 
         sim.checkNothingLost();
         assertThat(subscriber.gaps()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 6})
+    void shouldRouteWhatWasAcceptedBeforeAOneWayJoinOfASparseMesh(int nodes) {
+        Simulation sim = new Simulation(7, nodes).set("mesh.full-mesh-limit", 2);
+        IntStream.range(0, nodes).forEach(node -> sim.node(node).peers(0));
+        int[] others = IntStream.range(0, nodes).filter(node -> node != 1).toArray();
+        sim.up(others).worker("w", "j", 2);
+        List<Subscriber> subscribers =
+                IntStream.of(others).mapToObj(node -> sim.subscriber("j", node)).toList();
+        Fault cut = sim.isolate(1);
+        Fault dials = sim.blockDials(sim.select(others), sim.select(1));
+        startAndConnect(sim).publish("j", 20).awaitConfirmed();
+
+        sim.run(ofSeconds(12));
+        cut.end();
+        sim.await("a member", () -> sim.node(1).members() > 0);
+        dials.endAfter(ofSeconds(7));
+        sim.run(ofSeconds(10));
+
+        sim.checkNothingLost();
+        assertThat(subscribers)
+                .allSatisfy(subscriber -> assertThat(subscriber.gaps()).isEmpty());
     }
 
     @Test
