@@ -84,6 +84,26 @@ class JoinSimulationTest {
     }
 
     @Test
+    void shouldReportNoGapToASubscriberThatMovesToANodeBeforeItsLateJoin() {
+        Simulation sim = new Simulation(8, 4).up(0, 2, 3);
+        Subscriber subscriber = sim.subscriber("m", 2, 1);
+        sim.publisher(0).every(ofMillis(200), "m");
+        sim.run(ofSeconds(2));
+        sim.isolate(1).endAfter(ofSeconds(25));
+        sim.node(1).start();
+        sim.await("the port", sim.node(1)::isStarted);
+
+        sim.node(2).stop();
+        // The position of the subscriber does not name this origin, which is gone before the join.
+        sim.publisher(3).publish("m", 5).awaitConfirmed();
+        sim.node(3).stop();
+        sim.run(ofSeconds(40));
+
+        sim.checkNothingLost();
+        assertThat(subscriber.gaps()).isEmpty();
+    }
+
+    @Test
     void shouldMakeJobsOfEarlyMessagesAlthoughALocalWorkerHasBegunTheGroup() {
         Simulation sim = new Simulation(3, 2).up(0);
         sim.worker("w", "j", 0);

@@ -136,7 +136,10 @@ final class LogReads {
 
     private Optional<Found> withoutFetch(Origin origin, Read read, boolean isReachable) {
         if (origin == null) {
-            return Optional.of(Found.lost(Loss.NODE_LOST, clock.next()));
+            // A node that has not joined its mesh knows no other origin yet.
+            boolean mayBeFound = peers.joining().isMissingItsMesh()
+                    && read.awayNs() <= limits.get().floorLagNs();
+            return Optional.of(mayBeFound ? Found.nothing(Progress.AWAY, 0) : Found.lost(Loss.NODE_LOST, clock.next()));
         }
         if (origin.holders.contains(peers.self())) {
             return Optional.of(found(read, logs.read(fetch(read), true)));
