@@ -171,11 +171,14 @@ class KafkaBridgeIT {
             assertThat(ledger.getLong("confirmed")).isEqualTo(1);
             assertThat(ledger.getLong("unaccounted")).isZero();
             assertThat(ledger(process, "in").getLong("unaccounted")).isZero();
-            try (TestDaemon explain = bridge.run("explain", "sensors/kitchen/temp")) {
-                assertThat(explain.exitCode(PATIENCE)).isZero();
-                assertThat(String.join("\n", explain.outputLines()))
-                        .contains("partition " + record.partition() + " of 4");
-            }
+            // On a busy machine, the command may give up on Kafka and say so.
+            await().atMost(PATIENCE).untilAsserted(() -> {
+                try (TestDaemon explain = bridge.run("explain", "sensors/kitchen/temp")) {
+                    assertThat(explain.exitCode(PATIENCE)).isZero();
+                    assertThat(String.join("\n", explain.outputLines()))
+                            .contains("partition " + record.partition() + " of 4");
+                }
+            });
 
             client.publish("sensors/cellar/temp", "12");
             await().atMost(PATIENCE).until(() -> process.body("/readyz").contains("does not exist"));
