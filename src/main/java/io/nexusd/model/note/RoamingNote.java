@@ -15,7 +15,15 @@ public sealed interface RoamingNote extends Note {
      * @param owner a digest of the principal
      * @param stamp the clock of the mesh when the client connected; the later one wins
      */
-    record Title(String key, String owner, long stamp) {}
+    record Title(String key, String owner, long stamp) {
+        /** Begins the key of a subscription with a name. The digests of client ids are hexadecimal. */
+        public static final String NAME_PREFIX = "n";
+
+        /** Whether it is the right to the name of a subscription, and not to an MQTT client id. */
+        public boolean isName() {
+            return key.startsWith(NAME_PREFIX);
+        }
+    }
 
     /**
      * A session between two nodes.

@@ -1,4 +1,4 @@
-package io.nexusd.frontend.mqtt;
+package io.nexusd.core.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

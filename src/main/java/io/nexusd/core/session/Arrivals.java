@@ -1,4 +1,4 @@
-package io.nexusd.frontend.mqtt;
+package io.nexusd.core.session;
 
 import io.nexusd.model.Envelope;
 import io.nexusd.model.note.RoamingNote.Parcel;
