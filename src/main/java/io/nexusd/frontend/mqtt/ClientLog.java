@@ -34,7 +34,8 @@ final class ClientLog {
         PROBLEM
     }
 
-    private record Line(Event event, String clientId, String start) {}
+    /** A client is known by its id, or by its host if it has sent none. */
+    private record Line(Event event, String clientId, String host, String start) {}
 
     private final Map<Event, RateLimitedLog> limits = new EnumMap<>(Event.class);
     private final Map<Line, Long> loggedNs = new BoundedMap<>(LINES_PER_WINDOW * Event.values().length);
@@ -58,17 +59,28 @@ final class ClientLog {
      * @param from the address of the client, or the last one
      */
     void log(Event event, String clientId, String from, String text) {
-        String id = SafeText.excerpt(clientId);
-        Line line = new Line(event, id, text.substring(0, Math.min(text.length(), COMPARED_CHARS)));
+        log(new Line(event, SafeText.excerpt(clientId), "", start(text)), clientId, from, text);
+    }
+
+    /** As {@link #log(Event, String, String, String)}, for a client that has sent no id. It gets another id and another port with each connection. */
+    void logUnnamed(Event event, String assignedId, String from, String text) {
+        log(new Line(event, "", from.replaceFirst(":\\d+$", ""), start(text)), assignedId, from, text);
+    }
+
+    private static String start(String text) {
+        return text.substring(0, Math.min(text.length(), COMPARED_CHARS));
+    }
+
+    private void log(Line line, String clientId, String from, String text) {
         long nowNs = System.nanoTime();
         Long lastNs = loggedNs.get(line);
         if ((lastNs == null || nowNs - lastNs >= WINDOW_MS * 1_000_000)
-                && limits.get(event).tryAcquire()) {
+                && limits.get(line.event()).tryAcquire()) {
             loggedNs.put(line, nowNs);
             LOG.warn(
                     "MQTT client={} event={} from={}: {}",
-                    new LogValue(id),
-                    Meters.text(event),
+                    new LogValue(SafeText.excerpt(clientId)),
+                    Meters.text(line.event()),
                     from,
                     LogValue.withoutFields(SafeText.escaped(text)));
         }

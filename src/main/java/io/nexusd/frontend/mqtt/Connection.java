@@ -303,7 +303,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
             } else if (event == ClientLog.Event.REFUSED) {
                 node.meters().refused.increment();
             }
-            node.log().log(event, clientId, wire.address(), text);
+            if (clientId.isEmpty() || (request != null && request.isAssigned())) {
+                node.log().logUnnamed(event, clientId, wire.address(), text);
+            } else {
+                node.log().log(event, clientId, wire.address(), text);
+            }
         }
         close(reason, text);
     }

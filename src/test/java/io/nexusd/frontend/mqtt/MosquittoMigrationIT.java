@@ -174,7 +174,10 @@ class MosquittoMigrationIT {
     @Test
     void shouldTakeTheUserAsThePrincipalAndFollowTheFile() throws IOException {
         addUser("alice", "sha512");
-        assertThat(answerTo(login("", true, "alice", "wrong"))).isEqualTo("200004");
+        // More than the log takes in a minute. A device without a client id must not hide the stranger.
+        for (int i = 0; i < 31; i++) {
+            assertThat(answerTo(login("", true, "alice", "wrong"))).isEqualTo("200004");
+        }
         assertThat(answerTo(login("stranger", true, "mallory", "of-alice"))).isEqualTo("200004");
         assertThat(answerTo(login("", true, "alice", "nxd_app"))).as("a token").isEqualTo("200000");
         try (RawClient alice = connected(PORT, login("hers", true, "alice", "of-alice"))) {
