@@ -11,6 +11,7 @@ import io.nexusd.testkit.TestDaemon;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
@@ -38,7 +39,7 @@ final class Pod {
     private volatile boolean isDeleting;
     private volatile boolean isGone;
     private final AtomicInteger restarts = new AtomicInteger();
-    private final AtomicInteger unreadyTimes = new AtomicInteger();
+    private final List<String> outages = new CopyOnWriteArrayList<>();
     private volatile Throwable failure;
 
     Pod(String namespace, String name, PodSpec spec, Host host, PodFiles files) {
@@ -128,9 +129,9 @@ final class Pod {
                     liveness = probe(container().getLivenessProbe(), running, nowNs);
                     readiness = probe(container().getReadinessProbe(), running, nowNs);
                 }
-                setReady(readiness == null || readiness.tick(nowNs) == Verdict.SUCCESS);
+                setReady(readiness == null || readiness.tick(nowNs) == Verdict.SUCCESS, readiness);
                 if (liveness != null && liveness.tick(nowNs) == Verdict.FAILURE) {
-                    setReady(false);
+                    setReady(false, liveness);
                     return Verdict.FAILURE;
                 }
             } else if (startup.tick(nowNs) == Verdict.FAILURE) {
@@ -142,9 +143,9 @@ final class Pod {
         return Verdict.UNKNOWN;
     }
 
-    private void setReady(boolean ready) {
+    private void setReady(boolean ready, ProbeState probe) {
         if (isReady && !ready) {
-            unreadyTimes.incrementAndGet();
+            outages.add(probe.failures().toString());
         }
         isReady = ready;
     }
@@ -170,7 +171,8 @@ final class Pod {
     }
 
     private ProbeState probe(Probe probe, TestDaemon running, long nowNs) {
-        return probe == null ? null : new ProbeState(probe, running.address(), this::port, nowNs);
+        Starvation starvation = new Starvation(running.pid(), PodFiles.cpuMillis(container()));
+        return probe == null ? null : new ProbeState(probe, starvation, running.address(), this::port, nowNs);
     }
 
     /** Returns the number of a port given by name or number. */
@@ -226,9 +228,9 @@ final class Pod {
         return restarts.get();
     }
 
-    /** The number of times that the pod stopped being ready without being deleted. */
-    int unreadyTimes() {
-        return unreadyTimes.get();
+    /** The failed probes of each time that the pod stopped being ready without being deleted. */
+    List<String> outages() {
+        return List.copyOf(outages);
     }
 
     /** The failure of this simulation, if there is one. */

@@ -99,14 +99,11 @@ final class PodFiles implements AutoCloseable {
     List<String> commandLine(Container container, Map<String, String> fields) {
         Map<String, String> environment =
                 Containers.environment(container, name -> configMap.apply(name).getData(), fields);
-        Map<String, Quantity> limits =
-                container.getResources() == null || container.getResources().getLimits() == null
-                        ? Map.of()
-                        : container.getResources().getLimits();
+        Map<String, Quantity> limits = limitsOf(container);
         cgroup = new Cgroup(
                 group,
                 limits.containsKey("memory") ? Containers.bytes(limits.get("memory")) : DEFAULT_MEMORY_BYTES,
-                limits.containsKey("cpu") ? Containers.millis(limits.get("cpu")) : DEFAULT_CPU_MILLIS);
+                cpuMillis(container));
         List<String> mounts = new ArrayList<>(List.of(AppImage.directory() + ":/app:ro"));
         long tmpBytes = isReadOnly(container) ? 0 : DEFAULT_TMP_BYTES;
         for (VolumeMount mount : container.getVolumeMounts()) {
@@ -140,6 +137,17 @@ final class PodFiles implements AutoCloseable {
         environment.forEach((name, value) -> command.add(name + "=" + value));
         command.addAll(Containers.command(container, environment));
         return command;
+    }
+
+    static int cpuMillis(Container container) {
+        Quantity limit = limitsOf(container).get("cpu");
+        return limit == null ? DEFAULT_CPU_MILLIS : Containers.millis(limit);
+    }
+
+    private static Map<String, Quantity> limitsOf(Container container) {
+        return container.getResources() == null || container.getResources().getLimits() == null
+                ? Map.of()
+                : container.getResources().getLimits();
     }
 
     /** Returns the prefix that runs while the control groups of the machine are still visible. */

@@ -123,9 +123,9 @@ class PodLifeLabIT {
 
     private static void assertUndisturbed(Pod pod) {
         assertThat(pod.restarts()).as("restarts of %s", pod.name()).isZero();
-        assertThat(pod.unreadyTimes())
-                .as("number of times %s was not ready", pod.name())
-                .isZero();
+        assertThat(pod.outages())
+                .as("times at which %s was not ready", pod.name())
+                .isEmpty();
     }
 
     /**
