@@ -151,9 +151,7 @@ class AccessIT {
                         .isEqualTo(Code.NOT_FOUND);
                 assertThat(guest.unsubscribe(own.id()).getSuccess()).isFalse();
             }
-            assertThat(daemon.logLines())
-                    .anyMatch(line -> line.contains("audit denied action=publish principal=guest by=token")
-                            && line.contains("topic=secret/a rule=none"));
+            daemon.awaitLogged("audit denied action=publish principal=guest by=token", "topic=secret/a rule=none");
         }
     }
 

@@ -151,9 +151,8 @@ class ClientCertificatesIT {
             await().atMost(LIMIT).until(() -> problems() > before);
             assertThat(call(files.authority().app("tool", DAY))).isEqualTo(Code.OK);
         }
-        assertThat(daemon.logLines())
-                .anyMatch(line -> line.contains("has a certificate that expired at"))
-                .anyMatch(line -> line.contains("check the clock of this host"));
+        daemon.awaitLogged("has a certificate that expired at");
+        daemon.awaitLogged("check the clock of this host");
         config.set("tls.cert", files.certificate("node"))
                 .set("tls.key", files.key("node"))
                 .write();

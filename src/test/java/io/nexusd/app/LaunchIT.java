@@ -97,7 +97,7 @@ class LaunchIT {
                     .anyMatch(line -> line.contains("config warning NEXUSD_ADDR "))
                     .anyMatch(line -> line.contains("config warning MESH_PORT "))
                     .anyMatch(line -> line.contains("config warning APP_PORT "));
-            assertThat(daemon.logLines()).anyMatch(line -> line.contains("cluster=blue"));
+            daemon.awaitLogged("cluster=blue");
         }
     }
 

@@ -91,7 +91,7 @@ class MeshTlsIT {
                 .set("tls.denied", certificates.write("denied", fingerprint))
                 .write();
         awaitNoPeers();
-        assertThat(daemons.get(0).logLines()).anyMatch(line -> line.contains("reason=untrusted"));
+        daemons.get(0).awaitLogged("reason=untrusted");
 
         // The former certificate is valid again as soon as it is not denied, so the node has to use the new one before.
         TlsChanges.awaitApplied(List.of(daemons.get(1)), () -> {

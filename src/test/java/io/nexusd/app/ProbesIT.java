@@ -103,9 +103,8 @@ class ProbesIT {
             await("alive again").atMost(LIMIT).until(() -> daemon.status("/livez") == 200);
             await("ready again").atMost(LIMIT).until(() -> daemon.status("/readyz") == 200);
             await().atMost(LIMIT).until(() -> health(daemon) == ServingStatus.SERVING);
-            assertThat(daemon.logLines())
-                    .anyMatch(line -> line.contains("ERROR") && line.contains("event loops blocked"))
-                    .anyMatch(line -> line.contains("event loops running again"));
+            assertThat(daemon.awaitLogged("event loops running again"))
+                    .anyMatch(line -> line.contains("ERROR") && line.contains("event loops blocked"));
         }
     }
 

@@ -118,7 +118,7 @@ class ReloadIT {
             assertThat(lastReload(daemon).getJsonArray("problems").getString(0))
                     .contains("app.port", String.valueOf(taken), "still listens on 127.0.0.1:" + app);
             assertThat(daemon.metric("nexusd_config_last_reload_successful")).isZero();
-            assertThat(daemon.logLines()).anyMatch(line -> line.contains("WARN") && line.contains("not moved"));
+            daemon.awaitLogged("WARN", "not moved");
             assertThat(client(app).publish("local/other", "x").getSuccess()).isTrue();
             assertThat(daemon.status("/readyz")).isEqualTo(200);
             local.awaitFlow();
@@ -193,7 +193,7 @@ class ReloadIT {
 
         file.unset("peers.static").write();
         await("removed peer disconnected").atMost(LIMIT).until(() -> peers(daemon) == 0 && peers(peer) == 0);
-        assertThat(daemon.logLines()).anyMatch(line -> line.contains("reason=DISMISSED"));
+        daemon.awaitLogged("reason=DISMISSED");
 
         file.set("peers.static", "127.0.0.1:" + peerMesh).write();
         await("peer connected again").atMost(LIMIT).until(() -> peers(daemon) == 1 && peers(peer) == 1);
@@ -224,7 +224,7 @@ class ReloadIT {
                     .until(() -> peers(daemon) == 1 && peers(red) == 1 && peers(blue) == 0);
         }
         // The node has announced its departure and was not declared dead.
-        assertThat(red.logLines()).anyMatch(line -> line.contains("reason=LEFT"));
+        red.awaitLogged("reason=LEFT");
         assertThat(red.logLines()).noneMatch(line -> line.contains("reason=DEAD"));
         local.awaitFlow();
         assertThat(local.missing()).isEmpty();

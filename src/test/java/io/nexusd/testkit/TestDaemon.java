@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /**
  * A daemon process, started from the built jar. Its log is written to a file in {@code target/lab}, which {@link ShowLogs} prints
@@ -265,6 +266,16 @@ public final class TestDaemon implements AutoCloseable {
 
     public List<String> logLines() {
         return lines(log);
+    }
+
+    /** Waits for a line with all these parts, and returns the log. The daemon writes it on a thread of its own, so it lags. */
+    public List<String> awaitLogged(String... parts) {
+        await(this + " to log " + List.of(parts))
+                .atMost(LoopbackMesh.LIMIT)
+                .pollDelay(Duration.ZERO)
+                .until(() ->
+                        logLines().stream().anyMatch(line -> Stream.of(parts).allMatch(line::contains)));
+        return logLines();
     }
 
     /** Returns standard output. */

@@ -208,7 +208,7 @@ class MqttFleetIT {
             publisher.awaitDisconnect(Reason.ADMINISTRATIVE_ACTION);
             assertThat(other.disconnects).isEmpty();
         }
-        assertThat(mesh.nodes.node(0).logLines()).anyMatch(line -> line.contains("MQTT sessions ended"));
+        mesh.nodes.node(0).awaitLogged("MQTT sessions ended");
     }
 
     private static int end(String query) throws IOException, InterruptedException {

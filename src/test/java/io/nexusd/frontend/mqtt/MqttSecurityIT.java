@@ -103,9 +103,7 @@ class MqttSecurityIT {
         try (RawClient older = new RawClient(port)) {
             assertThat(older.send(RawClient.connect3("older", true)).read()).isEqualTo("200005");
         }
-        assertThat(daemon.logLines())
-                .anyMatch(line -> line.contains("unauthenticated"))
-                .noneMatch(line -> line.contains("nxd_"));
+        assertThat(daemon.awaitLogged("unauthenticated")).noneMatch(line -> line.contains("nxd_"));
     }
 
     @Test
@@ -133,7 +131,7 @@ class MqttSecurityIT {
                             .send(),
                     Reason.NOT_AUTHORIZED);
         }
-        assertThat(daemon.logLines()).anyMatch(line -> line.contains("denied action=publish principal=alice"));
+        daemon.awaitLogged("denied action=publish principal=alice");
     }
 
     @Test
