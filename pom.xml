@@ -48,6 +48,7 @@
     <grpc-java.version>1.85.1</grpc-java.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <nimbus.version>10.10</nimbus.version>
+    <sqlite.version>3.54.1.0</sqlite.version>
     <jnats.version>2.26.2</jnats.version>
     <kafka.version>4.4.0</kafka.version>
     <jose4j.version>0.9.7</jose4j.version>
@@ -227,6 +228,11 @@
       <groupId>com.nimbusds</groupId>
       <artifactId>nimbus-jose-jwt</artifactId>
       <version>${nimbus.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.xerial</groupId>
+      <artifactId>sqlite-jdbc</artifactId>
+      <version>${sqlite.version}</version>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

@@ -414,6 +414,18 @@ jobs:
   # Value: one of drop-oldest, drop-newest, block, refuse.
   when-full: refuse
 
+data:
+  # Directory in which retained messages, jobs, MQTT sessions and named subscriptions survive a restart. Each node needs its own.
+  # A change takes effect at the next start.
+  # Value: a path; empty for none. Not set: none.
+  dir:
+  # Size of the stored data from which publishes that need the disk are refused.
+  # Value: an integer from 65536 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
+  max-bytes: 1073741824
+  # Whether the directory survives the loss of its host, as a network volume does. Only then does it count for jobs.min-copies.
+  # Value: true or false.
+  outlives-host: false
+
 memory:
   # Maximum memory of everything that grows with clients, topics and messages; 0 follows the heap and the limit of the container.
   # All other sizes are upper limits within it.

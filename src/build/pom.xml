@@ -104,6 +104,11 @@
             </goals>
             <configuration>
               <outputFile>${project.build.directory}/nexusd-bridge.jar</outputFile>
+              <artifactSet>
+                <excludes combine.children="append">
+                  <exclude>org.xerial:sqlite-jdbc</exclude>
+                </excludes>
+              </artifactSet>
               <transformers combine.children="append">
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>io.nexusd.bridge.launch.BridgeMain</mainClass>

@@ -51,6 +51,7 @@ class ArchitectureTest {
         "io.nexusd.frontend..",
         "io.nexusd.tracing..",
         "io.nexusd.systemd..",
+        "io.nexusd.storage..",
         "io.nexusd.cli..",
         "io.nexusd.bench..",
         "io.nexusd.certs..",

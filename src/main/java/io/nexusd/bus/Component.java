@@ -13,6 +13,7 @@ public enum Component {
     MESH_DISCOVERY,
     MESH_GOSSIP,
     MESH_LINK,
+    STORAGE,
     SYSTEMD,
     TRACING
 }

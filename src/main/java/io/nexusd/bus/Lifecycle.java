@@ -9,6 +9,7 @@ import static io.nexusd.bus.Component.MESH_DIALER;
 import static io.nexusd.bus.Component.MESH_DISCOVERY;
 import static io.nexusd.bus.Component.MESH_GOSSIP;
 import static io.nexusd.bus.Component.MESH_LINK;
+import static io.nexusd.bus.Component.STORAGE;
 import static io.nexusd.bus.Component.SYSTEMD;
 import static io.nexusd.bus.Component.TRACING;
 
@@ -61,6 +62,7 @@ public final class Lifecycle {
                 MESH_GOSSIP,
                 LAUNCH,
                 MESH_LINK,
+                STORAGE,
                 TRACING
             })
     public static final Address<ConfigChanged> CONFIG_CHANGED = new Address<>("lifecycle.config-changed");

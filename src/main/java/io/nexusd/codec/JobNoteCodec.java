@@ -31,8 +31,10 @@ import io.nexusd.proto.notes.Wire;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The codec of the notes about jobs. */
 final class JobNoteCodec {
@@ -69,6 +71,7 @@ final class JobNoteCodec {
                     .setSerial(copy.serial())
                     .setFirst(copy.isFirst())
                     .setComplete(copy.isComplete())
+                    .setStoredThrough(copy.storedThrough())
                     .setJobs(toWire(copy.jobs(), nowNs))
                     .addAllOutcomes(toWire(copy.outcomes()));
         } else if (note instanceof Copied copied) {
@@ -78,6 +81,15 @@ final class JobNoteCodec {
                     .setSerial(handed.serial())
                     .setJobs(toWire(handed.jobs(), nowNs))
                     .setMayRun(handed.mayRun());
+        } else if (note instanceof JobNote.Returned returned) {
+            out.getReturnedBuilder()
+                    .setId(returned.id())
+                    .addAllOwners(returned.owners().stream().map(NodeId::value).toList());
+        } else if (note instanceof JobNote.Succeeded answer) {
+            out.getSucceededBuilder().setId(answer.id()).setThrough(answer.through());
+        } else if (note instanceof JobNote.Takeovers known) {
+            Wire.Takeovers.Builder takeovers = out.getTakeoversBuilder();
+            known.throughByOwner().forEach((owner, through) -> takeovers.putThroughByOwner(owner.value(), through));
         } else if (note instanceof TakeOver take) {
             out.setTakeOver(take.serial());
         } else if (note instanceof TookOver took) {
@@ -134,7 +146,8 @@ final class JobNoteCodec {
                         copy.getFirst(),
                         copy.getComplete(),
                         fromWire(copy.getJobs(), nowNs),
-                        fromWire(copy.getOutcomesList()));
+                        fromWire(copy.getOutcomesList()),
+                        copy.getStoredThrough());
             }
             case COPIED -> new Copied(in.getCopied().getSerial(), in.getCopied().getAccepted());
             case DISCARD -> new Discard();
@@ -143,6 +156,19 @@ final class JobNoteCodec {
                         in.getHanded().getSerial(),
                         fromWire(in.getHanded().getJobs(), nowNs),
                         in.getHanded().getMayRun());
+            case RETURNED ->
+                new JobNote.Returned(
+                        in.getReturned().getId(),
+                        in.getReturned().getOwnersList().stream()
+                                .map(NodeId::new)
+                                .toList());
+            case SUCCEEDED ->
+                new JobNote.Succeeded(
+                        in.getSucceeded().getId(), in.getSucceeded().getThrough());
+            case TAKEOVERS ->
+                new JobNote.Takeovers(in.getTakeovers().getThroughByOwnerMap().entrySet().stream()
+                        .collect(Collectors.toUnmodifiableMap(
+                                entry -> new NodeId(entry.getKey()), Map.Entry::getValue)));
             case TAKE_OVER -> new TakeOver(in.getTakeOver());
             case TOOK_OVER ->
                 new TookOver(

@@ -91,7 +91,7 @@ public final class MeshProtoMapper {
                 .build();
     }
 
-    private static Envelope read(MessageEnvelope envelope, long expiresNs, long publishedNs) {
+    static Envelope read(MessageEnvelope envelope, long expiresNs, long publishedNs) {
         return new Envelope(
                 envelope.getMessageId(),
                 envelope.getTopic(),

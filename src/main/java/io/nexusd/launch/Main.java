@@ -9,6 +9,7 @@ import io.nexusd.config.ConfigLoader;
 import io.nexusd.config.EffectiveConfig;
 import io.nexusd.config.LoadResult;
 import io.nexusd.model.Version;
+import io.nexusd.storage.BackupCommand;
 import io.nexusd.systemd.ServiceManager;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -49,6 +50,7 @@ public final class Main {
             case "bench" -> exit(BenchCommand.run(rest, System.out, System.err));
             case "certs" -> exit(CertsCommand.run(rest, System.out, System.err));
             case "cli" -> exit(Cli.run(rest, System.in, OUT, System.err));
+            case "backup" -> exit(BackupCommand.run(rest, System.out, System.err));
             case "acl" -> exit(AclCommand.run(rest, System.getenv(), System.out, System.err));
             case "token" -> exit(TokenCommand.run(rest, System.out, System.err));
             case "cds-train-cli" -> exit(CdsTraining.run());

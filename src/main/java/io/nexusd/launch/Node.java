@@ -23,6 +23,7 @@ import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.Level;
 import io.nexusd.model.Version;
 import io.nexusd.security.SecuritySettings;
+import io.nexusd.storage.StorageVerticle;
 import io.nexusd.systemd.ServiceManager;
 import io.nexusd.systemd.SystemdVerticle;
 import io.nexusd.telemetry.Meters;
@@ -217,6 +218,17 @@ public final class Node implements ProcessSignals.Running {
         return Future.succeededFuture(new LogControl.LevelInForce(levelOverride.orElse(configured), configured));
     }
 
+    private void reportDataDir(String inUse) {
+        String problem = settings.data().dir().equals(inUse)
+                ? ""
+                : "data.dir: '" + settings.data().dir() + "' takes effect at the next start; until then this node has "
+                        + (inUse.isEmpty() ? "no data directory" : "'" + inUse + "'");
+        if (!problem.isEmpty()) {
+            LOG.warn("config not applied {}", problem);
+        }
+        bus.publish(Configuration.NOT_APPLIED, new Configuration.NotApplied("data.dir", problem, false));
+    }
+
     private static long memoryLimit(Settings settings) {
         return Heap.limit(settings.memory().limitBytes());
     }
@@ -252,6 +264,7 @@ public final class Node implements ProcessSignals.Running {
         SecuritySettings security = config.security();
         Promise<Void> meshBound = Promise.promise();
         long startedAtMs = System.currentTimeMillis();
+        String dataDir = settings.data().dir();
         bus.on(Lifecycle.LISTENER_BOUND, bound -> {
             listeners.put(bound.listener(), bound);
             if (bound.listener() == ListenerRole.MESH) {
@@ -268,6 +281,9 @@ public final class Node implements ProcessSignals.Running {
             onSettings.accept(changed.after());
             levelOverride = sameLevel ? levelOverride : Optional.empty();
             levelOverride.ifPresent(onLevel);
+            if (!changed.before().data().dir().equals(settings.data().dir())) {
+                reportDataDir(dataDir);
+            }
         });
         // Clients that keep reconnecting get a refusal for their last call, and not a connection that closes under it.
         bus.on(Lifecycle.LEAVING, () -> connections.stopAccepting(ListenerRole.APP));
@@ -280,8 +296,11 @@ public final class Node implements ProcessSignals.Running {
         // peers, and the source of configuration changes last.
         List<Deployable> inOrder = new ArrayList<>();
         manager.ifPresent(found -> inOrder.add(new SystemdVerticle(bus, found)));
+        inOrder.add(new AdminVerticle(bus, settings, security, config.isAdminPortDefault(), meters, registry));
+        if (!dataDir.isEmpty()) {
+            inOrder.add(new StorageVerticle(bus, settings, meters));
+        }
         inOrder.addAll(List.of(
-                new AdminVerticle(bus, settings, security, config.isAdminPortDefault(), meters, registry),
                 router,
                 dialer,
                 new GossipVerticle(bus, settings, security.tls(), id, Version.current(), startedAtMs, meters),

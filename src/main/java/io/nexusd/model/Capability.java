@@ -14,6 +14,8 @@ public enum Capability {
     CALLS(1024),
     /** The node takes parcels of jobs from draining nodes, as far as it has room. */
     TRANSFER(2048),
+    /** The node tells a restarted node which of the jobs in its data directory were taken over. */
+    STORAGE(16384),
 
     /** The node answers surveys, and passes them on to its neighbours. */
     SURVEY(64),
@@ -22,6 +24,7 @@ public enum Capability {
 
     /** The capabilities of this software. */
     public static final long ALL = TRANSFER.flag
+            | STORAGE.flag
             | CALLS.flag
             | SURVEY.flag
             | REPLAY.flag

@@ -21,6 +21,7 @@ public record Settings(
         History history,
         Retained retained,
         Jobs jobs,
+        Data data,
         Memory memory,
         Metrics metrics,
         Tracing tracing,
@@ -32,6 +33,13 @@ public record Settings(
      * @param limitBytes 0: as much as the heap and the container allow
      */
     public record Memory(long limitBytes) {}
+
+    /**
+     * Section {@code data}.
+     *
+     * @param dir empty: nothing is stored
+     */
+    public record Data(String dir, long maxBytes, boolean outlivesHost) {}
 
     /** Section {@code cluster}. */
     public record Cluster(String id) {}

@@ -62,6 +62,9 @@ public enum MeterId {
             "filter"),
     JOBS_DEAD_LETTERS(
             "nexusd.jobs.dead.letters", Kind.COUNTER, "Jobs of this node that were given up", "group", "filter"),
+    DATA_BYTES("nexusd.data.bytes", Kind.GAUGE, "Size of the data in the data directory"),
+    DATA_MAX_BYTES("nexusd.data.max.bytes", Kind.GAUGE, "The limit of that size"),
+    DATA_REFUSING("nexusd.data.refusing", Kind.GAUGE, "1 while the data directory is full or fails, otherwise 0"),
     JOBS_BYTES("nexusd.jobs.bytes", Kind.GAUGE, "Memory of the open jobs of this node"),
     JOBS_LIMIT_BYTES("nexusd.jobs.limit.bytes", Kind.GAUGE, "The limit of that memory"),
     JOBS_COPIES(

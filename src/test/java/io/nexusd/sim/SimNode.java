@@ -3,6 +3,7 @@ package io.nexusd.sim;
 import io.nexusd.sim.Timeline.Kind;
 import io.nexusd.sim.world.Journal;
 import io.nexusd.sim.world.Network;
+import io.nexusd.sim.world.SimDisk;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -187,6 +188,11 @@ public final class SimNode {
     /** The number of TCP connections with another node. */
     public long connections(SimNode other) {
         return daemon().host.connections(other.ip);
+    }
+
+    /** Its data directory, which a daemon with {@code data.dir} uses. */
+    public SimDisk disk() {
+        return sim.world.disk(ip);
     }
 
     public String id() {

@@ -29,7 +29,7 @@ public final class Keys {
     static final Key<String> CLUSTER_ID = Key.of(
                     "cluster.id",
                     visible(128),
-                    "core.routing, frontend.grpc, launch, mesh.discovery, mesh.gossip, mesh.link",
+                    "core.routing, frontend.grpc, launch, mesh.discovery, mesh.gossip, mesh.link, storage",
                     "Only nodes with the same cluster id connect to each other.")
             .defaultsTo("default")
             .flag("--cluster")
@@ -215,6 +215,7 @@ public final class Keys {
     public static final List<Key<?>> ALL = SettingsFactory.ordered(declaredIn(
             Keys.class,
             ConnectionKeys.class,
+            DataKeys.class,
             DeliveryKeys.class,
             DiscoveryKeys.class,
             HttpKeys.class,
@@ -238,6 +239,8 @@ public final class Keys {
             ADMIN_BIND,
             ADMIN_PORT,
             DeliveryKeys.MEMORY_LIMIT_BYTES,
+            DataKeys.DIR,
+            DataKeys.MAX_BYTES,
             SecurityKeys.TLS_CERT,
             SecurityKeys.TLS_KEY,
             SecurityKeys.JWT_TOKEN_FILE,

@@ -2,19 +2,26 @@ package io.nexusd.core.jobs;
 
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.BoundedMap;
+import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.RemovalReason;
+import io.nexusd.model.note.JobNote;
 import io.nexusd.model.note.JobNote.Copied;
 import io.nexusd.model.note.JobNote.Copy;
 import io.nexusd.model.note.JobNote.Handed;
 import io.nexusd.model.note.JobNote.JobCopy;
+import io.nexusd.model.note.JobNote.Returned;
+import io.nexusd.model.note.JobNote.Succeeded;
 import io.nexusd.model.note.JobNote.TakeOver;
 import io.nexusd.model.note.JobNote.TookOver;
 import io.nexusd.telemetry.Meters;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The jobs of other owners. This node keeps copies as their standby, and becomes the owner when one dies or hands its jobs over. Does no
@@ -29,12 +36,16 @@ final class Adoption {
     private final GroupTable groups;
     private final Backlog backlog;
     private final Grants grants;
+    private final JobDisk disk;
     private final StandbyCopies copies = new StandbyCopies();
 
     /** The origins whose jobs were taken over without their consent. */
     private final Set<NodeId> presumedDead = BoundedMap.newSet(1024);
 
-    Adoption(NotePeers peers, GroupTable groups, Backlog backlog, Grants grants) {
+    private boolean hasPassedOn;
+
+    Adoption(NotePeers peers, GroupTable groups, Backlog backlog, Grants grants, JobDisk disk) {
+        this.disk = disk;
         this.peers = peers;
         this.groups = groups;
         this.backlog = backlog;
@@ -65,6 +76,7 @@ final class Adoption {
 
     /** An origin that was presumed dead is alive, and its jobs have a second copy again. */
     private void giveBack(NodeId origin) {
+        backlog.takeovers().remove(origin);
         if (presumedDead.remove(origin)) {
             backlog.select(job -> job.isProvisional && job.id.source().equals(origin.value()))
                     .forEach(job -> backlog.drop(job, Meters.Dropped.SUPERSEDED));
@@ -85,11 +97,42 @@ final class Adoption {
     }
 
     private void adoptCopies(NodeId owner) {
+        long through = copies.storedThrough(owner);
         Collection<JobCopy> jobs = copies.take(owner);
+        if (through > 0 && peers.isDraining(owner) && peers.isDraining(peers.self())) {
+            // Both stop, and the owner has its jobs on disk.
+            return;
+        }
         if (!jobs.isEmpty()) {
             presumedDead.add(owner);
         }
         adopt(jobs, true, owner);
+        backlog.takeovers().add(owner, through);
+    }
+
+    /** The processes that a node names have ended, although they may still be members. It deletes the rows that the answer covers. */
+    void onReturned(NodeId from, Returned question) {
+        question.owners().forEach(this::adoptCopies);
+        long through = backlog.takeovers().through(question.owners());
+        Consumer<Long> answer = row -> peers.waves().answer(from, question, new Succeeded(question.id(), row));
+        if (through == 0) {
+            answer.accept(0L);
+        } else {
+            question.owners().forEach(presumedDead::remove);
+            disk.whenCommitted(failure -> answer.accept(failure.isEmpty() ? through : 0));
+        }
+    }
+
+    /** This node may be gone when the owners return. To be called once a drain has placed all jobs. */
+    void passOnTakeovers() {
+        if (!hasPassedOn) {
+            Map<NodeId, Long> all = backlog.takeovers().all();
+            Optional<NodeId> heir = peers.standby(node -> peers.has(node, Capability.STORAGE));
+            hasPassedOn = !all.isEmpty() && heir.isPresent();
+            if (hasPassedOn) {
+                peers.send(heir.get(), new JobNote.Takeovers(all));
+            }
+        }
     }
 
     /** Takes jobs of a draining owner if they fit into {@code roomBytes}, if need be in the place of second copies. */
@@ -98,7 +141,10 @@ final class Adoption {
                 .filter(job -> !copies.has(owner, job.id()) && backlog.get(job.id()) == null)
                 .mapToLong(job -> Job.bytes(job.message()))
                 .sum();
-        if (peers.isDraining(peers.self()) || !peers.isMember(owner) || !makeRoom(bytes, roomBytes, owner)) {
+        if (peers.isDraining(peers.self())
+                || disk.isRefusing()
+                || !peers.isMember(owner)
+                || !makeRoom(bytes, roomBytes, owner)) {
             peers.send(owner, new TookOver(parcel.serial(), false, backlog.bytes()));
             return;
         }
@@ -136,7 +182,11 @@ final class Adoption {
     }
 
     private void confirm(NodeId owner, long serial) {
-        backlog.replication().whenCopied(held -> peers.send(owner, new TookOver(serial, true, backlog.bytes())));
+        disk.whenCommitted(failure -> {
+            // After a failure the owner keeps its rows, at the risk that the jobs run twice.
+            backlog.replication()
+                    .whenCopied(held -> peers.send(owner, new TookOver(serial, failure.isEmpty(), backlog.bytes())));
+        });
     }
 
     /**
@@ -154,6 +204,8 @@ final class Adoption {
                 backlog.add(copy, mayRun ? Job.State.UNCERTAIN : Job.State.WAITING).isProvisional = isProvisional;
             } else {
                 known.isProvisional &= isProvisional;
+                // The other node may have taken it over from the present row, and is about to delete its own.
+                backlog.rows().store(known);
             }
         }
         if (mayRun && !jobs.isEmpty()) {

@@ -29,6 +29,9 @@ final class Backlog {
     private final GroupTable groups;
     private final JobEffects effects;
     private final Replication replication;
+    private final JobRows rows;
+    private final Spill spill;
+    private final Takeovers takeovers;
     private final Map<JobId, Job> jobs = new HashMap<>();
     private final Map<String, GroupQueue> queues = new LinkedHashMap<>();
     /** The queues that may have something to offer. */
@@ -38,12 +41,27 @@ final class Backlog {
     private long inheritedBytes;
     private int expiring;
 
-    Backlog(NotePeers peers, GroupTable groups, JobEffects effects) {
+    Backlog(NotePeers peers, GroupTable groups, JobEffects effects, JobDisk disk) {
         this.self = peers.self();
         this.clock = peers.clock();
         this.groups = groups;
         this.effects = effects;
-        replication = new Replication(peers, jobs.values());
+        rows = new JobRows(disk);
+        spill = new Spill(disk, rows, job -> insert(job, State.WAITING, 0));
+        takeovers = new Takeovers(disk);
+        replication = new Replication(peers, jobs.values(), rows);
+    }
+
+    JobRows rows() {
+        return rows;
+    }
+
+    Spill spill() {
+        return spill;
+    }
+
+    Takeovers takeovers() {
+        return takeovers;
     }
 
     Replication replication() {
@@ -88,12 +106,31 @@ final class Backlog {
 
     /** Adds a job that this node does not own yet. */
     Job add(JobCopy copy, State state) {
+        effects.entered(1);
+        return insert(copy, state, 0);
+    }
+
+    /** Adds a job that has this row already. The caller enters it in the ledger. */
+    void restore(JobCopy copy, State state, long row) {
+        insert(copy, state, row);
+    }
+
+    private Job insert(JobCopy copy, State state, long row) {
+        Job known = jobs.get(copy.id());
+        if (known != null) {
+            // It was spilled, and has also been taken over from a node that had got it earlier.
+            effects.superseded();
+            return known;
+        }
         Job job = new Job(copy);
+        job.row = row;
+        if (row == 0) {
+            rows.store(job);
+        }
         jobs.put(job.id, job);
         queues.computeIfAbsent(copy.group(), group -> new GroupQueue(group, clock.nowNs()));
         count(job, 1);
         move(job, state, null, 0);
-        effects.entered();
         replication.onAdded(job);
         return job;
     }
@@ -168,7 +205,7 @@ final class Backlog {
     /** Ends the lease of a job that was not done. */
     void takeBack(Job job, int deliveries, long delayMs) {
         if (!job.isInSession) {
-            effects.entered();
+            effects.entered(1);
         }
         job.isInSession = false;
         NodeId avoided = null;
@@ -209,6 +246,7 @@ final class Backlog {
     /** Removes a job for which the caller accounts. */
     void close(Job job) {
         jobs.remove(job.id);
+        rows.remove(job);
         count(job, -1);
         queues.get(job.id.group()).move(job, State.CLOSED, null, 0);
         replication.onChanged(job, new Outcome(job.id, Result.DONE));
@@ -236,6 +274,7 @@ final class Backlog {
 
     /** Drops the jobs of a group that no worker has. */
     void purge(String group, Dropped reason) {
+        effects.dropped(reason, group, spill.remove(group));
         GroupQueue queue = queues.get(group);
         if (queue != null) {
             Stream.of(State.WAITING, State.DELAYED, State.UNCERTAIN, State.HELD)

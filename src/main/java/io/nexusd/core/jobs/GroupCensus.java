@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -28,9 +29,11 @@ public final class GroupCensus {
     private final NotePeers peers;
     private final GroupTable groups;
     private final Backlog backlog;
+    private final BooleanSupplier isDiskACopy;
     private final Polls<List<Figures>> polls;
 
-    GroupCensus(NotePeers peers, GroupTable groups, Backlog backlog) {
+    GroupCensus(NotePeers peers, GroupTable groups, Backlog backlog, BooleanSupplier isDiskACopy) {
+        this.isDiskACopy = isDiskACopy;
         this.peers = peers;
         this.groups = groups;
         this.backlog = backlog;
@@ -95,20 +98,21 @@ public final class GroupCensus {
         for (Group group : named) {
             GroupQueue queue =
                     Objects.requireNonNullElseGet(backlog.queue(group.key), () -> new GroupQueue(group.key, 0));
+            long spilled = backlog.spill().jobs(group.key);
             long running = queue.jobs(Job.State.LEASED).size();
             long ageMs = queue.oldest() == null
                     ? 0
                     : Math.max(0, peers.clock().next() - queue.oldest().id.number()) / 1_000_000;
             figures.add(new Figures(
                     group.key,
-                    queue.queued(),
+                    queue.queued() + spilled,
                     running,
                     queue.bytes,
                     ageMs,
                     queue.redelivered,
                     queue.deadLetters,
                     group.workersOn(peers.self()),
-                    isSingle ? queue.queued() + running : 0,
+                    isDiskACopy.getAsBoolean() ? 0 : spilled + (isSingle ? queue.queued() + running : 0),
                     group.isDeclared));
         }
         return figures;

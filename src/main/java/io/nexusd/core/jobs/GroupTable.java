@@ -1,7 +1,9 @@
 package io.nexusd.core.jobs;
 
+import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.model.BoundedMap;
+import io.nexusd.model.Bytes;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings.BacklogPolicy;
@@ -85,13 +87,15 @@ final class GroupTable {
     }
 
     private final MeshClock clock;
+    private final JobDisk disk;
     private final Map<String, Group> groups = new LinkedHashMap<>();
     private final TopicTrie<Group> filters = new TopicTrie<>();
     private final Map<String, List<Group>> byTopic = BoundedMap.leastRecentlyUsed(CACHED_TOPICS);
     /** When groups ended here, so that one that returns gets no message twice. */
     private final Map<String, Long> ended = new BoundedMap<>(MAX_GROUPS);
 
-    GroupTable(MeshClock clock) {
+    GroupTable(MeshClock clock, JobDisk disk) {
+        this.disk = disk;
         this.clock = clock;
     }
 
@@ -112,6 +116,7 @@ final class GroupTable {
             groups.put(key, group);
             filters.add(group.shared.filter(), group);
             byTopic.clear();
+            store(group);
         }
         return groups.get(key);
     }
@@ -135,11 +140,25 @@ final class GroupTable {
                     states.stream().mapToLong(GroupState::membersHash).sum();
         }
         if (group.isWanted() || wasDeclared) {
+            Optional<BacklogPolicy> before = group.whenFull;
             group.whenFull = states.stream()
                     .filter(one -> one.isDeclared() == group.isDeclared)
                     .flatMap(one -> one.whenFull().stream())
                     .findFirst();
+            if (!before.equals(group.whenFull)) {
+                store(group);
+            }
         }
+    }
+
+    /** After a restart of all nodes, a message is a job even if no worker has returned yet. */
+    void store(Group group) {
+        disk.put(
+                Table.GROUPS,
+                group.key,
+                0,
+                Bytes.utf8(group.whenFull.map(BacklogPolicy::text).orElse("")),
+                null);
     }
 
     /** The clock of the mesh when a group last ended here; 0 for never. */
@@ -149,6 +168,7 @@ final class GroupTable {
 
     void remove(Group group) {
         groups.remove(group.key);
+        disk.delete(Table.GROUPS, group.key, 0, 0);
         filters.remove(group.shared.filter(), group);
         byTopic.clear();
         ended.put(group.key, clock.next());

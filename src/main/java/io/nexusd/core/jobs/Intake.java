@@ -13,7 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.IntConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -23,6 +23,8 @@ public final class Intake {
     private static final long STALLED_NS = 1_000_000_000L;
     /** The part of the limit above it that small groups may use, and below it from which publishers are slowed. */
     private static final int MARGIN_DIVISOR = 8;
+
+    private static final int MAX_PAGE_BYTES = 512 * 1024;
 
     /** What has become of a message for one group. */
     public enum Admission {
@@ -34,22 +36,40 @@ public final class Intake {
         DROPPED
     }
 
+    /**
+     * How safe the jobs of a publish are.
+     *
+     * @param copies 0 if they were withdrawn, because the disk has failed or no second node has them although one must
+     */
+    public record Confirmation(int copies, Optional<String> diskFailure) {}
+
     private record Slowed(Set<Group> groups, long untilNs, Runnable proceed) {}
 
     private final MeshClock clock;
     private final GroupTable groups;
     private final Backlog backlog;
     private final JobEffects effects;
+    private final JobDisk disk;
     private final Supplier<JobRules> rules;
     /** Bounded by the windows of the publishing calls. */
     private final List<Slowed> slowed = new ArrayList<>();
 
     private Set<Group> slowing = new HashSet<>();
 
-    /** The jobs since the last {@link #whenConfirmed} that no worker gets before they have a second copy. */
+    /** The jobs since the last {@link #whenConfirmed} that no worker gets before they have a required copy or are on disk. */
     private List<Job> unconfirmed = new ArrayList<>();
 
-    Intake(MeshClock clock, GroupTable groups, Backlog backlog, JobEffects effects, Supplier<JobRules> rules) {
+    /** Whether a job was spilled since then. */
+    private boolean hasSpilled;
+
+    Intake(
+            MeshClock clock,
+            GroupTable groups,
+            Backlog backlog,
+            JobEffects effects,
+            JobDisk disk,
+            Supplier<JobRules> rules) {
+        this.disk = disk;
         this.clock = clock;
         this.groups = groups;
         this.backlog = backlog;
@@ -113,7 +133,7 @@ public final class Intake {
      * @param isSoleReceiver whether slowing the publisher delays nobody else
      */
     public Admission add(String key, Packed message, boolean isSoleReceiver) {
-        return add(key, message, isSoleReceiver, rules.get().minCopies() > 1);
+        return add(key, message, isSoleReceiver, rules.get().needsStandby() || disk.isOn());
     }
 
     /** Adds a job whose publish was confirmed before its group was known. */
@@ -123,7 +143,43 @@ public final class Intake {
 
     /** Whether a new job can be expected to get the required copies. */
     public boolean hasEnoughNodes() {
-        return rules.get().minCopies() == 1 || backlog.replication().canCopy();
+        return !rules.get().needsStandby() || backlog.replication().canCopy();
+    }
+
+    /** Whether jobs for which the memory is full are kept on disk alone. */
+    public boolean spills() {
+        return disk.isOn() && !rules.get().needsStandby();
+    }
+
+    private boolean fitsInMemory(Group group, int bytes) {
+        return backlog.spill().jobs(group.key) == 0
+                && bytes <= effects.memoryLeft(backlog.bytes())
+                && (backlog.isEmpty()
+                        || backlog.bytes() + bytes <= rules.get().backlogBytes()
+                        || fitsInMargin(group, bytes));
+    }
+
+    private boolean fitsInMargin(Group group, int bytes) {
+        long allowed = rules.get().backlogBytes();
+        return bytes(group) < allowed / MARGIN_DIVISOR && backlog.bytes() + bytes <= allowed + allowed / MARGIN_DIVISOR;
+    }
+
+    /** The size in which spilled jobs return. */
+    int pageBytes() {
+        return (int) Math.min(MAX_PAGE_BYTES, rules.get().backlogBytes() / MARGIN_DIVISOR);
+    }
+
+    /** Whether spilled jobs of a group may return: while the memory is half empty, and whenever its workers are about to run out. */
+    boolean hasRoomForPage(String key) {
+        if (effects.memoryLeft(backlog.bytes()) < pageBytes() && !backlog.isEmpty()) {
+            return false;
+        }
+        Group group = groups.get(key);
+        GroupQueue queue = backlog.queue(key);
+        return backlog.bytes() < rules.get().backlogBytes() / 2
+                || (group != null
+                        && (group.workers > 0 || group.hasPlainMembers)
+                        && (queue == null || queue.queued() == 0 || fitsInMargin(group, 0)));
     }
 
     /** The size up to which the backlog drops nothing. Jobs that were taken over from another node do not displace any. */
@@ -136,12 +192,18 @@ public final class Intake {
         JobCopy job = new JobCopy(key, message, 0);
         BacklogPolicy policy = policy(group);
         Admission admission = group.workers == 0 ? Admission.UNATTENDED : Admission.QUEUED;
+        if (spills() && !fitsInMemory(group, Job.bytes(message))) {
+            effects.entered(1);
+            backlog.spill().add(job);
+            hasSpilled = true;
+            return admission;
+        }
         // The backlog may be above a limit that was lowered. A new job then displaces only its own size.
         long limit = Math.max(capacityBytes(), backlog.bytes());
-        while (policy != BacklogPolicy.REFUSE && !makeRoom(group, Job.bytes(message), limit)) {
+        while (!spills() && policy != BacklogPolicy.REFUSE && !makeRoom(group, Job.bytes(message), limit)) {
             GroupQueue queue = backlog.queue(key);
             if (policy == BacklogPolicy.DROP_NEWEST || queue == null || queue.oldest() == null) {
-                effects.entered();
+                effects.entered(1);
                 effects.dropped(Meters.Dropped.QUEUE_FULL, job);
                 return Admission.DROPPED;
             }
@@ -164,12 +226,12 @@ public final class Intake {
         if (job != null) {
             job.receipt = receipt;
         }
-        return job != null;
+        // The outcome of a spilled job is not followed, so its publisher sees a timeout.
+        return job != null || backlog.spill().jobs(id.group()) > 0;
     }
 
     /** Whether a job fits, if need be at the cost of a larger group. So a stalled group does not stop the others. */
     private boolean makeRoom(Group group, int bytes, long limit) {
-        long allowed = rules.get().backlogBytes();
         while (backlog.bytes() + bytes > limit && !backlog.isEmpty()) {
             long own = bytes(group);
             Optional<GroupQueue> larger = backlog.queues().stream()
@@ -178,7 +240,7 @@ public final class Intake {
                             && policy(groups.get(queue.group)) != BacklogPolicy.REFUSE)
                     .max(Comparator.comparingLong(queue -> queue.bytes));
             if (larger.isEmpty()) {
-                return own < allowed / MARGIN_DIVISOR && backlog.bytes() + bytes <= allowed + allowed / MARGIN_DIVISOR;
+                return fitsInMargin(group, bytes);
             }
             backlog.drop(larger.get().oldest(), Meters.Dropped.QUEUE_FULL);
         }
@@ -208,25 +270,27 @@ public final class Intake {
                         || clock.nowNs() - backlog.queue(group.key).progressNs < STALLED_NS);
     }
 
-    /**
-     * Runs an action when the jobs added so far have their second copy, and workers that make progress have freed room for more. It gets
-     * the number of nodes that have the jobs, or 0 if they were withdrawn because that is less than required.
-     */
-    public void whenConfirmed(IntConsumer proceed) {
+    /** Runs an action when the jobs added so far are committed and copied, and workers that make progress have freed room for more. */
+    public void whenConfirmed(Consumer<Confirmation> proceed) {
         Set<Group> slow = slowing.isEmpty() ? Set.of() : slowing;
         slowing = slow.isEmpty() ? slowing : new HashSet<>();
         List<Job> held = unconfirmed.isEmpty() ? List.of() : unconfirmed;
         unconfirmed = held.isEmpty() ? unconfirmed : new ArrayList<>();
         long untilNs = clock.nowNs() + rules.get().blockTimeoutNs();
-        backlog.replication().whenCopied(copies -> {
-            boolean isWithdrawn = copies == 1 && !held.isEmpty();
+        JobRules present = rules.get();
+        boolean isOnDiskAlone = hasSpilled;
+        hasSpilled = false;
+        disk.whenCommitted(failure -> backlog.replication().whenCopied(nodes -> {
+            boolean isWithdrawn = failure.isPresent() || (nodes == 1 && present.needsStandby() && !held.isEmpty());
             held.forEach(job -> settle(job, isWithdrawn));
+            int copies = present.isDiskACopy() ? 2 : isOnDiskAlone ? 1 : nodes;
+            Confirmation outcome = new Confirmation(isWithdrawn ? 0 : copies, failure);
             if (slow.isEmpty() || isWithdrawn) {
-                proceed.accept(isWithdrawn ? 0 : copies);
+                proceed.accept(outcome);
             } else {
-                slowed.add(new Slowed(slow, untilNs, () -> proceed.accept(copies)));
+                slowed.add(new Slowed(slow, untilNs, () -> proceed.accept(outcome)));
             }
-        });
+        }));
     }
 
     private void settle(Job job, boolean isWithdrawn) {

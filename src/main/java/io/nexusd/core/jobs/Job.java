@@ -42,6 +42,9 @@ final class Job {
     long dueNs;
     /** The number under which a publisher waits for the outcome, 0 for none. */
     long receipt;
+    /** The number of its row in the data directory, 0 for none. */
+    long row;
+
     /** Whether a session of this node accounts for it in the ledger. */
     boolean isInSession;
     /** Whether it was taken from its origin, which may be alive and still own it. */

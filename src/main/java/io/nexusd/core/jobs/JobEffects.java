@@ -11,8 +11,11 @@ public interface JobEffects {
     /** Gives a job to a worker of this node. */
     void lease(long id, long handle, JobCopy job);
 
-    /** A job has entered the ledger of this node. */
-    void entered();
+    /** Jobs have entered the ledger of this node. */
+    void entered(long jobs);
+
+    /** The memory that is left for further jobs of this node, if those that it owns have this size. */
+    long memoryLeft(long ownedBytes);
 
     /** Jobs have gone to another node. */
     void forwarded(NodeId to, int jobs);
@@ -21,6 +24,9 @@ public interface JobEffects {
     void superseded();
 
     void dropped(Meters.Dropped reason, JobCopy job);
+
+    /** Spilled jobs were dropped unread. */
+    void dropped(Meters.Dropped reason, String group, long jobs);
 
     /** The publisher that waits under this number learns the outcome on a node. */
     void settled(long receipt, NodeId node, boolean isDelivered);

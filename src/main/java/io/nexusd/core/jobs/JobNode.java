@@ -48,15 +48,16 @@ public final class JobNode {
     private final JobParcels parcels;
 
     private final GroupCensus census;
+    private final Restoration restoration;
     private final Deque<JobNote> toSelf = new ArrayDeque<>();
     private JobRules rules;
     private long roomBytes = Long.MAX_VALUE;
 
-    public JobNode(NotePeers peers, JobRules rules, JobEffects effects) {
+    public JobNode(NotePeers peers, JobRules rules, JobEffects effects, JobDisk disk) {
         this.peers = peers;
-        groups = new GroupTable(peers.clock());
-        backlog = new Backlog(peers, groups, effects);
-        intake = new Intake(peers.clock(), groups, backlog, effects, () -> this.rules);
+        groups = new GroupTable(peers.clock(), disk);
+        backlog = new Backlog(peers, groups, effects, disk);
+        intake = new Intake(peers.clock(), groups, backlog, effects, disk, () -> this.rules);
         workers = new Workers(peers.clock(), this::post);
         leases = new Leases(peers, workers, backlog, effects);
         members = new GroupMembers(peers, groups, workers, new GroupMembers.Observer() {
@@ -78,9 +79,10 @@ public final class JobNode {
             }
         });
         grants = new Grants(peers, groups, members, backlog, effects, this::post);
-        adoption = new Adoption(peers, groups, backlog, grants);
+        adoption = new Adoption(peers, groups, backlog, grants, disk);
         parcels = new JobParcels(peers, backlog, grants, effects);
-        census = new GroupCensus(peers, groups, backlog);
+        census = new GroupCensus(peers, groups, backlog, () -> this.rules.isDiskACopy());
+        restoration = new Restoration(peers, disk, groups, backlog, grants, effects);
         setRules(rules);
     }
 
@@ -105,6 +107,10 @@ public final class JobNode {
 
     public GroupCensus census() {
         return census;
+    }
+
+    public Restoration restoration() {
+        return restoration;
     }
 
     private void post(NodeId to, JobNote note) {
@@ -169,6 +175,13 @@ public final class JobNode {
             adoption.onHanded(from, parcel, roomBytes);
         } else if (note instanceof TookOver answer) {
             parcels.onTookOver(from, answer);
+        } else if (note instanceof JobNote.Returned question) {
+            adoption.onReturned(from, question);
+        } else if (note instanceof JobNote.Succeeded answer) {
+            restoration.onSucceeded(from, answer);
+        } else if (note instanceof JobNote.Takeovers known) {
+            known.throughByOwner().forEach(backlog.takeovers()::add);
+            restoration.onMet();
         } else if (note instanceof Census asked) {
             peers.waves().answer(from, asked, census.answer(asked));
         } else if (note instanceof Counted counted) {
@@ -179,6 +192,7 @@ public final class JobNode {
     /** A member was added to the table of peers. */
     public void onUp(NodeId peer) {
         members.onUp(peer);
+        restoration.onMet();
     }
 
     /** A member is a new neighbour, or notes to or from it may have been lost. */
@@ -188,6 +202,7 @@ public final class JobNode {
         grants.onReset(peer);
         backlog.replication().onReset(peer);
         parcels.onReset(peer);
+        restoration.onMet();
     }
 
     /** A member was removed. To be called before the table of peers forgets it. */
@@ -210,12 +225,15 @@ public final class JobNode {
 
     /** Whether this node has no job and no copy left, and its standby knows that. */
     public boolean isHandedOver() {
-        return backlog.isEmpty() && !backlog.replication().isBehind() && copyBytes() == 0;
+        return backlog.isEmpty()
+                && backlog.spill().isEmpty()
+                && !backlog.replication().isBehind()
+                && copyBytes() == 0;
     }
 
     /** The number of jobs that this node owns. */
     public long open() {
-        return backlog.select(job -> true).size();
+        return backlog.select(job -> true).size() + backlog.spill().jobs();
     }
 
     /** Does what the last inputs allow; returns whether something waits for a timeout. */
@@ -224,6 +242,7 @@ public final class JobNode {
         leases.flush();
         // Jobs that have got their second copy are offered in the same turn.
         backlog.replication().release();
+        boolean isRestoring = restoration.advance();
         boolean waits;
         do {
             while (!toSelf.isEmpty()) {
@@ -237,13 +256,18 @@ public final class JobNode {
         waits |= parcels.advance();
         waits |= backlog.replication().advance();
         waits |= intake.advance();
-        return census.advance() || waits;
+        backlog.spill().advance(intake::hasRoomForPage, intake.pageBytes());
+        if (peers.isDraining(peers.self()) && backlog.isEmpty()) {
+            adoption.passOnTakeovers();
+        }
+        return census.advance() || waits || isRestoring;
     }
 
     /** To be called about once a second. */
     public void tick() {
         members.tick();
         backlog.removeExpired();
+        backlog.spill().tick();
         backlog.replication().reconsider();
         for (Group group : List.copyOf(groups.all())) {
             if (!group.isWanted() && peers.clock().nowNs() - group.idleFromNs() >= rules.groupLingerNs()) {
@@ -280,7 +304,8 @@ public final class JobNode {
 
     /** The number of jobs that no worker has. */
     public long queued() {
-        return backlog.queues().stream().mapToLong(GroupQueue::queued).sum();
+        return backlog.queues().stream().mapToLong(GroupQueue::queued).sum()
+                + backlog.spill().jobs();
     }
 
     /** The memory of the jobs that this node owns. */
@@ -295,6 +320,6 @@ public final class JobNode {
 
     /** The number of nodes that have a job once it is confirmed. */
     public int copies() {
-        return backlog.replication().copies();
+        return rules.isDiskACopy() ? 2 : backlog.replication().copies();
     }
 }

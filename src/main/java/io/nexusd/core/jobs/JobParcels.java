@@ -125,7 +125,7 @@ final class JobParcels implements Transfer.Cargo<List<Job>> {
         List<Note> notes = List.of(new Handed(id, jobs, mayRun));
         if (!peers.has(receiver, Capability.TRANSFER)) {
             backlog.replication().leave(receiver);
-            notes = List.of(new Copy(id, true, true, jobs, List.of()), new TakeOver(id));
+            notes = List.of(new Copy(id, true, true, jobs, List.of(), 0), new TakeOver(id));
         }
         int bytes = jobs.stream().mapToInt(job -> Job.bytes(job.message())).sum();
         return List.of(new Transfer.Piece(notes, bytes)).iterator();

@@ -7,6 +7,7 @@ import java.util.Map;
  * The settings of jobs on one node.
  *
  * @param backlogBytes the limit for the jobs that the node owns
+ * @param isDiskACopy whether the data directory counts for {@code minCopies}
  * @param whenFull the policy of groups that have chosen none
  * @param declared the declared groups with their policies
  */
@@ -14,7 +15,14 @@ public record JobRules(
         long backlogBytes,
         boolean hasStandby,
         int minCopies,
+        boolean isDiskACopy,
         long groupLingerNs,
         Settings.BacklogPolicy whenFull,
         long blockTimeoutNs,
-        Map<String, Settings.BacklogPolicy> declared) {}
+        Map<String, Settings.BacklogPolicy> declared) {
+
+    /** Whether a job is confirmed only when another node has it. */
+    boolean needsStandby() {
+        return minCopies > 1 && !isDiskACopy;
+    }
+}

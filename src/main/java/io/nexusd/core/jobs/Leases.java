@@ -53,7 +53,7 @@ final class Leases {
     void accept(NodeId owner, JobCopy job) {
         JobId id = job.id();
         if (!owner.equals(peers.self())) {
-            effects.entered();
+            effects.entered(1);
         }
         Lease known = byJob.get(id);
         if (known != null || completed.contains(id)) {

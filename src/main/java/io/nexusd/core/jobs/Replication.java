@@ -42,8 +42,12 @@ final class Replication {
 
     private record Lease(Job job, long dueNs) {}
 
+    /** The standby has all rows up to this one when it has this many of the queued jobs. */
+    private record Mark(long queued, long row) {}
+
     private final NotePeers peers;
     private final Collection<Job> jobs;
+    private final JobRows rows;
     private final Deque<Job> unsent = new ArrayDeque<>();
     private final Deque<Sent> sent = new ArrayDeque<>();
     private final Deque<Waiter> waiters = new ArrayDeque<>();
@@ -55,6 +59,9 @@ final class Replication {
     private List<Outcome> changes = new ArrayList<>();
     /** Null while there is none. */
     private NodeId standby;
+
+    /** Null while the standby knows of the last one. */
+    private Mark mark;
 
     private long serial;
     private long queued;
@@ -73,7 +80,8 @@ final class Replication {
     private int copiedJobs;
 
     /** Creates the replication of a live view of jobs. */
-    Replication(NotePeers peers, Collection<Job> jobs) {
+    Replication(NotePeers peers, Collection<Job> jobs, JobRows rows) {
+        this.rows = rows;
         this.peers = peers;
         this.jobs = jobs;
     }
@@ -100,9 +108,9 @@ final class Replication {
         }
     }
 
-    /** A worker of this node has got a job. The standby counts that as a delivery, since a job may take down both worker and owner. */
+    /** A worker of this node has got a job. The standby and the disk count that as a delivery, since a job may take down both worker and owner. */
     void onLeasedHere(Job job) {
-        if (standby == null) {
+        if (standby == null && !rows.isOn()) {
             job.isLeaseCopied = true;
         } else if (job.deliveries > 0 || !job.id.source().equals(peers.self().value())) {
             copyLease(job);
@@ -139,6 +147,9 @@ final class Replication {
 
     void onChanged(Job job, Outcome outcome) {
         copiedJobs -= job.wasCopied && job.state == Job.State.CLOSED ? 1 : 0;
+        if (outcome.result() == Result.RETURNED) {
+            rows.update(job, outcome.deliveries());
+        }
         if (standby != null && job.isCopied) {
             changes.add(outcome);
         }
@@ -249,7 +260,7 @@ final class Replication {
         }
         standby = null;
         isSynced = false;
-
+        mark = null;
         unsent.clear();
         sent.clear();
         changes.clear();
@@ -273,9 +284,26 @@ final class Replication {
         long through = queued - unsent.size();
         progressNs = sent.isEmpty() ? peers.clock().nowNs() : progressNs;
         sent.add(new Sent(++serial, through, through >= initial));
-        peers.send(standby, new Copy(serial, isFirst, through >= initial, copies, changes));
+        peers.send(standby, new Copy(serial, isFirst, through >= initial, copies, changes, storedThrough(through)));
         changes = new ArrayList<>();
         isFirst = false;
+    }
+
+    /** The row to state in a note that ends with this many of the queued jobs; 0 for none. */
+    private long storedThrough(long through) {
+        if (through == queued) {
+            mark = null;
+            return rows.last();
+        }
+        Mark reached = mark != null && mark.queued() <= through ? mark : null;
+        if (mark == null || reached != null) {
+            mark = new Mark(queued, rows.last());
+        }
+        return reached == null ? 0 : reached.row();
+    }
+
+    boolean hasStandby() {
+        return standby != null;
     }
 
     /** Whether no member is the standby, or is about to become it. */

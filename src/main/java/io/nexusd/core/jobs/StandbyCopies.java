@@ -22,6 +22,9 @@ final class StandbyCopies {
         private final Set<JobId> unconfirmed = new HashSet<>();
 
         private long serial;
+
+        /** These are all open jobs of the owner up to this row of its data directory. */
+        private long storedThrough;
     }
 
     private final Map<NodeId, Kept> byOwner = new HashMap<>();
@@ -42,11 +45,13 @@ final class StandbyCopies {
             // Outdated copies must not keep the present ones out for good.
             kept.jobs.values().forEach(this::uncount);
             kept.jobs.clear();
+            kept.storedThrough = 0;
         }
         if (bytes > maxBytes || !(note.isFirst() || note.serial() == kept.serial + 1)) {
             return false;
         }
         kept.serial = note.serial();
+        kept.storedThrough = Math.max(kept.storedThrough, note.storedThrough());
         if (note.isFirst()) {
             kept.unconfirmed.addAll(kept.jobs.keySet());
         }
@@ -66,6 +71,11 @@ final class StandbyCopies {
     /** Whether the notes of an owner were applied up to exactly this one. */
     boolean isAt(NodeId owner, long serial) {
         return byOwner.containsKey(owner) && byOwner.get(owner).serial == serial;
+    }
+
+    /** The last row of an owner that its copies cover; 0 if it has no data directory. */
+    long storedThrough(NodeId owner) {
+        return byOwner.containsKey(owner) ? byOwner.get(owner).storedThrough : 0;
     }
 
     boolean has(NodeId owner, JobId job) {

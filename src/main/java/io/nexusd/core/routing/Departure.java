@@ -3,6 +3,7 @@ package io.nexusd.core.routing;
 import io.nexusd.core.cluster.Joining;
 import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.disk.Disk;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.Meters.Unplaced;
 import io.vertx.core.Future;
@@ -23,9 +24,17 @@ final class Departure {
     private final JobService jobs;
     private final RoamingService roaming;
     private final ReplayService replay;
+    private final Disk disk;
     private final Meters meters;
 
-    Departure(NoteExchange notes, JobService jobs, RoamingService roaming, ReplayService replay, Meters meters) {
+    Departure(
+            NoteExchange notes,
+            JobService jobs,
+            RoamingService roaming,
+            ReplayService replay,
+            Disk disk,
+            Meters meters) {
+        this.disk = disk;
         this.notes = notes;
         this.peers = notes.peers();
         this.jobs = jobs;
@@ -51,7 +60,11 @@ final class Departure {
                     }
                     return passedNs >= limitNs || !lasts(looksUpPeers);
                 })
-                .onSuccess(v -> report());
+                .compose(v -> disk.committed())
+                .transform(committed -> {
+                    report(disk.isOn() && committed.succeeded());
+                    return Future.succeededFuture();
+                });
     }
 
     private boolean lasts(boolean looksUpPeers) {
@@ -65,8 +78,14 @@ final class Departure {
                 || (mayGetHeir && (!jobs.node().isHandedOver() || roaming.undelivered() > 0));
     }
 
-    private void report() {
-        report(Unplaced.JOBS, jobs.node().open(), "they are lost unless a standby has them");
+    private void report(boolean isOnDisk) {
+        if (!isOnDisk) {
+            report(Unplaced.JOBS, jobs.node().open(), "they are lost unless a standby has them");
+        } else if (jobs.node().open() > 0) {
+            LOG.info(
+                    "jobs stay in the data directory until this node starts again jobs={}",
+                    jobs.node().open());
+        }
         report(Unplaced.SESSIONS, roaming.undelivered(), "these MQTT sessions end");
         long messages = replay.node().unplacedMessages();
         if (replay.node().mayBeMissed()) {

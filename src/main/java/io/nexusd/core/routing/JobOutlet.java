@@ -4,6 +4,7 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Jobs;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.JobEffects;
+import io.nexusd.core.memory.Holder;
 import io.nexusd.core.replay.ReplayNode;
 import io.nexusd.core.store.History;
 import io.nexusd.model.Envelope;
@@ -81,8 +82,13 @@ final class JobOutlet implements JobEffects {
     }
 
     @Override
-    public void entered() {
-        meters.targets(1);
+    public void entered(long jobs) {
+        meters.targets(jobs);
+    }
+
+    @Override
+    public long memoryLeft(long ownedBytes) {
+        return bus.memory().room(Holder.JOBS) + bus.memory().held(Holder.JOBS) - ownedBytes;
     }
 
     @Override
@@ -100,6 +106,14 @@ final class JobOutlet implements JobEffects {
         meters.dropped(reason, job.message().topic(), 1);
         if (reason != Meters.Dropped.SUPERSEDED && reason != Meters.Dropped.EXPIRED) {
             lost.merge(Map.entry(job.group(), reason), 1L, Long::sum);
+        }
+    }
+
+    @Override
+    public void dropped(Meters.Dropped reason, String group, long jobs) {
+        if (jobs > 0) {
+            meters.dropped(reason, SharedFilter.filterOf(group), jobs);
+            lost.merge(Map.entry(group, reason), jobs, Long::sum);
         }
     }
 

@@ -7,6 +7,8 @@ import io.nexusd.bus.Membership;
 import io.nexusd.bus.Routing;
 import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.disk.Disk;
+import io.nexusd.core.jobs.Intake;
 import io.nexusd.core.jobs.Intake.Admission;
 import io.nexusd.core.jobs.JobNode;
 import io.nexusd.core.jobs.JobRules;
@@ -58,6 +60,8 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     private final RouteTable routes;
     private final JobOutlet outlet;
     private final JobMeters meters;
+    private final Disk disk;
+    private final JobStorage storage;
     private final JobNode node;
     private final Consumer<List<Routing.Redelivery>> push;
     private final Predicate<String> hasOlderMembers = this::hasOlderMembers;
@@ -69,6 +73,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     JobService(
             MemoryBudget budget,
             NoteExchange notes,
+            Disk disk,
             RouteTable routes,
             JobOutlet outlet,
             Meters meters,
@@ -84,9 +89,11 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
         this.outlet = outlet;
         this.meters = new JobMeters(meters);
         this.push = push;
+        this.disk = disk;
+        storage = new JobStorage(disk, notes::wake);
         applied = settings;
         rules = rules(settings);
-        node = new JobNode(peers, rules, outlet);
+        node = new JobNode(peers, rules, outlet, storage);
         this.meters.update(node, rules.backlogBytes());
     }
 
@@ -101,6 +108,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
                 Math.min(jobs.backlogBytes(), Shares.jobs(budget.limit())),
                 jobs.standby() || jobs.minCopies() > 1,
                 jobs.minCopies(),
+                disk.isOn() && settings.data().outlivesHost(),
                 jobs.groupLingerMs() * 1_000_000,
                 BacklogPolicy.of(settings.delivery().backpressurePolicy()),
                 settings.delivery().blockTimeoutMs() * 1_000_000L,
@@ -109,6 +117,16 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
 
     JobNode node() {
         return node;
+    }
+
+    /** Reads the groups and jobs of the data directory, if there is one. */
+    Future<Void> restore() {
+        return disk.isOn()
+                ? storage.restore(node.restoration()).onSuccess(v -> {
+                    charge();
+                    meters.update(node, rules.backlogBytes());
+                })
+                : Future.succeededFuture();
     }
 
     void apply(Settings settings) {
@@ -199,6 +217,9 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     }
 
     private Optional<String> lackOfRoom(List<String> groups, Envelope envelope) {
+        if (disk.refusal().isPresent() || node.intake().spills()) {
+            return disk.refusal();
+        }
         long bytes = (long) envelope.memoryBytes() * groups.size();
         // A backlog at its own limit does not grow: its policy applies.
         if (bytes > budget.room(Holder.JOBS)
@@ -239,10 +260,10 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     Future<?> confirmed(DispatchBatch batch) {
         Future<?> copied = batch.jobs().isEmpty()
                 ? NO_JOBS
-                : copied().onSuccess(copies -> {
-                    batch.setCopies(copies);
-                    if (copies == 0) {
-                        batch.withdrawJobs(NO_STANDBY);
+                : copied().onSuccess(outcome -> {
+                    batch.setCopies(outcome.copies());
+                    if (outcome.copies() == 0) {
+                        batch.withdrawJobs(outcome.diskFailure().orElse(NO_STANDBY));
                     }
                 });
         if (!peers.joining().isSettled(true) && awaitsGroups()) {
@@ -252,7 +273,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
         return copied;
     }
 
-    private Future<Integer> copied() {
+    private Future<Intake.Confirmation> copied() {
         return notes.ask(reply -> node.intake().whenConfirmed(reply::accept));
     }
 
@@ -262,9 +283,10 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
                 || peers.members(Capability.JOBS).stream().anyMatch(this::isAwaited);
     }
 
-    /** The number of jobs that a draining node should let its workers do, because no member can take them over. */
+    /** The number of jobs that a draining node should let its workers do, because neither a member nor its disk keeps them. */
     long unhandable() {
         return peers.isDraining(peers.self())
+                        && !disk.isOn()
                         && peers.standby(id -> peers.has(id, Capability.JOBS)).isEmpty()
                 ? node.attended()
                 : 0;

@@ -22,6 +22,7 @@ import io.nexusd.core.compat.Bookmarks;
 import io.nexusd.core.compat.ReplayQuery;
 import io.nexusd.core.compat.StartupReplay;
 import io.nexusd.core.compat.V1Messages;
+import io.nexusd.core.disk.Disk;
 import io.nexusd.core.flow.DrainWait;
 import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
@@ -62,6 +63,7 @@ public final class RouterVerticle extends VerticleBase {
     private final Forwarder forwarder;
     private Settings settings;
     private RetainedMessages retained;
+    private Disk disk;
     private MessageTap tap;
     private Dispatch dispatch;
     private NoteExchange notes;
@@ -101,6 +103,7 @@ public final class RouterVerticle extends VerticleBase {
 
     @Override
     public Future<?> start() {
+        disk = new Disk(vertx, bus, settings);
         tap = new MessageTap(vertx, bus);
         notes = new NoteExchange(vertx, bus, self, tap::flush);
         retained = new RetainedMessages(
@@ -121,7 +124,7 @@ public final class RouterVerticle extends VerticleBase {
         storeMemory = new StoreMemory(bus.memory(), store, history, replay.node(), settings.history());
         JobOutlet outlet = new JobOutlet(
                 bus, meters, notes.peers(), routes, history, replay.node(), confirmations, this::onRouted);
-        jobs = new JobService(bus.memory(), notes, routes, outlet, meters, settings, this::redeliver);
+        jobs = new JobService(bus.memory(), notes, disk, routes, outlet, meters, settings, this::redeliver);
         RoamingService roaming = new RoamingService(bus, notes);
         notes.listen(List.of(jobs, replay, bookmarking, roaming, new CallService(bus, notes), this::onRetainedNote));
         roaming.listen();
@@ -159,8 +162,9 @@ public final class RouterVerticle extends VerticleBase {
         bus.answer(
                 Lifecycle.FLUSH_ROUTES,
                 flush -> DrainWait.until(vertx, () -> forwarder.inFlight() + jobs.unhandable(), flush.withinMs())
+                        .eventually(disk::committed)
                         .map(Lifecycle.Flushed::new));
-        Departure departure = new Departure(notes, jobs, roaming, replay, meters);
+        Departure departure = new Departure(notes, jobs, roaming, replay, disk, meters);
         bus.answer(
                 Lifecycle.HAND_OVER,
                 flush -> departure
@@ -168,7 +172,7 @@ public final class RouterVerticle extends VerticleBase {
                                 vertx, flush.withinMs(), !settings.peers().dns().isEmpty())
                         .map(new Lifecycle.Flushed(0)));
         scheduleReaper(settings.delivery().ttlReaperIntervalMs());
-        return Future.succeededFuture();
+        return jobs.restore();
     }
 
     private void listenToMessages() {

@@ -4,6 +4,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Settings;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -65,8 +66,15 @@ public sealed interface JobNote extends Note {
      *
      * @param isFirst whether all open jobs follow, beginning with this note
      * @param isComplete whether they have followed, so that older copies are obsolete
+     * @param storedThrough the standby now has every open job up to this row of the sender's data directory; 0 for no statement
      */
-    record Copy(long serial, boolean isFirst, boolean isComplete, List<JobCopy> jobs, List<Outcome> outcomes)
+    record Copy(
+            long serial,
+            boolean isFirst,
+            boolean isComplete,
+            List<JobCopy> jobs,
+            List<Outcome> outcomes,
+            long storedThrough)
             implements JobNote {}
 
     /** Confirms a copy, or declines to be the standby. */
@@ -101,6 +109,15 @@ public sealed interface JobNote extends Note {
 
     /** The answer to a census. */
     record Counted(long id, List<Figures> groups) implements JobNote {}
+
+    /** The sender has the data directory of these processes, which have ended. It asks which of their jobs were taken over. */
+    record Returned(long id, List<NodeId> owners) implements JobNote {}
+
+    /** The answer: the last row that was taken over, or 0. */
+    record Succeeded(long id, long through) implements JobNote {}
+
+    /** A draining node passes on its answers for owners that have not returned yet. */
+    record Takeovers(Map<NodeId, Long> throughByOwner) implements JobNote {}
 
     /** Identifies a job by its group, and the origin and number of its message. */
     record JobId(String group, String source, long number) {}

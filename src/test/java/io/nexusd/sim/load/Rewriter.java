@@ -77,6 +77,8 @@ final class Rewriter {
     private static final Set<String> BODIES = Set.of(
             "io/netty/util/concurrent/GlobalEventExecutor.execute(Ljava/lang/Runnable;)V",
             "io/netty/util/concurrent/GlobalEventExecutor.inEventLoop(Ljava/lang/Thread;)Z",
+            "io/nexusd/storage/Database.open(Ljava/nio/file/Path;Ljava/lang/String;)Lio/nexusd/storage/Database;",
+            "io/nexusd/storage/StorageVerticle.offLoop(Lio/vertx/core/WorkerExecutor;Ljava/util/concurrent/Callable;)Lio/vertx/core/Future;",
             "io/nexusd/core/memory/Heap.capacity()J",
             "io/nexusd/core/memory/Heap.ofArray(J)J");
 

@@ -4,10 +4,17 @@ import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledDirectByteBuf;
 import io.netty.buffer.UnpooledHeapByteBuf;
+import io.nexusd.storage.Database;
 import io.nexusd.transport.FileAccess;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import io.vertx.core.WorkerExecutor;
+import io.vertx.core.internal.ContextInternal;
 import java.lang.ref.Cleaner;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.Map;
@@ -17,6 +24,7 @@ import java.util.SplittableRandom;
 import java.util.Timer;
 import java.util.TimerTask;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.FutureTask;
@@ -140,6 +148,29 @@ public final class Hooks {
     /** Replaces {@code Heap.ofArray}, which depends on the collector of this JVM. */
     public static long ofArray(long bytes) {
         return bytes;
+    }
+
+    /** Replaces {@code Database.open}. */
+    public static Database open(Path directory, String cluster) {
+        return disk().open();
+    }
+
+    /** Replaces the method by which the storage verticle reaches its thread. */
+    public static <T> Future<T> offLoop(WorkerExecutor thread, Callable<T> work) {
+        Context caller = Vertx.currentContext();
+        Promise<T> result = ((ContextInternal) caller).promise();
+        host().after(disk().latency.toNanos(), () -> {
+            try {
+                result.complete(work.call());
+            } catch (Exception e) {
+                result.fail(e);
+            }
+        });
+        return result.future();
+    }
+
+    private static SimDisk disk() {
+        return World.current.disk(host().address.getHostAddress());
     }
 
     /** Each loop has a thread that never starts, by which Vert.x, Netty and the client recognize it. */

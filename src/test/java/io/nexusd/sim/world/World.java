@@ -4,6 +4,8 @@ import io.netty.resolver.DefaultAddressResolverGroup;
 import io.nexusd.sim.load.SimLoader;
 import io.vertx.micrometer.MicrometerMetricsOptions;
 import io.vertx.micrometer.backends.BackendRegistries;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
@@ -37,6 +39,7 @@ public final class World {
     private final PriorityQueue<Event> events = new PriorityQueue<>();
     private final Journal journal = new Journal(this);
     private final Network network = new Network(this);
+    private final Map<String, SimDisk> disks = new HashMap<>();
     private long nowNs;
     private long scheduled;
 
@@ -77,6 +80,11 @@ public final class World {
 
     public Journal journal() {
         return journal;
+    }
+
+    /** The disk of the machine with this address. */
+    public SimDisk disk(String ip) {
+        return disks.computeIfAbsent(ip, machine -> new SimDisk());
     }
 
     public Network network() {

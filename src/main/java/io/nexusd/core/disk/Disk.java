@@ -1,0 +1,199 @@
+package io.nexusd.core.disk;
+
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Storage;
+import io.nexusd.bus.Storage.Row;
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.memory.Account;
+import io.nexusd.core.memory.Holder;
+import io.nexusd.model.Bytes;
+import io.nexusd.model.Envelope;
+import io.nexusd.model.Settings;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The data directory as one verticle sees it. Changes collect while a commit runs, and form the next one, so those of one turn of the event
+ * loop are atomic. No change is given up: a commit that fails is repeated. Lives on the event loop of its verticle.
+ */
+public final class Disk {
+    private static final long RETRY_MS = 1000;
+    private static final int PAGE_BYTES = 1024 * 1024;
+
+    private final Vertx vertx;
+    private final Bus bus;
+    private final boolean isOn;
+    private final Account memory;
+
+    private PendingChanges pending = new PendingChanges();
+
+    /** The outcome of the pending changes; null until somebody waits for it. */
+    private Promise<Void> next;
+
+    /** The outcome of the last commit that was begun. */
+    private Future<Void> last = Future.succeededFuture();
+
+    /** Null until it is needed. */
+    private Future<Storage.Found> found;
+
+    private Optional<String> failure = Optional.empty();
+    private Optional<String> lackOfRoom = Optional.empty();
+    private long committingBytes;
+    private boolean isBusy;
+
+    /** To be called on the event loop of the verticle. */
+    public Disk(Vertx vertx, Bus bus, Settings settings) {
+        this.vertx = vertx;
+        this.bus = bus;
+        isOn = !settings.data().dir().isEmpty();
+        memory = bus.memory().open(Holder.QUEUES);
+        if (isOn) {
+            bus.on(Storage.ROOM, room -> lackOfRoom = room.refusal());
+        }
+    }
+
+    /** Whether this process has a data directory. Without one, changes are ignored and nothing is found. */
+    public boolean isOn() {
+        return isOn;
+    }
+
+    /** Inserts or replaces a row. The message may be null. */
+    public void put(Table table, String key, long number, Bytes state, Envelope message) {
+        if (isOn) {
+            pending.put(new Row(table, key, number, state, Optional.ofNullable(message)));
+            schedule();
+        }
+    }
+
+    /** Deletes the rows of a key from one number to another, both included. */
+    public void delete(Table table, String key, long from, long to) {
+        if (isOn && from <= to) {
+            pending.delete(new Storage.Range(table, key, from, to));
+            schedule();
+        }
+    }
+
+    /** Completes when all changes so far would survive a power loss. Fails, with a text for clients, if the disk fails. */
+    public Future<Void> committed() {
+        if (failure.isPresent()) {
+            return Future.failedFuture(failure.get());
+        }
+        if (pending.isEmpty()) {
+            return last;
+        }
+        next = next == null ? Promise.promise() : next;
+        return next.future();
+    }
+
+    /** Why new work that needs the disk is to be refused; empty while it is neither full nor failing. */
+    public Optional<String> refusal() {
+        return failure.isPresent() ? failure : lackOfRoom;
+    }
+
+    /** Whether the last commit has failed. */
+    public boolean isFailing() {
+        return failure.isPresent();
+    }
+
+    /** Passes all committed rows of a table to a consumer, in the order of key and number. */
+    public Future<Void> load(Table table, Consumer<Row> consumer) {
+        if (!isOn) {
+            return Future.succeededFuture();
+        }
+        Promise<Void> loaded = Promise.promise();
+        found().onComplete(any -> loadAfter(table, "", Long.MIN_VALUE, consumer, loaded), loaded::fail);
+        return loaded.future();
+    }
+
+    private void loadAfter(Table table, String key, long number, Consumer<Row> consumer, Promise<Void> loaded) {
+        bus.request(Storage.READ, new Storage.Read(table, key, number, false, PAGE_BYTES))
+                .map(page -> {
+                    page.rows().forEach(consumer);
+                    return page.rows();
+                })
+                .onFailure(loaded::fail)
+                .onSuccess(rows -> {
+                    if (rows.isEmpty()) {
+                        loaded.complete();
+                    } else {
+                        Row end = rows.get(rows.size() - 1);
+                        loadAfter(table, end.key(), end.number(), consumer, loaded);
+                    }
+                });
+    }
+
+    /** Reads the next committed rows of one key, until they have this size. */
+    public Future<List<Row>> read(Table table, String key, long afterNumber, int maxBytes) {
+        return bus.request(Storage.READ, new Storage.Read(table, key, afterNumber, true, maxBytes))
+                .map(Storage.Page::rows);
+    }
+
+    /** What was in the directory at the start. Only with a directory. */
+    public Future<Storage.Found> found() {
+        if (found == null) {
+            found = bus.request(Storage.FOUND)
+                    .andThen(answer -> lackOfRoom =
+                            answer.succeeded() ? answer.result().room().refusal() : lackOfRoom);
+        }
+        return found;
+    }
+
+    /** The time between the last process of the directory and this one. Known once a {@link #load} has passed a row or ended. */
+    public long awayMs() {
+        return found != null && found.succeeded() ? found.result().awayMs() : 0;
+    }
+
+    private void schedule() {
+        memory.set(committingBytes + pending.bytes());
+        if (!isBusy) {
+            isBusy = true;
+            vertx.runOnContext(v -> commit());
+        }
+    }
+
+    private void commit() {
+        PendingChanges batch = pending;
+        Promise<Void> outcome = next == null ? Promise.promise() : next;
+        pending = new PendingChanges();
+        next = null;
+        last = outcome.future();
+        committingBytes = batch.bytes();
+        bus.request(Storage.COMMIT, batch.changes())
+                .otherwise(e -> Optional.of("the data directory does not answer: " + e.getMessage()))
+                .onSuccess(problem -> {
+                    failure = problem;
+                    committingBytes = 0;
+                    if (problem.isPresent()) {
+                        onFailed(batch, outcome, problem.get());
+                    } else {
+                        onCommitted(outcome);
+                    }
+                });
+    }
+
+    private void onCommitted(Promise<Void> outcome) {
+        isBusy = false;
+        memory.set(0);
+        if (!pending.isEmpty()) {
+            schedule();
+        }
+        outcome.complete();
+    }
+
+    private void onFailed(PendingChanges batch, Promise<Void> outcome, String problem) {
+        batch.add(pending.changes());
+        pending = batch;
+        memory.set(pending.bytes());
+        Promise<Void> waiting = next;
+        next = null;
+        vertx.setTimer(RETRY_MS, timer -> commit());
+        outcome.fail(problem);
+        if (waiting != null) {
+            waiting.fail(problem);
+        }
+    }
+}

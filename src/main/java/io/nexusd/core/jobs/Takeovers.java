@@ -1,0 +1,56 @@
+package io.nexusd.core.jobs;
+
+import io.nexusd.bus.Storage.Row;
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.model.NodeId;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * The dead owners whose jobs were taken over, each with the last row of its data directory that is covered. The next process of such a
+ * directory asks for it. An entry is stored with the jobs that it stands for, and removed with them if they are given back. Does no I/O. Not
+ * thread-safe.
+ */
+final class Takeovers {
+    private static final int MAX_OWNERS = 1024;
+
+    private final JobDisk disk;
+    private final Map<NodeId, Long> throughByOwner = new LinkedHashMap<>();
+
+    Takeovers(JobDisk disk) {
+        this.disk = disk;
+    }
+
+    void restore(Row row) {
+        throughByOwner.put(new NodeId(row.key()), JobRows.decode(row.state()));
+    }
+
+    void add(NodeId owner, long through) {
+        if (through > throughByOwner.getOrDefault(owner, 0L)) {
+            throughByOwner.put(owner, through);
+            disk.put(Table.TAKEOVERS, owner.value(), 0, JobRows.encode(through), null);
+        }
+        if (throughByOwner.size() > MAX_OWNERS) {
+            remove(throughByOwner.keySet().iterator().next());
+        }
+    }
+
+    void remove(NodeId owner) {
+        if (throughByOwner.remove(owner) != null) {
+            disk.delete(Table.TAKEOVERS, owner.value(), 0, 0);
+        }
+    }
+
+    /** The last row that was taken from any of these processes of one directory; 0 for none. */
+    long through(Collection<NodeId> owners) {
+        return owners.stream()
+                .mapToLong(owner -> throughByOwner.getOrDefault(owner, 0L))
+                .max()
+                .orElse(0);
+    }
+
+    Map<NodeId, Long> all() {
+        return Map.copyOf(throughByOwner);
+    }
+}

@@ -1,0 +1,85 @@
+package io.nexusd.core.routing;
+
+import io.nexusd.bus.Storage.Row;
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.disk.Disk;
+import io.nexusd.core.jobs.JobDisk;
+import io.nexusd.core.jobs.Restoration;
+import io.nexusd.model.Bytes;
+import io.nexusd.model.Envelope;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Connects the jobs to the data directory. Lives on the event loop of the router.
+ *
+ * @param wake advances the jobs
+ */
+record JobStorage(Disk disk, Runnable wake) implements JobDisk {
+    /** Reads what the earlier processes have left. */
+    Future<Void> restore(Restoration found) {
+        return disk.load(Table.PROCESSES, found::addProcess)
+                .compose(v -> {
+                    found.begin();
+                    return disk.load(Table.TAKEOVERS, found::addTakeover);
+                })
+                .compose(v -> disk.load(Table.GROUPS, found::addGroup))
+                .compose(v -> disk.found())
+                .compose(start -> {
+                    start.spilled().forEach(found::addSpilled);
+                    return disk.load(Table.JOBS, found::addJob);
+                })
+                .andThen(loaded -> {
+                    if (loaded.succeeded()) {
+                        found.end();
+                    }
+                });
+    }
+
+    @Override
+    public boolean isOn() {
+        return disk.isOn();
+    }
+
+    @Override
+    public boolean isFailing() {
+        return disk.isFailing();
+    }
+
+    @Override
+    public boolean isRefusing() {
+        return disk.refusal().isPresent();
+    }
+
+    @Override
+    public void put(Table table, String key, long number, Bytes state, Envelope message) {
+        disk.put(table, key, number, state, message);
+    }
+
+    @Override
+    public void delete(Table table, String key, long from, long to) {
+        disk.delete(table, key, from, to);
+    }
+
+    @Override
+    public void whenCommitted(Consumer<Optional<String>> proceed) {
+        if (!disk.isOn()) {
+            proceed.accept(Optional.empty());
+            return;
+        }
+        disk.committed().onComplete(result -> {
+            proceed.accept(Optional.ofNullable(result.cause()).map(Throwable::getMessage));
+            wake.run();
+        });
+    }
+
+    @Override
+    public void read(Table table, String key, long afterNumber, int maxBytes, Consumer<List<Row>> reply) {
+        disk.read(table, key, afterNumber, maxBytes).otherwise(List.of()).onSuccess(rows -> {
+            reply.accept(rows);
+            wake.run();
+        });
+    }
+}

@@ -1,0 +1,158 @@
+package io.nexusd.storage;
+
+import io.nexusd.telemetry.SafeText;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
+
+/** The files of a data directory, while this process holds its lock. Nothing is written to a database that has not passed its check. */
+final class DataDirectory {
+    static final String DATABASE = "nexusd.db";
+
+    private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+    private static final String LOCK = "lock";
+    private static final String LOG_FILE = DATABASE + "-wal";
+
+    /** Closing any channel of a file ends the lock of the whole process, so a second node of the process must not open one. */
+    private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
+
+    private final Path path;
+    private final FileChannel lock;
+
+    private DataDirectory(Path path, FileChannel lock) {
+        this.path = path;
+        this.lock = lock;
+    }
+
+    static Database open(Path path, String cluster) throws StorageException {
+        DataDirectory directory;
+        try {
+            OwnerOnly.createDirectories(path);
+            directory = lock(path.toRealPath());
+        } catch (IOException e) {
+            throw unusable(path, e);
+        }
+        try {
+            return directory.openDatabase(cluster);
+        } catch (StorageException e) {
+            directory.release();
+            throw e;
+        }
+    }
+
+    private static DataDirectory lock(Path path) throws IOException, StorageException {
+        if (HELD.add(path)) {
+            FileChannel channel = null;
+            boolean isLocked = false;
+            try {
+                if (!Files.exists(path.resolve(LOCK))) {
+                    OwnerOnly.createFile(path.resolve(LOCK));
+                }
+                channel = FileChannel.open(path.resolve(LOCK), StandardOpenOption.WRITE);
+                isLocked = channel.tryLock() != null;
+                if (isLocked) {
+                    return new DataDirectory(path, channel);
+                }
+            } finally {
+                if (!isLocked) {
+                    HELD.remove(path);
+                    if (channel != null) {
+                        channel.close();
+                    }
+                }
+            }
+        }
+        throw new StorageException("another daemon uses the data directory " + path
+                + " (data.dir); stop it, or give each node a directory of its own");
+    }
+
+    private Database openDatabase(String cluster) throws StorageException {
+        NativeLibrary.load(path);
+        try {
+            if (!Files.exists(file())) {
+                create(cluster);
+            }
+            Format.Content content;
+            try (Connection reader = Format.connect(file(), true)) {
+                content = Format.check(reader);
+            }
+            if (!content.cluster().equals(cluster)) {
+                throw new StorageException("the data directory " + path + " (data.dir) belongs to the cluster '"
+                        + SafeText.excerpt(content.cluster()) + "', and cluster.id is '" + cluster
+                        + "'; correct cluster.id, or name another directory");
+            }
+            List.of(LOCK, DATABASE, LOG_FILE, DATABASE + "-shm")
+                    .forEach(name -> OwnerOnly.restrict(path.resolve(name)));
+            LOG.info("data directory opened path={} format={} rows={}", path, Format.VERSION, content.rows());
+            return new SqliteDatabase(this, content);
+        } catch (Format.NewerException e) {
+            throw new StorageException(
+                    file() + " " + e.getMessage() + "; run the later release that wrote it, or restore a backup", e);
+        } catch (SQLException e) {
+            throw isDamage(e) ? damaged(e.getMessage()) : unusable(path, e);
+        } catch (IOException e) {
+            throw unusable(path, e);
+        }
+    }
+
+    /** The file gets its name when it is complete, so an empty one is damage and not an interrupted start. */
+    private void create(String cluster) throws IOException, SQLException, StorageException {
+        if (Files.exists(path.resolve(LOG_FILE))) {
+            throw damaged("it is missing, although its log " + LOG_FILE + " exists");
+        }
+        Path draft = path.resolve(DATABASE + ".new");
+        Files.deleteIfExists(draft);
+        Files.deleteIfExists(path.resolve(DATABASE + ".new-journal"));
+        try (Connection connection = Format.connect(OwnerOnly.createFile(draft), false)) {
+            Format.create(connection, cluster);
+        }
+        Files.move(draft, file(), StandardCopyOption.ATOMIC_MOVE);
+        OwnerOnly.sync(path);
+    }
+
+    private static boolean isDamage(SQLException failure) {
+        // The low byte is the primary code.
+        int code = failure instanceof SQLiteException own ? own.getResultCode().code & 0xff : 0;
+        return code <= SQLiteErrorCode.SQLITE_ERROR.code
+                || code == SQLiteErrorCode.SQLITE_CORRUPT.code
+                || code == SQLiteErrorCode.SQLITE_NOTADB.code;
+    }
+
+    private StorageException damaged(String detail) {
+        return new StorageException(file() + " is damaged (" + detail + "), and was not changed; restore a backup,"
+                + " or move the files of " + path + " away to start without their data");
+    }
+
+    private static StorageException unusable(Path path, Exception cause) {
+        return new StorageException(
+                "the data directory " + path + " (data.dir) cannot be used: " + cause
+                        + "; it must be a directory on a local or block file system with free space, which the user of"
+                        + " the daemon can write",
+                cause);
+    }
+
+    Path file() {
+        return path.resolve(DATABASE);
+    }
+
+    void release() {
+        try {
+            lock.close();
+        } catch (IOException e) {
+            LOG.warn("the lock of the data directory was not released path={} error={}", path, e.toString());
+        }
+        HELD.remove(path);
+    }
+}

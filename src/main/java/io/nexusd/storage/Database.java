@@ -1,0 +1,44 @@
+package io.nexusd.storage;
+
+import io.nexusd.bus.Storage;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The rows of a data directory. Every method blocks, and all are called on one thread. */
+public interface Database {
+    /** A row in its stored form. Without a message, that array is empty. */
+    @SuppressWarnings("ArrayRecordComponent") // It is passed on, and never compared.
+    record Entry(int table, String key, long number, byte[] state, byte[] message) {}
+
+    /**
+     * The use of the disk.
+     *
+     * @param bytes the size of the data, without pages that wait for reuse
+     * @param freeBytes those pages, and what the file system still gives to this process
+     * @param totalBytes the size of the file system
+     */
+    record Usage(long bytes, long freeBytes, long totalBytes) {}
+
+    /** Opens a directory for this process alone, after it has created or checked it. */
+    static Database open(Path directory, String cluster) throws StorageException {
+        return DataDirectory.open(directory, cluster);
+    }
+
+    /** When the last process was known to run, by the wall clock. */
+    long aliveAtMs();
+
+    /** The spilled jobs at the time of opening. */
+    List<Storage.Extent> spilled();
+
+    /** Deletes and then writes rows, all or none, and returns when that would survive a power loss. */
+    void commit(List<Storage.Range> deletes, List<Entry> puts) throws StorageException;
+
+    List<Entry> read(Storage.Read wanted) throws StorageException;
+
+    /** Notes the cluster of this process and that it runs, and returns unused space to the file system. */
+    void maintain(String cluster) throws StorageException;
+
+    Usage usage() throws StorageException;
+
+    void close() throws StorageException;
+}

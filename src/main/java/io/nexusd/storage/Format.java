@@ -1,0 +1,159 @@
+package io.nexusd.storage;
+
+import io.nexusd.bus.Storage;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.CRC32C;
+import org.sqlite.SQLiteConfig;
+import org.sqlite.SQLiteOpenMode;
+import org.sqlite.jdbc4.JDBC4Connection;
+
+/** Format 1 of the database: its schema, and the check of a file. Every later release must open it. */
+final class Format {
+    static final int VERSION = 1;
+
+    /** The columns from which {@link #entry} reads a row. */
+    static final String COLUMNS = "tbl, key, number, state, message, checksum";
+
+    /** "NXSD". */
+    private static final int APPLICATION_ID = 0x4e585344;
+
+    private static final int BUSY_MS = 5000;
+
+    /** What a sound file holds. */
+    record Content(String cluster, long aliveAtMs, long rows, List<Storage.Extent> spilled) {}
+
+    /** A file that a later release has written. */
+    static final class NewerException extends SQLException {
+        private static final long serialVersionUID = 1;
+
+        NewerException(long version) {
+            super("has format " + version + ", and this release reads format " + VERSION);
+        }
+    }
+
+    private Format() {}
+
+    /** Connects to a file that exists. A connection that only reads also leaves the log as it is. */
+    static Connection connect(Path file, boolean isReadOnly) throws SQLException {
+        SQLiteConfig config = new SQLiteConfig();
+        config.setReadOnly(isReadOnly);
+        config.resetOpenMode(SQLiteOpenMode.CREATE);
+        config.setBusyTimeout(BUSY_MS);
+        config.setTempStore(SQLiteConfig.TempStore.MEMORY);
+        config.setSynchronous(SQLiteConfig.SynchronousMode.FULL);
+        config.setGetGeneratedKeys(false);
+        String uri = file.toUri().toString();
+        return new JDBC4Connection("jdbc:sqlite:" + uri, uri, config.toProperties());
+    }
+
+    static void create(Connection empty, String cluster) throws SQLException {
+        try (Statement sql = empty.createStatement()) {
+            sql.executeUpdate("""
+                    PRAGMA auto_vacuum = INCREMENTAL;
+                    PRAGMA application_id = %s;
+                    PRAGMA user_version = %s;
+                    CREATE TABLE node (cluster TEXT NOT NULL, alive_at_ms INTEGER NOT NULL);
+                    CREATE TABLE entries (
+                        tbl INTEGER NOT NULL, key TEXT NOT NULL, number INTEGER NOT NULL,
+                        checksum INTEGER NOT NULL, state BLOB NOT NULL, message BLOB NOT NULL,
+                        PRIMARY KEY (tbl, key, number));
+                    """.formatted(APPLICATION_ID, VERSION));
+        }
+        try (PreparedStatement insert = empty.prepareStatement("INSERT INTO node VALUES (?, ?)")) {
+            insert.setString(1, cluster);
+            insert.setLong(2, System.currentTimeMillis());
+            insert.executeUpdate();
+        }
+    }
+
+    /** Reads the whole file. Fails if it is damaged or of a later release. */
+    static Content check(Connection connection) throws SQLException {
+        if (number(connection, "PRAGMA application_id") != APPLICATION_ID) {
+            throw new SQLException("it is empty, or the database of another program");
+        }
+        long version = number(connection, "PRAGMA user_version");
+        if (version > VERSION) {
+            throw new NewerException(version);
+        }
+        try (Statement sql = connection.createStatement()) {
+            try (ResultSet verdict = sql.executeQuery("PRAGMA quick_check(1)")) {
+                if (verdict.next() && !verdict.getString(1).equals("ok")) {
+                    throw new SQLException(verdict.getString(1).replace('\n', ' '));
+                }
+            }
+            Map<String, Long> spilled = new LinkedHashMap<>();
+            long rows = checkRows(sql, spilled);
+            try (ResultSet node = sql.executeQuery("SELECT cluster, alive_at_ms FROM node")) {
+                if (!node.next()) {
+                    throw new SQLException("it names no cluster");
+                }
+                return new Content(
+                        node.getString(1),
+                        node.getLong(2),
+                        rows,
+                        spilled.entrySet().stream()
+                                .map(group -> new Storage.Extent(group.getKey(), group.getValue()))
+                                .toList());
+            }
+        }
+    }
+
+    /** Goes by the index, so that a damaged key there shows in a checksum too. */
+    private static long checkRows(Statement sql, Map<String, Long> spilled) throws SQLException {
+        long count = 0;
+        try (ResultSet rows = sql.executeQuery("SELECT " + COLUMNS + " FROM entries ORDER BY tbl, key, number")) {
+            for (; rows.next(); count++) {
+                Database.Entry entry = entry(rows);
+                if (entry.table() == Storage.Table.SPILLED_JOBS.id()) {
+                    spilled.merge(entry.key(), 1L, Long::sum);
+                }
+            }
+        }
+        return count;
+    }
+
+    static Database.Entry entry(ResultSet row) throws SQLException {
+        byte[] key = bytes(row, 2);
+        Database.Entry entry = new Database.Entry(
+                row.getInt(1), new String(key, StandardCharsets.UTF_8), row.getLong(3), bytes(row, 4), bytes(row, 5));
+        if (row.getInt(6) != checksum(entry, key)) {
+            throw new SQLException("row " + entry.number() + " of table " + entry.table() + " has a wrong checksum");
+        }
+        return entry;
+    }
+
+    /** SQLite itself notices damage to its structure only. */
+    static int checksum(Database.Entry entry, byte[] key) {
+        CRC32C crc = new CRC32C();
+        crc.update(ByteBuffer.allocate(Integer.BYTES + Long.BYTES)
+                .putInt(entry.table())
+                .putLong(entry.number())
+                .array());
+        crc.update(key);
+        crc.update(entry.state());
+        crc.update(entry.message());
+        return (int) crc.getValue();
+    }
+
+    static long number(Connection connection, String query) throws SQLException {
+        try (Statement sql = connection.createStatement();
+                ResultSet result = sql.executeQuery(query)) {
+            return result.next() ? result.getLong(1) : 0;
+        }
+    }
+
+    private static byte[] bytes(ResultSet row, int column) throws SQLException {
+        byte[] bytes = row.getBytes(column);
+        return bytes == null ? new byte[0] : bytes;
+    }
+}

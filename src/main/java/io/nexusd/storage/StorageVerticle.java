@@ -1,0 +1,172 @@
+package io.nexusd.storage;
+
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Lifecycle;
+import io.nexusd.bus.Storage;
+import io.nexusd.model.Settings;
+import io.nexusd.telemetry.MeterId;
+import io.nexusd.telemetry.Meters;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.WorkerExecutor;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Owns the data directory, which it uses on a thread of its own. It is deployed only with {@code data.dir}. */
+public final class StorageVerticle extends VerticleBase {
+    private static final Logger LOG = LoggerFactory.getLogger(StorageVerticle.class);
+    private static final long TICK_MS = 1000;
+
+    /** A directory that is full may change between refusing and accepting with every commit. */
+    private static final long LOG_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
+
+    private final Bus bus;
+    private final Meters meters;
+
+    /** Read by scrapes on other threads. */
+    private final AtomicLong bytes = new AtomicLong();
+
+    private final AtomicLong maxBytes = new AtomicLong();
+    private final AtomicLong refusing = new AtomicLong();
+
+    private Settings settings;
+    private WorkerExecutor thread;
+    private Database database;
+    private long awayMs;
+    private Optional<String> lackOfRoom = Optional.empty();
+    private Optional<String> writeFailure = Optional.empty();
+    private Optional<String> readFailure = Optional.empty();
+    private Optional<String> logged = Optional.empty();
+    private long quietUntilNs = System.nanoTime();
+    private boolean isStopped;
+
+    public StorageVerticle(Bus bus, Settings settings, Meters meters) {
+        this.bus = bus;
+        this.settings = settings;
+        this.meters = meters;
+    }
+
+    @Override
+    public Future<?> start() {
+        // The check of a large directory takes its time, which is no blocked thread.
+        thread = vertx.createSharedWorkerExecutor("nexusd-storage", 1, 1, TimeUnit.HOURS);
+        Path directory = Path.of(settings.data().dir());
+        String cluster = settings.cluster().id();
+        return offLoop(thread, () -> Database.open(directory, cluster))
+                .compose(opened -> {
+                    database = opened;
+                    awayMs = Math.max(0, System.currentTimeMillis() - opened.aliveAtMs());
+                    return offLoop(thread, opened::usage);
+                })
+                .onSuccess(usage -> {
+                    onUsage(usage);
+                    listen();
+                });
+    }
+
+    private void listen() {
+        meters.gauge(MeterId.DATA_BYTES, bytes);
+        meters.gauge(MeterId.DATA_MAX_BYTES, maxBytes);
+        meters.gauge(MeterId.DATA_REFUSING, refusing);
+        bus.answer(
+                Storage.FOUND,
+                () -> Future.succeededFuture(
+                        new Storage.Found(awayMs, database.spilled(), new Storage.Room(lackOfRoom))));
+        bus.answer(Storage.COMMIT, this::commit);
+        bus.answer(Storage.READ, this::read);
+        bus.on(Lifecycle.CONFIG_CHANGED, changed -> settings = changed.after());
+        vertx.setTimer(TICK_MS, timer -> tick());
+    }
+
+    @Override
+    public Future<?> stop() {
+        isStopped = true;
+        return offLoop(thread, () -> {
+                    database.close();
+                    return null;
+                })
+                .onFailure(e -> LOG.warn("the data directory was not closed error={}", e.getMessage()))
+                .otherwiseEmpty();
+    }
+
+    private Future<Optional<String>> commit(Storage.Changes changes) {
+        return offLoop(thread, () -> {
+                    database.commit(changes.deletes(), RowCodec.encode(changes.puts()));
+                    return database.usage();
+                })
+                .transform(result -> {
+                    writeFailure = Optional.ofNullable(result.cause()).map(e -> failure("written", e));
+                    if (result.succeeded()) {
+                        onUsage(result.result());
+                    }
+                    report();
+                    return Future.succeededFuture(writeFailure);
+                });
+    }
+
+    private Future<Storage.Page> read(Storage.Read wanted) {
+        return offLoop(thread, () -> new Storage.Page(RowCodec.decode(wanted.table(), database.read(wanted))))
+                .andThen(result -> {
+                    readFailure = Optional.ofNullable(result.cause()).map(e -> failure("read", e));
+                    report();
+                });
+    }
+
+    private static String failure(String action, Throwable cause) {
+        return "the data directory of this node cannot be " + action + ": " + cause.getMessage()
+                + "; try again later or use another node, and check the disk of data.dir";
+    }
+
+    private void tick() {
+        String cluster = settings.cluster().id();
+        offLoop(thread, () -> {
+                    try {
+                        database.maintain(cluster);
+                    } catch (StorageException e) {
+                        // Nothing depends on it, and the next commit reports a disk that fails.
+                        LOG.debug("maintenance of the data directory failed error={}", e.getMessage());
+                    }
+                    return database.usage();
+                })
+                .onSuccess(this::onUsage)
+                .onComplete(any -> {
+                    if (!isStopped) {
+                        report();
+                        vertx.setTimer(TICK_MS, timer -> tick());
+                    }
+                });
+    }
+
+    private void onUsage(Database.Usage usage) {
+        bytes.set(usage.bytes());
+        maxBytes.set(settings.data().maxBytes());
+        Optional<String> refusal = Capacity.refusal(usage, settings.data().maxBytes());
+        if (!refusal.equals(lackOfRoom)) {
+            lackOfRoom = refusal;
+            bus.publish(Storage.ROOM, new Storage.Room(refusal));
+        }
+    }
+
+    private void report() {
+        Optional<String> problem = writeFailure.or(() -> readFailure).or(() -> lackOfRoom);
+        refusing.set(problem.isPresent() ? 1 : 0);
+        if (problem.isEmpty() && logged.isPresent()) {
+            logged = problem;
+            LOG.info("the data directory works again");
+        } else if (!problem.equals(logged) && System.nanoTime() - quietUntilNs >= 0) {
+            logged = problem;
+            quietUntilNs = System.nanoTime() + LOG_INTERVAL_NS;
+            LOG.error("{}", problem.orElseThrow());
+        }
+    }
+
+    /** Runs work on the thread, in the order of the calls. The simulation adds the latency of a disk here. */
+    private static <T> Future<T> offLoop(WorkerExecutor thread, Callable<T> work) {
+        return thread.executeBlocking(work, false);
+    }
+}

@@ -1,0 +1,127 @@
+package io.nexusd.sim.world;
+
+import io.nexusd.bus.Storage;
+import io.nexusd.storage.Database;
+import io.nexusd.storage.StorageException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** The data directory of a machine. An operation takes effect at the end of its latency, so a kill before that loses it. */
+public final class SimDisk implements Database {
+    private static final long TOTAL_BYTES = 1L << 40;
+
+    private record Key(int table, String key, long number) {}
+
+    private final NavigableMap<Key, Entry> rows = new TreeMap<>(
+            Comparator.comparingInt(Key::table).thenComparing(Key::key).thenComparingLong(Key::number));
+
+    Duration latency = Duration.ofMillis(3);
+
+    private List<Storage.Extent> spilled = List.of();
+    private long aliveAtMs = -1;
+    private long bytes;
+    private long commits;
+    private boolean isFailing;
+
+    /** Makes every commit fail, or ends that. */
+    public void setFailing(boolean failing) {
+        isFailing = failing;
+    }
+
+    /** Sets the time of each operation. Those that have begun must end first, so it is only raised, or set before a start. */
+    public void setLatency(Duration time) {
+        latency = time;
+    }
+
+    public long rows(Storage.Table table) {
+        return rows.keySet().stream().filter(key -> key.table() == table.id()).count();
+    }
+
+    public long commits() {
+        return commits;
+    }
+
+    Database open() {
+        aliveAtMs = aliveAtMs < 0 ? Hooks.currentTimeMillis() : aliveAtMs;
+        spilled = rows.keySet().stream()
+                .filter(key -> key.table() == Storage.Table.SPILLED_JOBS.id())
+                .collect(Collectors.groupingBy(Key::key, TreeMap::new, Collectors.counting()))
+                .entrySet()
+                .stream()
+                .map(group -> new Storage.Extent(group.getKey(), group.getValue()))
+                .toList();
+        return this;
+    }
+
+    @Override
+    public long aliveAtMs() {
+        return aliveAtMs;
+    }
+
+    @Override
+    public List<Storage.Extent> spilled() {
+        return spilled;
+    }
+
+    @Override
+    public void commit(List<Storage.Range> deletes, List<Entry> puts) throws StorageException {
+        if (isFailing) {
+            throw new StorageException("disk I/O error");
+        }
+        for (Storage.Range range : deletes) {
+            NavigableMap<Key, Entry> covered = rows.subMap(
+                    new Key(range.table().id(), range.key(), range.from()),
+                    true,
+                    new Key(range.table().id(), range.key(), range.to()),
+                    true);
+            covered.values().forEach(entry -> bytes -= size(entry));
+            covered.clear();
+        }
+        for (Entry entry : puts) {
+            bytes += size(entry) - size(rows.put(new Key(entry.table(), entry.key(), entry.number()), entry));
+        }
+        commits++;
+        aliveAtMs = Hooks.currentTimeMillis();
+    }
+
+    @Override
+    public List<Entry> read(Storage.Read wanted) {
+        List<Entry> page = new ArrayList<>();
+        long room = wanted.maxBytes();
+        for (Entry entry : rows.tailMap(new Key(wanted.table().id(), wanted.key(), wanted.afterNumber()), false)
+                .values()) {
+            if (room <= 0
+                    || entry.table() != wanted.table().id()
+                    || (wanted.staysInKey() && !entry.key().equals(wanted.key()))) {
+                break;
+            }
+            page.add(entry);
+            room -= size(entry);
+        }
+        return page;
+    }
+
+    @Override
+    public void maintain(String cluster) {
+        aliveAtMs = Hooks.currentTimeMillis();
+    }
+
+    @Override
+    public Usage usage() {
+        return new Usage(bytes, TOTAL_BYTES - bytes, TOTAL_BYTES);
+    }
+
+    @Override
+    public void close() {
+        aliveAtMs = Hooks.currentTimeMillis();
+    }
+
+    private static long size(Entry entry) {
+        return entry == null ? 0 : 64L + entry.key().length() + entry.state().length + entry.message().length;
+    }
+}

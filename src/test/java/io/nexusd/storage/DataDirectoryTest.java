@@ -1,0 +1,208 @@
+package io.nexusd.storage;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.nexusd.bus.Storage;
+import io.nexusd.bus.Storage.Table;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.Connection;
+import java.sql.Statement;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class DataDirectoryTest {
+    private static final int ROWS = 200;
+
+    @TempDir
+    Path parent;
+
+    private Path dir;
+    private Path file;
+
+    @BeforeEach
+    void fill() throws StorageException {
+        dir = parent.resolve("a b?c#%");
+        file = dir.resolve("nexusd.db");
+        Database database = Database.open(dir, "shop");
+        database.commit(List.of(), entries("k", ROWS, 100));
+        database.close();
+    }
+
+    private static List<Database.Entry> entries(String key, int count, int bytes) {
+        return LongStream.rangeClosed(1, count)
+                .mapToObj(number -> new Database.Entry(
+                        Table.SPILLED_JOBS.id(),
+                        key,
+                        number,
+                        new byte[0],
+                        Arrays.copyOf(("message " + number + ";").getBytes(UTF_8), bytes)))
+                .toList();
+    }
+
+    private static List<String> read(Database database, String key, long after, boolean staysInKey, int maxBytes)
+            throws StorageException {
+        return database.read(new Storage.Read(Table.SPILLED_JOBS, key, after, staysInKey, maxBytes)).stream()
+                .map(entry -> entry.key() + entry.number())
+                .toList();
+    }
+
+    private void assertRefusedUnchanged(String cluster, String... texts) throws IOException {
+        byte[] before = Files.readAllBytes(file);
+        assertThatThrownBy(() -> Database.open(dir, cluster))
+                .isInstanceOf(StorageException.class)
+                .hasMessageContainingAll(texts);
+        assertThat(file).hasBinaryContent(before);
+    }
+
+    @Test
+    void shouldDeleteBeforeItWritesAndReadInOrder() throws StorageException {
+        Database database = Database.open(dir, "shop");
+        assertThat(database.spilled()).containsExactly(new Storage.Extent("k", ROWS));
+
+        database.commit(List.of(new Storage.Range(Table.SPILLED_JOBS, "k", 1, ROWS - 1)), entries("k", 2, 20));
+        database.commit(List.of(), entries("ü\0😀", 1, 20));
+
+        assertThat(read(database, "", 0, false, 1 << 20)).containsExactly("k1", "k2", "k200", "ü\0😀1");
+        assertThat(read(database, "k", 1, true, 1 << 20)).containsExactly("k2", "k200");
+        assertThat(read(database, "k", 1, true, 1)).containsExactly("k2");
+        database.close();
+    }
+
+    @Test
+    void shouldKeepItsFilesToTheirOwner() throws Exception {
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-r--"));
+        Database database = Database.open(dir, "shop");
+        database.commit(List.of(), entries("k", 1, 20));
+
+        try (Stream<Path> files = Files.list(dir)) {
+            assertThat(files.toList())
+                    .hasSize(4)
+                    .allSatisfy(one -> assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(one)))
+                            .isEqualTo("rw-------"));
+        }
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(dir)))
+                .isEqualTo("rwx------");
+        database.close();
+    }
+
+    @Test
+    void shouldReturnTheSpaceOfDeletedRows() throws Exception {
+        Database database = Database.open(dir, "shop");
+        database.commit(List.of(), entries("large", 32, 1 << 20));
+        assertThat(database.usage().bytes()).isGreaterThan(32 << 20);
+
+        database.commit(List.of(new Storage.Range(Table.SPILLED_JOBS, "large", 0, 32)), List.of());
+        for (int tick = 0; tick < 3; tick++) {
+            database.maintain("shop");
+        }
+
+        assertThat(database.usage().bytes()).isLessThan(1 << 20);
+        assertThat(Files.size(file)).isLessThan(18 << 20);
+        database.close();
+    }
+
+    @Test
+    void shouldRefuseASecondDaemon() throws Exception {
+        Database first = Database.open(dir, "shop");
+        assertRefusedUnchanged("shop", "another daemon", "data.dir");
+        first.close();
+    }
+
+    @Test
+    void shouldRefuseAnotherClusterUnlessTheRunningNodeHasMovedThere() throws Exception {
+        assertRefusedUnchanged("bank", "'shop'", "'bank'", "cluster.id");
+
+        Database database = Database.open(dir, "shop");
+        database.maintain("bank");
+        database.close();
+
+        assertRefusedUnchanged("shop", "belongs to the cluster 'bank'");
+    }
+
+    @Test
+    void shouldRefuseANewerFormat() throws Exception {
+        try (Connection connection = Format.connect(file, false);
+                Statement sql = connection.createStatement()) {
+            sql.executeUpdate("PRAGMA user_version = 2");
+        }
+
+        assertRefusedUnchanged("shop", "has format 2", "later release");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"empty", "cut", "header", "page", "payload"})
+    void shouldRefuseADamagedFile(String damage) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        switch (damage) {
+            case "empty" -> bytes = new byte[0];
+            case "cut" -> bytes = Arrays.copyOf(bytes, bytes.length / 2);
+            case "header" -> Arrays.fill(bytes, 0, 16, (byte) 'x');
+            case "page" -> Arrays.fill(bytes, bytes.length - 8192, bytes.length - 4096, (byte) 0x55);
+            default -> bytes[new String(bytes, ISO_8859_1).lastIndexOf("message 150;")] ^= 1;
+        }
+        Files.write(file, bytes);
+
+        assertRefusedUnchanged("shop", "is damaged", "restore a backup");
+    }
+
+    @Test
+    void shouldRefuseALogWithoutItsDatabase() throws IOException {
+        Files.move(file, dir.resolve("nexusd.db-wal"));
+
+        assertThatThrownBy(() -> Database.open(dir, "shop")).hasMessageContaining("is missing");
+        assertThat(file).doesNotExist();
+    }
+
+    @Test
+    void shouldNotConfirmWritesToADeletedFile() throws Exception {
+        Database database = Database.open(dir, "shop");
+        Files.delete(file);
+
+        assertThatThrownBy(() -> database.commit(List.of(), entries("k", 1, 20)))
+                .hasMessageContaining("nexusd.db");
+        assertThatThrownBy(database::close).isInstanceOf(StorageException.class);
+    }
+
+    @Test
+    void shouldCopyADirectoryInUseAndOverwriteNothing() throws Exception {
+        Database running = Database.open(dir, "shop");
+        running.commit(List.of(), entries("late", 3, 20));
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(text, true, UTF_8);
+        String[] args = {dir.toString(), parent.resolve("copy").toString()};
+
+        assertThat(BackupCommand.run(args, out, out)).as("%s", text).isZero();
+        assertThat(BackupCommand.run(args, out, out)).isOne();
+
+        assertThat(text.toString(UTF_8)).contains("copied 203 rows", "is not overwritten");
+        Database copy = Database.open(parent.resolve("copy"), "shop");
+        assertThat(copy.spilled()).containsExactly(new Storage.Extent("k", ROWS), new Storage.Extent("late", 3));
+        copy.close();
+        running.close();
+    }
+
+    @Test
+    void shouldKeepAReserveOnTheFileSystem() {
+        long gib = 1L << 30;
+
+        assertThat(Capacity.refusal(new Database.Usage(0, 33 << 20, gib), gib)).isEmpty();
+        assertThat(Capacity.refusal(new Database.Usage(0, 31 << 20, gib), gib)).isPresent();
+        assertThat(Capacity.refusal(new Database.Usage(0, 15 << 20, 16 << 20), gib))
+                .isEmpty();
+    }
+}
