@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a client id stays unique in the mesh, and its session follows the client. The router knows which sessions this node holds, and the
+ * How a client id, or the name of a subscription, stays unique in the mesh, and its session follows the client. The router knows which sessions this node holds, and the
  * frontend has their state. The records of each direction arrive in order, so none of them is a reply.
  */
 public final class Roaming {
@@ -41,7 +41,7 @@ public final class Roaming {
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
     public static final Address<Parcel> OUTDATED = new Address<>("roaming.outdated");
 
-    /** A session has become one that its principal cannot return to, or the opposite. */
+    /** A session has become one that its principal cannot return to, or the opposite; or a name has lost its stream. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
     public static final Address<Protection> PROTECTION = new Address<>("roaming.protection");
 
@@ -60,6 +60,14 @@ public final class Roaming {
     /** Another node took this one for dead, and has published the will of a session. */
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
     public static final Address<Title> WILL_SPENT = new Address<>("roaming.will-spent");
+
+    /** The state of a name has changed. Another node continues it from there if this one dies. */
+    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
+    public static final Address<Testament> NAME_CHANGED = new Address<>("roaming.name-changed");
+
+    /** Lists or ends the names of this node. */
+    @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
+    public static final Query<MqttClients.Selection, MqttClients> NAMES = new Query<>("roaming.names");
 
     /** Lists or ends the sessions of all nodes. */
     @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
@@ -95,13 +103,26 @@ public final class Roaming {
      * @param id distinct among the claims of this node
      * @param isClean whether the client wants a new session
      * @param isAssigned whether this node has made the client id, so that no other one can know it
+     * @param holder a digest of the subscription id that claims a name
+     * @param isResumed whether that subscription has had the name, and yields to another one that is connected
      */
-    public record Claim(long id, String key, String owner, boolean isClean, boolean isAssigned) {}
+    public record Claim(
+            long id, String key, String owner, boolean isClean, boolean isAssigned, String holder, boolean isResumed) {
+        /** A request of an MQTT client. */
+        public Claim(long id, String key, String owner, boolean isClean, boolean isAssigned) {
+            this(id, key, owner, isClean, isAssigned, "", false);
+        }
+
+        /** The holder if it resumes, otherwise empty. */
+        public String resumer() {
+            return isResumed ? holder : "";
+        }
+    }
 
     /** The outcomes of a claim. */
     public enum Outcome {
         GRANTED,
-        /** Another principal has a session under the id. */
+        /** Another principal has a session under the id, or a resumed subscription yields its name. */
         FOREIGN,
         /** The claim has waited, and a later connection has got the id meanwhile. */
         SUPERSEDED,

@@ -36,7 +36,9 @@ final class Dispatcher implements Handover.Receiver {
         isParallel = !isFlow && concurrency > 1;
         extensions = new Extensions(options);
         tasks = new HandlerTasks(executor);
-        deliveries = new Deliveries(concurrency, isMeasured, !options.group().isEmpty(), counters);
+        boolean isStated = options.acknowledgement() != Subscribe.Acknowledgement.PROGRESS;
+        deliveries = new Deliveries(
+                isStated ? concurrency : 0, isMeasured, !options.group().isEmpty(), counters);
         long demand = isParallel ? concurrency : Long.MAX_VALUE;
         handover = new Handover(tasks, this, listener, isFlow ? 0 : demand);
     }

@@ -38,6 +38,9 @@ final class HandlerReceiver implements Handover.Receiver {
             // An error too: the next message may be processed, and the subscription must not stop silently.
             onFailure(message, e);
         }
+        if (options.acknowledgement() == Acknowledgement.PROGRESS) {
+            message.acknowledge();
+        }
     }
 
     @Override

@@ -20,6 +20,8 @@ public final class Subscribe {
     /** The ways to acknowledge messages. */
     enum Acknowledgement {
         NONE,
+        /** The client reports each message that the handler has had, whatever the outcome, so that a successor knows where to begin. */
+        PROGRESS,
         AUTOMATIC,
         MANUAL
     }
@@ -163,11 +165,13 @@ public final class Subscribe {
     }
 
     /**
-     * Continues the subscription of this id, also one of an earlier process, with what the daemon has queued for it. If the daemon does not know
-     * it, a new one begins, with a {@link SubscriptionEvent.Gap} of unknown size. Closing it keeps it for
-     * {@code history.paused-subscription-ttl-ms}. Only one client may use an id at a time.
+     * Gives the subscription a name. A later process with this name, on any node, gets the messages after the last one that this one has
+     * processed: whose handler has ended, or with acknowledgements that was acknowledged. After a kill some may come again. The mesh keeps the
+     * messages for {@code history.paused-subscription-ttl-ms} without a connection. A name that it does not know begins with a
+     * {@link SubscriptionEvent.Gap} of unknown size. The newer of two subscriptions with one name wins, and the older one gets
+     * {@link SubscriptionEvent.Ended}. In a {@link #group}, or on a daemon before 0.3.0, it is only an id that one node knows.
      *
-     * @param id an id that belongs to these filters and options, since a known subscription keeps those that it has
+     * @param id the name: 1 to 1024 characters, distinct among the running processes of the principal
      */
     public Subscribe durable(String id) {
         Subscribe changed = copy();
@@ -226,11 +230,11 @@ public final class Subscribe {
     }
 
     Acknowledgement acknowledgement() {
-        return acknowledgement;
+        return acknowledgement == Acknowledgement.NONE && isNamed() ? Acknowledgement.PROGRESS : acknowledgement;
     }
 
     boolean isAcknowledged() {
-        return acknowledgement != Acknowledgement.NONE;
+        return acknowledgement() != Acknowledgement.NONE;
     }
 
     /** 0 if it is not set. */
@@ -261,6 +265,11 @@ public final class Subscribe {
     /** Empty if the subscription ends with its client. */
     String durableId() {
         return durableId;
+    }
+
+    /** Whether the durable id is a name in the mesh. */
+    boolean isNamed() {
+        return !durableId.isEmpty() && group.isEmpty();
     }
 
     /** Null if there is no receiver. */

@@ -10,6 +10,9 @@ import io.vertx.core.buffer.Buffer;
 
 /** The requests that open the streams of one subscription. */
 final class SubscriptionRequests {
+    /** The most messages that a name without acknowledgements receives ahead of its handlers. */
+    private static final int PROGRESS_WINDOW = 1024;
+
     private final SubscribeRequest first;
 
     SubscriptionRequests(String clientId, Subscribe options, int concurrency) {
@@ -19,6 +22,7 @@ final class SubscriptionRequests {
                 .setReceiveRetained(options.retained())
                 .setMaxBufferSize(options.queueLimit())
                 .setGroup(options.group())
+                .setDurable(options.isNamed() ? options.durableId() : "")
                 .setAcceptBatches(true)
                 .setAcceptPositions(true)
                 .setAwaitInterestMs(options.awaitInterestMs())
@@ -29,7 +33,11 @@ final class SubscriptionRequests {
                             case DROP_NEWEST -> Backpressure.BACKPRESSURE_DROP_NEWEST;
                             case BLOCK -> Backpressure.BACKPRESSURE_BLOCK;
                         });
-        if (options.isAcknowledged()) {
+        if (options.acknowledgement() == Subscribe.Acknowledgement.PROGRESS) {
+            request.setAckMode(AckMode.ACK_EXPLICIT)
+                    .setMaxInFlight(Math.max(PROGRESS_WINDOW, options.concurrency()))
+                    .setAckTimeoutMs(0);
+        } else if (options.isAcknowledged()) {
             request.setAckMode(AckMode.ACK_EXPLICIT)
                     .setConcurrency(concurrency)
                     .setMaxInFlight(options.maxInFlight())
@@ -46,7 +54,7 @@ final class SubscriptionRequests {
         return GrpcFrames.frame(first);
     }
 
-    /** Asks for the subscription of an earlier process, or for a new one of this id. */
+    /** Asks for the subscription of an earlier process, or for a new one. A daemon without names looks it up by this id. */
     Buffer claim(String subscriptionId) {
         return GrpcFrames.frame(ResumeSubscribeRequest.newBuilder()
                 .setSubscriptionId(subscriptionId)

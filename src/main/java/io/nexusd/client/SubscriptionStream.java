@@ -351,6 +351,12 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
             nodeId = info.getNodeId();
             position.forgetNumbers();
         }
+        if (options.isNamed() && info.getDurable().isEmpty()) {
+            loop.callbacks()
+                    .run(() -> LOG.warn(
+                            "the daemon does not support subscriptions with a name, so only this node continues it; upgrade it to 0.3.0 or later durable={}",
+                            options.durableId()));
+        }
         if (options.isAcknowledged() && !closed) {
             worker.begin(link, call, info);
         }

@@ -2,6 +2,7 @@ package io.nexusd.codec;
 
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.model.note.RoamingNote;
 import io.nexusd.model.note.RoamingNote.Executed;
@@ -11,6 +12,7 @@ import io.nexusd.model.note.RoamingNote.Roll;
 import io.nexusd.model.note.RoamingNote.RollCall;
 import io.nexusd.model.note.RoamingNote.Seek;
 import io.nexusd.model.note.RoamingNote.Sought;
+import io.nexusd.model.note.RoamingNote.Spare;
 import io.nexusd.model.note.RoamingNote.Taken;
 import io.nexusd.model.note.RoamingNote.Testament;
 import io.nexusd.model.note.RoamingNote.Testaments;
@@ -25,15 +27,23 @@ final class RoamingNoteCodec {
 
     static void encode(RoamingNote note, Wire.Note.Builder out, long nowNs) {
         if (note instanceof Seek seek) {
-            out.getSeekBuilder().setTitle(toWire(seek.title())).setClean(seek.isClean());
+            out.getSeekBuilder()
+                    .setTitle(toWire(seek.title()))
+                    .setClean(seek.isClean())
+                    .setResumer(seek.resumer());
         } else if (note instanceof Sought sought) {
             out.getSoughtBuilder()
                     .setStamp(sought.stamp())
                     .setForeign(sought.isForeign())
                     .setMovedTo(sought.movedTo());
             sought.will().ifPresent(will -> out.getSoughtBuilder().setWill(toWire(will)));
+            sought.spare()
+                    .ifPresent(spare -> out.getSoughtBuilder()
+                            .setSpare(toWire(spare.copy()))
+                            .setSpareHolder(spare.holder().value()));
         } else if (note instanceof Testaments wills) {
             out.getTestamentsBuilder()
+                    .setOfNames(wills.isOfNames())
                     .setFirst(wills.isFirst())
                     .addAllChanges(wills.changes().stream()
                             .map(RoamingNoteCodec::toWire)
@@ -74,7 +84,10 @@ final class RoamingNoteCodec {
     static RoamingNote decode(Wire.Note in, long nowNs) {
         return switch (in.getKindCase()) {
             case SEEK ->
-                new Seek(fromWire(in.getSeek().getTitle()), in.getSeek().getClean());
+                new Seek(
+                        fromWire(in.getSeek().getTitle()),
+                        in.getSeek().getClean(),
+                        in.getSeek().getResumer());
             case SOUGHT -> {
                 Wire.Sought sought = in.getSought();
                 String movedTo = sought.getMovedTo();
@@ -82,10 +95,16 @@ final class RoamingNoteCodec {
                         sought.getStamp(),
                         sought.getForeign(),
                         movedTo.isEmpty() ? "" : NoteCodec.origin(movedTo),
-                        sought.hasWill() ? Optional.of(fromWire(sought.getWill())) : Optional.empty());
+                        sought.hasWill() ? Optional.of(fromWire(sought.getWill())) : Optional.empty(),
+                        sought.hasSpare()
+                                ? Optional.of(new Spare(
+                                        new NodeId(NoteCodec.origin(sought.getSpareHolder())),
+                                        fromWire(sought.getSpare())))
+                                : Optional.empty());
             }
             case TESTAMENTS ->
                 new Testaments(
+                        in.getTestaments().getOfNames(),
                         in.getTestaments().getFirst(),
                         in.getTestaments().getChangesList().stream()
                                 .map(RoamingNoteCodec::fromWire)

@@ -13,7 +13,9 @@ final class RollCodec {
         MqttClients.Selection selection = call.selection();
         return Wire.RollCall.newBuilder()
                 .setId(call.id())
-                .setPattern(selection.pattern())
+                .setPattern(selection.isOfNames() ? "" : selection.pattern())
+                .setNamePattern(selection.isOfNames() ? selection.pattern() : "")
+                .setPrincipal(selection.principal())
                 .setAwayOnly(selection.isAwayOnly())
                 .setAfter(selection.after())
                 .setLimit(selection.limit())
@@ -22,10 +24,17 @@ final class RollCodec {
     }
 
     static RollCall fromWire(Wire.RollCall in) {
+        boolean isOfNames = !in.getNamePattern().isEmpty();
         return new RollCall(
                 in.getId(),
                 new MqttClients.Selection(
-                        in.getPattern(), in.getAwayOnly(), in.getAfter(), in.getLimit(), in.getEnds()));
+                        isOfNames ? in.getNamePattern() : in.getPattern(),
+                        in.getAwayOnly(),
+                        in.getAfter(),
+                        in.getLimit(),
+                        in.getEnds(),
+                        isOfNames,
+                        in.getPrincipal()));
     }
 
     static Wire.Roll toWire(Roll roll) {

@@ -50,6 +50,7 @@ public final class NoticeMessages {
                 .setPosition(info.position().map(Position::text).orElse(""))
                 .setNodeId(info.node())
                 .setLeases(true)
+                .setDurable(info.durable())
                 .addAllGaps(info.gaps().stream().map(NoticeMessages::of).toList())
                 .setMembersTotal(info.members().total())
                 .setMembersInformed(info.members().informed());

@@ -32,6 +32,8 @@ public final class SessionStatus {
             case NOT_READY -> status(GrpcStatus.UNAVAILABLE, StatusTexts.NOT_READY);
             case DRAINING -> status(GrpcStatus.UNAVAILABLE, StatusTexts.DRAINING);
             case NOT_FOUND -> status(GrpcStatus.NOT_FOUND, detail);
+            case TAKEN_OVER -> status(GrpcStatus.FAILED_PRECONDITION, detail);
+            case LIMIT -> status(GrpcStatus.RESOURCE_EXHAUSTED, detail);
             case ACCESS_DENIED -> status(GrpcStatus.PERMISSION_DENIED, detail);
         };
     }

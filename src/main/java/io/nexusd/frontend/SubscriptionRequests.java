@@ -40,7 +40,8 @@ public final class SubscriptionRequests {
                 acknowledgement(request),
                 backpressure(request),
                 request.getAwaitInterestMs(),
-                request.getAcceptPositions());
+                request.getAcceptPositions(),
+                request.getDurable());
     }
 
     private static Optional<AcknowledgementRules> acknowledgement(SubscribeRequest request) {

@@ -17,6 +17,8 @@ public enum Capability {
     /** The node tells a restarted node which of the jobs in its data directory were taken over. */
     STORAGE(16384),
 
+    /** The node takes over subscriptions with a name, and keeps copies of them for other nodes. */
+    NAMES(4096),
     /** The node answers surveys, and passes them on to its neighbours. */
     SURVEY(64),
     /** The node relays membership and interest, and needs lasting links to its neighbours only. */
@@ -25,6 +27,7 @@ public enum Capability {
     /** The capabilities of this software. */
     public static final long ALL = TRANSFER.flag
             | STORAGE.flag
+            | NAMES.flag
             | CALLS.flag
             | SURVEY.flag
             | REPLAY.flag

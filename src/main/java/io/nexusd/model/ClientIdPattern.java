@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Selects MQTT client ids. A {@code *} stands for any text, and a backslash before it or before another backslash takes that literally. */
+/** Selects MQTT client ids, or names of subscriptions. A {@code *} stands for any text, and a backslash before it or before another backslash takes that literally. */
 public final class ClientIdPattern {
     private static final int MAX_LENGTH = 512;
 
@@ -28,9 +28,14 @@ public final class ClientIdPattern {
 
     /** The rule that a pattern breaks, with the remedy. */
     public static Optional<String> problemWith(String pattern) {
+        return problemWith(pattern, "a client id");
+    }
+
+    /** As {@link #problemWith(String)}, for a pattern that selects something else. */
+    public static Optional<String> problemWith(String pattern, String what) {
         return pattern.isEmpty() || pattern.length() > MAX_LENGTH
-                ? Optional.of("the pattern has " + pattern.length() + " characters; it needs 1 to " + MAX_LENGTH
-                        + ": a client id, in which * stands for any text")
+                ? Optional.of("the pattern has " + pattern.length() + " characters; it needs 1 to " + MAX_LENGTH + ": "
+                        + what + ", in which * stands for any text")
                 : Optional.empty();
     }
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The MQTT sessions that an operator has selected.
+ * The MQTT sessions that an operator has selected, or the subscriptions with a name, which is then the id.
  *
  * @param first those with the lowest client ids after that of the selection, in order
  * @param connected the number of all that match and have a connection
@@ -45,9 +45,27 @@ public record MqttClients(List<Client> first, int connected, int away) {
      * @param after only later client ids are listed; empty for all
      * @param limit the largest number that is listed
      * @param ends whether all matching sessions end
+     * @param isOfNames whether it concerns subscriptions with a name instead of MQTT sessions
+     * @param principal the owner of these names; empty for any
      */
-    public record Selection(String pattern, boolean isAwayOnly, String after, int limit, boolean ends) {
+    public record Selection(
+            String pattern,
+            boolean isAwayOnly,
+            String after,
+            int limit,
+            boolean ends,
+            boolean isOfNames,
+            String principal) {
         public static final int MAX_LIMIT = 1000;
+
+        /** A selection of MQTT sessions. */
+        public Selection(String pattern, boolean isAwayOnly, String after, int limit, boolean ends) {
+            this(pattern, isAwayOnly, after, limit, ends, false, "");
+        }
+
+        public Selection limitedTo(int listed) {
+            return new Selection(pattern, isAwayOnly, after, listed, ends, isOfNames, principal);
+        }
 
         public Selection {
             limit = Math.max(0, Math.min(limit, MAX_LIMIT));

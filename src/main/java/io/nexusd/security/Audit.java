@@ -134,6 +134,19 @@ public final class Audit {
         }
     }
 
+    /** An operator has deleted subscriptions with a name. */
+    public void deletedNames(Caller caller, String pattern, int names) {
+        if (isLogged(Kind.GRANTED, "delete names " + SafeText.excerpt(pattern) + " " + caller.principal())) {
+            LOG.warn(
+                    "named subscriptions deleted principal={} by={} from={} pattern={} names={}",
+                    shown(caller),
+                    by(caller),
+                    caller.address(),
+                    new LogValue(SafeText.excerpt(pattern)),
+                    names);
+        }
+    }
+
     /** A node stated the identity of another one. */
     public void refusedNode(String from, String problem) {
         meters.denied("join");

@@ -60,6 +60,7 @@ class LeaksIT {
             Map.entry("CLIENT INFO", List.of("sub-")),
             Map.entry("DEBUG OBJECT", List.of(TOPIC)),
             Map.entry("DEBUG SLEEP", List.of("1")),
+            Map.entry("DURABLES DELETE", List.of(RED)),
             Map.entry("EXPLAIN", List.of(TOPIC)),
             Map.entry("GROUPS DELETE", List.of(RED)),
             Map.entry("GROUPS PURGE", List.of(RED)),

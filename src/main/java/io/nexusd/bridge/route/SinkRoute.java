@@ -12,15 +12,20 @@ import io.nexusd.client.Subscribe;
 import io.nexusd.client.Subscription;
 import io.nexusd.client.SubscriptionEvent;
 import io.nexusd.model.Crc64;
+import io.nexusd.model.NameTexts;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A route from the mesh to an engine. An acknowledged subscription brings the messages; a full window stops it, and what follows waits in the
  * queue of the daemon.
  */
 public final class SinkRoute implements Route {
+    private static final Logger LOG = LoggerFactory.getLogger(SinkRoute.class);
+
     private final RouteSettings settings;
     private final String name;
     private final RouteThread thread;
@@ -67,7 +72,7 @@ public final class SinkRoute implements Route {
                 .manual()
                 .inFlight(settings.windowMessages(), Duration.ZERO)
                 .onEvent(this::onEvent);
-        // A known subscription keeps its filters, so other filters need another id.
+        // A daemon without names keeps the filters of a known subscription, so other filters need another id.
         return settings.group().isEmpty()
                 ? options.durable("bridge/" + name + "/" + settings.windowMessages() + "/"
                         + Long.toHexString(Crc64.ofLines(List.of(filters))))
@@ -88,6 +93,15 @@ public final class SinkRoute implements Route {
             } else {
                 ledger.lost(Dropped.MISSED, gap.missed());
             }
+        } else if (event instanceof SubscriptionEvent.Ended ended
+                && ended.failure().getMessage().contains(NameTexts.TAKEN_OVER)) {
+            // The other bridge may be a successor, or one that is to write every message too.
+            LOG.warn(
+                    "another bridge has the same name and route; continuing without a named subscription route={}",
+                    name);
+            ledger.gap();
+            client.subscribeAsync(options().durable(""), this::onMessage)
+                    .whenComplete((begun, failure) -> thread.execute(() -> onSubscribed(failure)));
         } else if (event instanceof SubscriptionEvent.Ended ended) {
             health.blocked("the subscription has ended: " + ended.failure().getMessage());
         }

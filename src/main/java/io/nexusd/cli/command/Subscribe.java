@@ -1,5 +1,6 @@
 package io.nexusd.cli.command;
 
+import io.nexusd.cli.CliException;
 import io.nexusd.cli.render.AnsiStyle;
 import io.nexusd.cli.render.PayloadText;
 import io.nexusd.cli.render.Text;
@@ -43,6 +44,13 @@ final class Subscribe extends Subcommand implements MessageStream.Receiver {
     private String group;
 
     @Option(
+            names = "--durable",
+            paramLabel = "NAME",
+            defaultValue = "",
+            description = "Name under which a later command continues after the last shown message, on any node.")
+    private String durable;
+
+    @Option(
             names = "--ready",
             description =
                     "Print 'ready' and the subscription id to standard error once all nodes know the subscription.")
@@ -66,6 +74,14 @@ final class Subscribe extends Subcommand implements MessageStream.Receiver {
         if (acknowledges) {
             options = options.manual();
         }
+        if (!durable.isEmpty()) {
+            if (!group.isEmpty()) {
+                throw new CliException(
+                        CliException.USAGE, "--durable and --group exclude each other: a name has one holder");
+            }
+            // Output that nobody reads for a while must not cause repetitions.
+            options = options.durable(durable).manual().inFlight(0, Duration.ZERO);
+        }
         if (ready) {
             options = options.awaitInterest(AWAIT_INTEREST);
         }
@@ -78,6 +94,11 @@ final class Subscribe extends Subcommand implements MessageStream.Receiver {
 
     @Override
     public void onBegin(Subscription subscription) {
+        if (subscription.id().equals(durable)) {
+            throw new CliException(
+                    CliException.REJECTED,
+                    "the daemon does not support subscriptions with a name (--durable); upgrade it to 0.3.0 or later");
+        }
         if (ready) {
             // An earlier version of the daemon does not state the number of other nodes.
             Subscription.Informed nodes = subscription.informed();
@@ -97,7 +118,7 @@ final class Subscribe extends Subcommand implements MessageStream.Receiver {
     @Override
     public boolean onMessage(ReceivedMessage message) {
         show(message, message.kind() == ReceivedMessage.Kind.RETAINED);
-        if (acknowledges) {
+        if (acknowledges || !durable.isEmpty()) {
             output().flush();
             message.acknowledge();
         }

@@ -12,6 +12,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -117,8 +118,13 @@ public final class Transfer<P> {
 
     /** Sends parcels to members that can take them now, until {@code parcels} returns null or the windows are full. */
     public void place(Supplier<P> parcels) {
+        place(cargo::suits, parcels);
+    }
+
+    /** As {@link #place(Supplier)}, for parcels that only some of the members understand. */
+    public void place(Predicate<NodeId> suits, Supplier<P> parcels) {
         long nowNs = peers.clock().nowNs();
-        List<NodeId> receivers = peers.standbys(member -> cargo.suits(member)
+        List<NodeId> receivers = peers.standbys(member -> suits.test(member)
                         && nowNs - failedNs.getOrDefault(member, nowNs - RETRY_NS) >= RETRY_NS
                         && !(lanes.containsKey(member) && nowNs - lanes.get(member).progressNs > STALLED_NS))
                 .limit(peers.isSparse() ? SPARSE_RECEIVERS : Long.MAX_VALUE)

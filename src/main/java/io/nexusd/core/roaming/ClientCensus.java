@@ -34,10 +34,9 @@ public final class ClientCensus {
 
     /** Asks every node. In a large mesh, fewer sessions are listed than the limit allows. */
     public void take(Selection wanted, Consumer<Census> reply) {
-        List<NodeId> members = peers.members(Capability.FLEET);
+        List<NodeId> members = peers.members(wanted.isOfNames() ? Capability.NAMES : Capability.FLEET);
         int limit = Math.min(wanted.limit(), Math.max(1, MAX_ROWS / (members.size() + 1)));
-        Selection selection =
-                new Selection(wanted.pattern(), wanted.isAwayOnly(), wanted.after(), limit, wanted.ends());
+        Selection selection = wanted.limitedTo(limit);
         polls.ask(
                 members,
                 id -> {
@@ -46,7 +45,9 @@ public final class ClientCensus {
                 },
                 (sum, clients) -> sum.plus(clients, limit),
                 (sum, silent) -> reply.accept(new Census(
-                        sum, Stream.concat(silent.stream(), olderNodes()).toList())));
+                        sum,
+                        Stream.concat(silent.stream(), wanted.isOfNames() ? Stream.empty() : olderNodes())
+                                .toList())));
     }
 
     /** The names of the members that have sessions and cannot be asked for them. */

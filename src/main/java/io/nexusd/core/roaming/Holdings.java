@@ -14,6 +14,7 @@ import io.nexusd.model.note.RoamingNote.Title;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -21,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The sessions that this node holds, and those on their way from it. Does no I/O. Not thread-safe. */
 final class Holdings implements Transfer.Cargo<Parcel> {
@@ -32,6 +35,7 @@ final class Holdings implements Transfer.Cargo<Parcel> {
 
     private final NotePeers peers;
     private final RoamingNode.Frontend frontend;
+    private final Consumer<Title> onGone;
     private final Transfer<Parcel> transfers;
     private final Map<String, Title> held = new HashMap<>();
     /** The sessions that the frontend was asked for or has given up, with the node that wants each. */
@@ -45,12 +49,16 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     private final Map<String, NodeId> moved = new BoundedMap<>(REMEMBERED_MOVES);
     /** A parcel comes again if its confirmation was lost. */
     private final Map<String, Title> adopted = new BoundedMap<>(REMEMBERED_ARRIVALS);
-    /** The sessions of a draining node that wait for an heir. */
-    private final Deque<Parcel> orphans = new ArrayDeque<>();
+    /** The sessions of a draining node that wait for an heir, by what that needs. */
+    private final Map<Capability, Deque<Parcel>> orphans = new EnumMap<>(Capability.class);
+    /** The subscriptions that have the streams of held names. */
+    private final Map<String, String> holders = new HashMap<>();
 
     private final List<Title> arrivals = new ArrayList<>();
 
-    Holdings(NotePeers peers, RoamingNode.Frontend frontend) {
+    /** Creates empty holdings, which call {@code onGone} when a session has ended or has reached another node. */
+    Holdings(NotePeers peers, RoamingNode.Frontend frontend, Consumer<Title> onGone) {
+        this.onGone = onGone;
         this.peers = peers;
         this.frontend = frontend;
         transfers = new Transfer<>(peers, this);
@@ -85,7 +93,20 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     void hold(Title title) {
         held.put(title.key(), title);
         moved.remove(title.key());
+        holders.remove(title.key());
         unprotected.remove(title.key());
+    }
+
+    /** Notes the subscription that has got a name. */
+    void setHolder(Title title, String holder) {
+        holders.put(title.key(), holder);
+    }
+
+    /** Whether a subscription that resumes a name, if there is one, finds another one connected. */
+    boolean hasOtherHolder(String key, String resumer) {
+        return !resumer.isEmpty()
+                && !unprotected.contains(key)
+                && !holders.getOrDefault(key, resumer).equals(resumer);
     }
 
     void setProtected(Title title, boolean isProtected) {
@@ -128,6 +149,7 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     /** Takes a session from the frontend. Without a receiver it ends. */
     void release(Title title, Optional<NodeId> receiver, Cause cause) {
         held.remove(title.key());
+        holders.remove(title.key());
         unprotected.remove(title.key());
         leaving.put(title.key(), receiver);
         frontend.release(new Release(title, receiver.isPresent(), cause));
@@ -137,11 +159,13 @@ final class Holdings implements Transfer.Cargo<Parcel> {
         String key = released.title().key();
         if (held.remove(key, released.title())) {
             unprotected.remove(key);
+            holders.remove(key);
         }
         released.will().ifPresent(will -> wills.put(key, will));
         Optional<NodeId> receiver = leaving.getOrDefault(key, Optional.empty());
         if (released.parcel().isEmpty()) {
             leaving.remove(key);
+            onGone.accept(released.title());
         } else if (receiver.isPresent()) {
             transfers.send(receiver.get(), released.parcel().get());
         } else {
@@ -168,13 +192,15 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     public void onPlaced(Parcel parcel, NodeId to) {
         leaving.remove(parcel.title().key());
         moved.put(parcel.title().key(), to);
+        onGone.accept(parcel.title());
     }
 
     @Override
     public void onReturned(Parcel parcel) {
         if (peers.isDraining(peers.self())) {
             leaving.put(parcel.title().key(), Optional.empty());
-            orphans.add(parcel);
+            orphans.computeIfAbsent(parcel.title().capability(), needed -> new ArrayDeque<>())
+                    .add(parcel);
         } else {
             leaving.remove(parcel.title().key());
             adopt(parcel);
@@ -184,11 +210,15 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     /** Continues the transfers; returns whether they last. */
     boolean advance() {
         transfers.advance();
-        if (!orphans.isEmpty()) {
-            transfers.place(orphans::poll);
+        boolean mayPlace = false;
+        for (Map.Entry<Capability, Deque<Parcel>> waiting : orphans.entrySet()) {
+            Predicate<NodeId> suits = member -> peers.has(member, waiting.getKey());
+            if (!waiting.getValue().isEmpty()) {
+                transfers.place(suits, waiting.getValue()::poll);
+            }
+            mayPlace |= !waiting.getValue().isEmpty()
+                    && (peers.isAnyArriving() || peers.standby(suits).isPresent());
         }
-        return transfers.isBusy()
-                || (!orphans.isEmpty()
-                        && (peers.isAnyArriving() || peers.standby(this::suits).isPresent()));
+        return transfers.isBusy() || mayPlace;
     }
 }

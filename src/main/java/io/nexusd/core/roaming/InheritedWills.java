@@ -30,7 +30,7 @@ final class InheritedWills {
 
     private static final long MAX_DELAY_MS = Integer.MAX_VALUE * 1000L;
     /** A node is the standby of about one other, and may still have the wills of a dead one. */
-    private static final long MAX_BYTES = 2 * WillCopies.MAX_BYTES;
+    private static final long MAX_BYTES = 2 * TestamentCopies.MAX_BYTES;
 
     private static final int REMEMBERED_CLAIMS = 32_768;
     private static final int REMEMBERED_HOLDERS = 4;
@@ -82,7 +82,7 @@ final class InheritedWills {
 
     private void forget(String key) {
         Waiting one = waiting.remove(key);
-        bytes -= one == null ? 0 : WillCopies.bytes(one.will());
+        bytes -= one == null ? 0 : TestamentCopies.bytes(one.will());
     }
 
     void onCopies(NodeId from, Testaments note) {
@@ -94,7 +94,7 @@ final class InheritedWills {
         }
         Map<String, Testament> kept = copies.computeIfAbsent(from, node -> new HashMap<>());
         for (Testament will : note.changes()) {
-            bytes -= WillCopies.bytes(kept.remove(will.title().key()));
+            bytes -= TestamentCopies.bytes(kept.remove(will.title().key()));
             if (!will.will().isEmpty() && hasRoom(will)) {
                 kept.put(will.title().key(), will);
             }
@@ -102,8 +102,8 @@ final class InheritedWills {
     }
 
     private boolean hasRoom(Testament will) {
-        boolean hasRoom = bytes + WillCopies.bytes(will) <= MAX_BYTES;
-        bytes += hasRoom ? WillCopies.bytes(will) : 0;
+        boolean hasRoom = bytes + TestamentCopies.bytes(will) <= MAX_BYTES;
+        bytes += hasRoom ? TestamentCopies.bytes(will) : 0;
         uncopied += hasRoom ? 0 : 1;
         return hasRoom;
     }
@@ -116,7 +116,7 @@ final class InheritedWills {
     private List<Testament> remove(NodeId holder) {
         Map<String, Testament> kept = copies.remove(holder);
         List<Testament> wills = kept == null ? List.of() : List.copyOf(kept.values());
-        wills.forEach(will -> bytes -= WillCopies.bytes(will));
+        wills.forEach(will -> bytes -= TestamentCopies.bytes(will));
         return wills;
     }
 

@@ -20,12 +20,14 @@ import io.nexusd.model.note.RoamingNote.Parcel;
 import io.nexusd.model.note.RoamingNote.Piece;
 import io.nexusd.model.note.RoamingNote.Seek;
 import io.nexusd.model.note.RoamingNote.Sought;
+import io.nexusd.model.note.RoamingNote.Spare;
 import io.nexusd.model.note.RoamingNote.Taken;
 import io.nexusd.model.note.RoamingNote.Testament;
 import io.nexusd.model.note.RoamingNote.Testaments;
 import io.nexusd.model.note.RoamingNote.Title;
 import io.nexusd.model.note.RoamingNote.Titles;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -37,7 +39,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * The part of a node in keeping one session for each client id. A node that lacks the session of a connecting client asks every member, and
+ * The part of a node in keeping one session for each client id, and for each name of a subscription. A node that lacks the session of a connecting client asks every member, and
  * the holder passes it on before it answers. Of two searches for one id, the earlier one ends first and then yields, so neither waits for
  * ever. A title never yields to an earlier one, so the latest remains. After each input the caller invokes {@link #advance}. Does no I/O. Not thread-safe.
  */
@@ -79,6 +81,10 @@ public final class RoamingNode {
         private final long firstStamp;
         private final long untilNs;
         private final Canvass canvass = new Canvass(peers);
+        /** The members that have answered, while a name is sought. */
+        private final Set<NodeId> answered = new HashSet<>(0);
+
+        private final Map<NodeId, Testament> spares = new HashMap<>(0);
         private boolean isForeign;
 
         /** The highest stamp under which the same principal is known to have got the id. */
@@ -89,6 +95,19 @@ public final class RoamingNode {
             this.claim = claim;
             this.untilNs = untilNs;
             title = new Title(claim.key(), claim.owner(), stamp);
+        }
+
+        void note(Spare spare) {
+            spares.put(spare.holder(), spare.copy());
+        }
+
+        /** The latest copy whose holder has not answered. One that has answered no longer has the name. */
+        Optional<Testament> spare() {
+            return spares.entrySet().stream()
+                    .filter(spare -> !answered.contains(spare.getKey())
+                            && !spare.getKey().equals(peers.self()))
+                    .map(Map.Entry::getValue)
+                    .max(Comparator.comparingLong(copy -> copy.title().stamp()));
         }
 
         /** Notes another title under the same key, which may be null. */
@@ -106,8 +125,10 @@ public final class RoamingNode {
     private final Holdings holdings;
     private final RivalTitles rivals;
     private final Parcels parcels;
-    private final WillCopies copies;
+    private final TestamentCopies copies;
     private final InheritedWills wills;
+    private final TestamentCopies nameCopies;
+    private final InheritedNames names = new InheritedNames();
     /** When members were first found out of reach. */
     private final Map<NodeId, Long> silentSinceNs = new HashMap<>();
     /** By stamp, the oldest first. There is at most one for each connection. */
@@ -121,10 +142,11 @@ public final class RoamingNode {
     public RoamingNode(NotePeers peers, Frontend frontend) {
         this.peers = peers;
         this.frontend = frontend;
-        holdings = new Holdings(peers, frontend);
+        holdings = new Holdings(peers, frontend, this::onGone);
         rivals = new RivalTitles(peers, holdings);
         parcels = new Parcels(peers);
-        copies = new WillCopies(peers);
+        copies = new TestamentCopies(peers, false);
+        nameCopies = new TestamentCopies(peers, true);
         wills = new InheritedWills(peers, frontend);
         startedNs = peers.clock().nowNs();
     }
@@ -147,6 +169,17 @@ public final class RoamingNode {
         copies.onChanged(will);
     }
 
+    public void onNameChanged(Testament state) {
+        nameCopies.onChanged(state);
+    }
+
+    /** The copy of a name stays while the name is on its way, in case this node dies meanwhile. */
+    private void onGone(Title title) {
+        if (title.isName()) {
+            nameCopies.onChanged(Testament.withdrawn(title));
+        }
+    }
+
     public void onWillPostponed(Testament will) {
         wills.postpone(will);
     }
@@ -156,9 +189,14 @@ public final class RoamingNode {
         return copies.uncopied() + wills.uncopied();
     }
 
-    /** The memory of the copies of wills, of this node and of others. */
+    /** The number of times since the start that this node had no room to copy a name, or to keep a copy. */
+    public long uncopiedNames() {
+        return nameCopies.uncopied() + names.uncopied();
+    }
+
+    /** The memory of the copies of wills and names, of this node and of others. */
     public long willBytes() {
-        return copies.heldBytes() + wills.heldBytes();
+        return copies.heldBytes() + wills.heldBytes() + nameCopies.heldBytes() + names.heldBytes();
     }
 
     public void onNote(NodeId from, RoamingNote note) {
@@ -175,6 +213,10 @@ public final class RoamingNode {
             parcels.onPiece(from, piece).ifPresent(holdings::adopt);
         } else if (note instanceof Taken taken) {
             holdings.transfers().onConfirmed(from, taken.serial());
+        } else if (note instanceof Testaments changed && changed.isOfNames()) {
+            if (peers.isMember(from)) {
+                names.onCopies(from, changed);
+            }
         } else if (note instanceof Testaments changed) {
             wills.onCopies(from, changed);
         } else if (note instanceof Executed executed) {
@@ -193,6 +235,10 @@ public final class RoamingNode {
         }
         if (search != null && search.canvass.onAnswer(from)) {
             search.isForeign |= sought.isForeign();
+            if (search.title.isName()) {
+                search.answered.add(from);
+                sought.spare().ifPresent(search::note);
+            }
             if (!sought.movedTo().isEmpty()) {
                 // That node may have answered before the session reached it.
                 search.canvass.repeat(new NodeId(sought.movedTo()));
@@ -205,6 +251,7 @@ public final class RoamingNode {
         for (Title title : stated.titles()) {
             peers.clock().observe(title.stamp());
             wills.onClaimed(title);
+            names.onHeld(title);
             byKey.put(title.key(), title);
         }
         rivals.onTitles(from, stated);
@@ -261,6 +308,7 @@ public final class RoamingNode {
     public void onReset(NodeId peer) {
         holdings.transfers().onReset(peer);
         copies.onReset(peer);
+        nameCopies.onReset(peer);
         searches.values().forEach(search -> search.canvass.repeat(peer));
         if (peers.has(peer, Capability.ROAMING)) {
             RivalTitles.notes(holdings.titles()).forEach(note -> peers.send(peer, note));
@@ -270,9 +318,21 @@ public final class RoamingNode {
     /** A member was removed. It may have passed sessions to members that have answered already. */
     public void onDown(NodeId peer, RemovalReason reason) {
         wills.onDown(peer, reason);
+        List<Parcel> inherited = names.take(peer);
+        // A dismissed node still has its names. One that has left had no time to pass these on.
+        if (reason != RemovalReason.DISMISSED) {
+            inherited.forEach(this::inherit);
+        }
         parcels.onDown(peer);
         unanswered.removeIf(asked -> asked.by().equals(peer));
         searches.values().forEach(search -> search.canvass.onDown(peer));
+    }
+
+    private void inherit(Parcel copy) {
+        String key = copy.title().key();
+        if (holdings.get(key) == null && !holdings.isLeaving(key)) {
+            holdings.adopt(copy);
+        }
     }
 
     /** Whether sessions are on their way to other nodes. */
@@ -307,8 +367,13 @@ public final class RoamingNode {
     private boolean advanceSearches() {
         if (peers.isDraining(peers.self())) {
             wills.executeAll();
+            // The copies of a node that may be dead must not end with this one.
+            names.holders().stream()
+                    .filter(holder -> !peers.isReachable(holder))
+                    .forEach(holder -> names.take(holder).forEach(this::inherit));
         }
-        boolean isCopying = copies.advance();
+        boolean isCopyingNames = nameCopies.advance();
+        boolean isCopying = copies.advance() || isCopyingNames;
         if (searches.isEmpty() && unanswered.isEmpty()) {
             return isMoving || isCopying;
         }
@@ -347,7 +412,9 @@ public final class RoamingNode {
         if (search.rival > title.stamp()) {
             outcome = Outcome.SUPERSEDED;
         } else if (held != null) {
-            outcome = holdings.excludes(held, title) ? Outcome.FOREIGN : Outcome.GRANTED;
+            outcome = holdings.excludes(held, title) || holdings.hasOtherHolder(title.key(), search.claim.resumer())
+                    ? Outcome.FOREIGN
+                    : Outcome.GRANTED;
         } else if (search.isForeign) {
             outcome = Outcome.FOREIGN;
         } else if (peers.isDraining(peers.self())) {
@@ -362,6 +429,9 @@ public final class RoamingNode {
         }
         if (outcome == Outcome.GRANTED) {
             holdings.hold(title);
+            if (title.isName()) {
+                onNameGranted(search, held == null);
+            }
             rivals.onGranted(title);
             wills.onClaimed(title);
             if (held == null && !search.claim.isAssigned()) {
@@ -373,13 +443,30 @@ public final class RoamingNode {
         return true;
     }
 
+    /** Continues a name from its copy if no node has sent it. */
+    private void onNameGranted(Search search, boolean isMissing) {
+        Title title = search.title;
+        holdings.setHolder(title, search.claim.holder());
+        if (isMissing) {
+            names.find(title.key()).ifPresent(search::note);
+            search.spare().ifPresent(copy -> {
+                frontend.onArrived(InheritedNames.parcel(copy));
+                // Otherwise the standby would continue it too.
+                peers.waves().tell(Capability.NAMES, new Titles(List.of(title)));
+            });
+        }
+        names.onHeld(title);
+    }
+
     /** Asks the members that were not asked yet; returns whether all have answered. */
     private boolean ask(Search search, Set<NodeId> reachable, boolean isComplete) {
         Canvass canvass = search.canvass;
         canvass.giveUp(node -> !reachable.contains(node));
         canvass.ask(
-                reachable.stream().filter(node -> !canvass.awaits(node)).toList(),
-                new Seek(search.title, search.claim.isClean()),
+                reachable.stream()
+                        .filter(node -> !canvass.awaits(node) && peers.has(node, search.title.capability()))
+                        .toList(),
+                new Seek(search.title, search.claim.isClean(), search.claim.resumer()),
                 node -> searches.containsKey(search.title.stamp()) && canvass.awaits(node));
         // A new session need not wait for the start of this node: an earlier one ends when its node gets the titles.
         return canvass.isAnswered()
@@ -395,7 +482,9 @@ public final class RoamingNode {
     private boolean answer(Asked asked, Title own) {
         Title wanted = asked.seek().title();
         Title held = holdings.get(wanted.key());
-        boolean isForeign = held != null && holdings.excludes(held, wanted);
+        boolean isForeign = held != null
+                && (holdings.excludes(held, wanted)
+                        || holdings.hasOtherHolder(wanted.key(), asked.seek().resumer()));
         boolean ends = asked.seek().isClean() || (held != null && !held.owner().equals(wanted.owner()));
         if (holdings.isLeaving(wanted.key()) || (own != null && precedes(own, wanted, asked.by()))) {
             return false;
@@ -408,7 +497,8 @@ public final class RoamingNode {
                     .answer(
                             asked.by(),
                             asked.seek(),
-                            new Sought(wanted.stamp(), false, peers.self().value(), Optional.empty()));
+                            new Sought(
+                                    wanted.stamp(), false, peers.self().value(), Optional.empty(), Optional.empty()));
             return true;
         }
         if (held != null && !isForeign && !ends && !peers.isMember(asked.by())) {
@@ -429,7 +519,12 @@ public final class RoamingNode {
                 .answer(
                         asked.by(),
                         asked.seek(),
-                        new Sought(wanted.stamp(), isForeign, movedTo, holdings.takeWill(wanted.key())));
+                        new Sought(
+                                wanted.stamp(),
+                                isForeign,
+                                movedTo,
+                                holdings.takeWill(wanted.key()),
+                                names.find(wanted.key())));
         return true;
     }
 

@@ -25,6 +25,7 @@ final class RoamingService implements NoteExchange.Protocol, RoamingNode.Fronten
     private final ClientCensus census;
     private final Account memory;
     private long warnedUncopied;
+    private long warnedUncopiedNames;
 
     RoamingService(Bus bus, NoteExchange notes) {
         this.bus = bus;
@@ -33,10 +34,13 @@ final class RoamingService implements NoteExchange.Protocol, RoamingNode.Fronten
         node = new RoamingNode(notes.peers(), this);
         census = new ClientCensus(
                 notes.peers(),
-                (selection, reply) -> bus.request(Roaming.CLIENTS, selection).onSuccess(clients -> {
-                    reply.accept(clients);
-                    notes.wake();
-                }));
+                (selection, reply) -> (selection.isOfNames()
+                                ? bus.request(Roaming.NAMES, selection)
+                                : bus.request(Roaming.CLIENTS, selection))
+                        .onSuccess(clients -> {
+                            reply.accept(clients);
+                            notes.wake();
+                        }));
     }
 
     void listen() {
@@ -48,6 +52,10 @@ final class RoamingService implements NoteExchange.Protocol, RoamingNode.Fronten
         bus.on(Roaming.WILL_POSTPONED, node::onWillPostponed);
         bus.on(Roaming.WILL_CHANGED, will -> {
             node.onWillChanged(will);
+            notes.wake();
+        });
+        bus.on(Roaming.NAME_CHANGED, state -> {
+            node.onNameChanged(state);
             notes.wake();
         });
         bus.answer(Roaming.CENSUS, selection -> notes.ask(reply -> census.take(selection, reply)));
@@ -134,6 +142,12 @@ final class RoamingService implements NoteExchange.Protocol, RoamingNode.Fronten
     public void tick() {
         node.tick();
         memory.set(node.willBytes());
+        if (node.uncopiedNames() > 2 * warnedUncopiedNames) {
+            warnedUncopiedNames = node.uncopiedNames();
+            LOG.warn(
+                    "no room for copies of named subscriptions, which get a gap if their node is killed copies={}; use fewer filters or more nodes",
+                    warnedUncopiedNames);
+        }
         if (node.uncopiedWills() > 2 * warnedUncopied) {
             warnedUncopied = node.uncopiedWills();
             LOG.warn(

@@ -132,6 +132,9 @@ abstract class AcknowledgedDeliveries {
 
     /** Messages in flight are also limited by their size, to the byte limit of the queue. A single message may exceed it. */
     private int room() {
+        if (sink.collects()) {
+            return inFlight.bytes() < queue.byteLimit() ? Math.min(sinkRoom, AcknowledgementRules.MAX_IN_FLIGHT) : 0;
+        }
         int size = inFlight.size();
         return size > 0
                         && (inFlight.bytes() >= queue.byteLimit()

@@ -8,7 +8,9 @@ import io.nexusd.telemetry.Meters;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -150,6 +152,19 @@ final class Backlog {
     /** The number of waiting messages. */
     int size() {
         return messages;
+    }
+
+    /** The lowest number of each origin among the messages that are not retained ones. */
+    Map<String, Long> lowestNumbers() {
+        Map<String, Long> lowest = new HashMap<>();
+        for (Run run : runs) {
+            for (int i = run.next; run.kind != Kind.RETAINED && i < run.messages.length; i++) {
+                if (run.messages[i].number() != 0) {
+                    lowest.merge(run.messages[i].source(), run.messages[i].number(), Math::min);
+                }
+            }
+        }
+        return lowest;
     }
 
     /** The memory that the backlog holds. */

@@ -9,8 +9,12 @@ public enum EndReason {
     /** The node is starting or stopping, so the router does not answer. */
     NOT_READY,
     DRAINING,
-    /** No node knows the subscription that was to be resumed. */
+    /** No node knows the subscription that was to be resumed, or an operator has deleted its name. */
     NOT_FOUND,
+    /** A newer connection has the name of the subscription. */
+    TAKEN_OVER,
+    /** The node has no room for a further name. */
+    LIMIT,
     /** The access rules no longer allow the subscription. */
     ACCESS_DENIED
 }

@@ -135,4 +135,59 @@ public final class HeldSubscription {
         registry.remove(session, Meters.Dropped.SUPERSEDED);
         return new Remainder(messages, position);
     }
+
+    /** The position from which everything comes again that is not acknowledged; empty for a subscription that has not begun. */
+    Optional<Position> processed() {
+        return session.mailbox()
+                .position()
+                .filter(own -> !(session.state() instanceof SessionState.Resuming))
+                .or(() -> broughtPosition)
+                .map(taken -> session.mailbox().beforeUnprocessed(taken).limitedTo(Position.MAX_ORIGINS));
+    }
+
+    /** A number that changes whenever {@link #processed} does. */
+    long progress() {
+        return session.mailbox().progress();
+    }
+
+    /** Sets the application and the id by which it acknowledges. Calls with the earlier id no longer reach the subscription. */
+    void assignTo(Caller caller, String id) {
+        session.setCaller(caller);
+        registry.rename(session, id);
+        registry.onStateChanged(session);
+    }
+
+    /** A new stream begins. The deliveries that the last one has started count as failed, and all come again. */
+    void redeliver() {
+        Mailbox mailbox = session.mailbox();
+        mailbox.restart(new MissedMessages(), Meters.Dropped.DISCONNECTED, System.nanoTime());
+        mailbox.setConcurrency(options().acknowledgement().orElseThrow().concurrency());
+        // A late report about a delivery of another node may be forwarded here, and must not match a new one.
+        mailbox.continueIdsAfter(System.currentTimeMillis() * Resumptions.DELIVERY_IDS_PER_MS);
+    }
+
+    /** Removes the number of lost messages that the sink has not been told. */
+    long takeLosses() {
+        return session.mailbox().takeLosses();
+    }
+
+    boolean hasDelivered() {
+        return session.mailbox().hasDelivered();
+    }
+
+    boolean isOpen() {
+        return registry.has(session);
+    }
+
+    String id() {
+        return session.id();
+    }
+
+    Caller caller() {
+        return session.caller();
+    }
+
+    SubscribeOptions options() {
+        return session.options();
+    }
 }

@@ -100,7 +100,7 @@ final class InFlightMessages {
     }
 
     void continueIdsAfter(long deliveryId) {
-        lastDeliveryId = deliveryId;
+        lastDeliveryId = Math.max(lastDeliveryId, deliveryId);
     }
 
     /** Adds a message that is delivered now; returns it as it is written, with its delivery id. */

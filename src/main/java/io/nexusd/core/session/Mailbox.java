@@ -193,6 +193,26 @@ final class Mailbox {
         return catchUp.hasPosition() ? Optional.of(catchUp.position()) : Optional.empty();
     }
 
+    /** The position from which all messages of an acknowledged subscription come again that it has taken and not finished. */
+    Position beforeUnprocessed(Position taken) {
+        return acknowledged.before(taken).before(backlog.lowestNumbers());
+    }
+
+    /** A number that changes whenever the position after the acknowledged messages does. */
+    long progress() {
+        return acknowledged.acknowledged() + queue.dropped() + catchUp.floor();
+    }
+
+    /** Removes the number of lost messages that the subscriber has not been told. */
+    long takeLosses() {
+        return queue.takeLosses();
+    }
+
+    /** Whether the application has deliveries that it has not acknowledged. */
+    boolean hasDelivered() {
+        return acknowledged.inFlight.hasDelivered();
+    }
+
     void onFiltersChanged() {
         catchUp.setOptions(subscriber.options());
     }

@@ -18,6 +18,7 @@ public sealed interface Notice extends SubscriberEvent {
      * @param position where the stream begins, for a subscriber that keeps a position
      * @param node the instance of this node; may be empty
      * @param gaps what is known about the missed messages
+     * @param durable the name of the subscription; empty for none
      */
     record SubscriptionInfo(
             String id,
@@ -28,7 +29,8 @@ public sealed interface Notice extends SubscriberEvent {
             InformedMembers members,
             Optional<Position> position,
             String node,
-            List<Gap> gaps)
+            List<Gap> gaps,
+            String durable)
             implements Notice {
         /** The value for an unknown number of missed messages. */
         public static final long UNKNOWN = -1;
@@ -42,30 +44,37 @@ public sealed interface Notice extends SubscriberEvent {
 
         public SubscriptionInfo(
                 String id, List<String> filters, boolean gapDetected, long missedMessages, boolean replayStarted) {
-            this(id, filters, gapDetected, missedMessages, replayStarted, NOBODY, Optional.empty(), "", List.of());
+            this(id, filters, gapDetected, missedMessages, replayStarted, NOBODY, Optional.empty(), "", List.of(), "");
         }
 
         /** The same event with the other nodes that know the subscription. */
         SubscriptionInfo with(InformedMembers informed) {
             return new SubscriptionInfo(
-                    id, filters, gapDetected, missedMessages, replayStarted, informed, position, node, gaps);
+                    id, filters, gapDetected, missedMessages, replayStarted, informed, position, node, gaps, durable);
         }
 
         /** The same event with another number of missed messages. */
         public SubscriptionInfo missing(long missed) {
-            return new SubscriptionInfo(id, filters, missed != 0, missed, replayStarted, members, position, node, gaps);
+            return new SubscriptionInfo(
+                    id, filters, missed != 0, missed, replayStarted, members, position, node, gaps, durable);
+        }
+
+        /** The same event for a subscription with a name. */
+        SubscriptionInfo named(String name) {
+            return new SubscriptionInfo(
+                    id, filters, gapDetected, missedMessages, replayStarted, members, position, node, gaps, name);
         }
 
         /** The same event with the causes of its gap. */
         SubscriptionInfo because(List<Gap> causes) {
             return new SubscriptionInfo(
-                    id, filters, gapDetected, missedMessages, replayStarted, members, position, node, causes);
+                    id, filters, gapDetected, missedMessages, replayStarted, members, position, node, causes, durable);
         }
 
         /** The same event with the place at which the stream begins. */
         public SubscriptionInfo at(Optional<Position> start, String instance) {
             return new SubscriptionInfo(
-                    id, filters, gapDetected, missedMessages, replayStarted, members, start, instance, gaps);
+                    id, filters, gapDetected, missedMessages, replayStarted, members, start, instance, gaps, durable);
         }
     }
 

@@ -112,6 +112,12 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
         return new QueuedMessage(envelope, sequence, Kind.REPLAYED, fromPeer, queuedNs).confirmedAs(receipt);
     }
 
+    /** A replayed message, or its delivery, for a sink that writes it like a live one. */
+    QueuedMessage asLive() {
+        QueuedMessage live = new QueuedMessage(envelope, sequence, Kind.LIVE, fromPeer, queuedNs);
+        return deliveryId == 0 ? live : new QueuedMessage(live, null, null, deliveryId, deliveries);
+    }
+
     /** A job for one worker. */
     static QueuedMessage of(Jobs.Lease lease, long nowNs) {
         QueuedMessage job = new QueuedMessage(lease.envelope(), lease.sequence(), Kind.LIVE, lease.fromPeer(), nowNs);

@@ -26,7 +26,7 @@ final class Resumptions {
     private static final Replayed NOTHING_REPLAYED = new Replayed(List.of(), List.of(), false);
 
     /** Keeps the ids below 2^53, for JavaScript. */
-    private static final long DELIVERY_IDS_PER_MS = 1000;
+    static final long DELIVERY_IDS_PER_MS = 1000;
 
     private final Bus bus;
     private final SessionRegistry registry;

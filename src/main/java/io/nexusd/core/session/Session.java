@@ -266,6 +266,11 @@ final class Session {
         return subscriber.id();
     }
 
+    /** To be called by the registry only. */
+    void setId(String id) {
+        subscriber.setId(id);
+    }
+
     SubscribeOptions options() {
         return subscriber.options();
     }

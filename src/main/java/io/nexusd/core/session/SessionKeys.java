@@ -49,7 +49,7 @@ public final class SessionKeys {
         if (session == null) {
             return Presence.ABSENT;
         }
-        return session.sink() == null ? Presence.KEPT : Presence.STREAMING;
+        return session.isAway() ? Presence.KEPT : Presence.STREAMING;
     }
 
     /** Returns the subscription of a key, which may have ended since. */
@@ -76,6 +76,7 @@ public final class SessionKeys {
     /** Whether a request to resume would gain from the bookmark of another node that still has the subscription. */
     public boolean needsRelease(Caller caller, ResumeOptions request) {
         return request.position().isEmpty()
+                && !request.options().isNamed()
                 && request.hasIssuedId()
                 && !SubscriptionIds.isOfMember(request.id())
                 && presence(caller, request.id()) == Presence.ABSENT
@@ -89,7 +90,9 @@ public final class SessionKeys {
      */
     public void release(Name name, boolean isAcknowledged) {
         Session session = registry.get(name.caller(), name.id());
-        if (session != null && session.options().acknowledgement().isPresent() == isAcknowledged) {
+        if (session != null
+                && !registry.isHeld(session)
+                && session.options().acknowledgement().isPresent() == isAcknowledged) {
             SubscriberSink sink = session.sink();
             session.leave(bookmarks, System.nanoTime());
             registry.remove(session);

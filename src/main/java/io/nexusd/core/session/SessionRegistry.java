@@ -215,6 +215,15 @@ final class SessionRegistry {
         return byId.get(new Key(caller.principal(), id));
     }
 
+    /** Gives a session another id, unless a session of its principal has that. */
+    void rename(Session session, String id) {
+        if (get(session.caller(), id) == null) {
+            byId.remove(Key.of(session));
+            session.setId(id);
+            byId.put(Key.of(session), session);
+        }
+    }
+
     /** Notes that this node has made the id of a session. */
     void noteIssued(Session session) {
         principalsByIssuedId.put(session.id(), session.caller().principal());

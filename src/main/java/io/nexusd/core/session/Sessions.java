@@ -3,6 +3,7 @@ package io.nexusd.core.session;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Inspection;
 import io.nexusd.bus.Jobs;
+import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Recovery;
 import io.nexusd.bus.Routing;
 import io.nexusd.core.session.SessionException.Reason;
@@ -13,6 +14,7 @@ import io.nexusd.security.Access;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Refusal;
 import io.nexusd.telemetry.Meters;
+import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.security.SecureRandom;
@@ -45,6 +47,7 @@ public final class Sessions {
     private final Resumptions resumptions;
     private final Bookmarks bookmarks;
     private final SessionKeys keys;
+    private final NamedSubscriptions names;
     private final NodeId self;
     private boolean isDraining;
     /** Streams that the node has ended because it is stopping, so the list does not grow for long. */
@@ -77,6 +80,8 @@ public final class Sessions {
         this.bookmarks = bookmarks;
         resumptions = new Resumptions(bus, registry, lifecycle, bookmarks);
         keys = new SessionKeys(registry, bookmarks);
+        names = new NamedSubscriptions(
+                new NamedSubscription.Services(vertx, bus, self, this::hold), registry, settings, meters);
     }
 
     public boolean isDraining() {
@@ -91,6 +96,8 @@ public final class Sessions {
     /** Receives deliveries, and answers queries of operators, on the event loop of the calling verticle. */
     public void start() {
         bus.answer(Routing.DELIVER, registry::deliver);
+        names.listen();
+        bus.on(Lifecycle.SEALED, names::seal);
         bus.on(Jobs.LEASED, registry::onLeased);
         bus.on(Routing.RETAINED_FOUND, registry::onRetainedFound);
         bus.answer(Inspection.SUBSCRIPTIONS, wanted -> Future.succeededFuture(registry.views()));
@@ -119,6 +126,10 @@ public final class Sessions {
         SubscriberSink sink = InterestWait.before(stream, request, bus);
         SubscribeOptions options = request.with(request.filters(), request.retained());
         String id = ids.next(settings.get().cluster().id(), options.clientId(), options.filters(), options.group());
+        if (options.isNamed()) {
+            names.claim(new NamedSubscription.Holder(caller, id, options, Optional.empty(), sink), false);
+            return;
+        }
         Session session = lifecycle.create(caller, id, options);
         registry.noteIssued(session);
         lifecycle.open(session, sink);
@@ -177,6 +188,16 @@ public final class Sessions {
         SubscriptionRules.check(request, settings.get().app());
         SubscriptionRules.checkCluster(request, settings.get().cluster().id());
         Session session = registry.get(caller, request.id());
+        if (request.options().isNamed()) {
+            resumeNamed(caller, request, stream);
+            return;
+        }
+        if (session != null && session.sink() instanceof NameSink) {
+            throw new SessionException(
+                    Reason.FAILED_PRECONDITION,
+                    "the subscription '" + SafeText.excerpt(request.id())
+                            + "' has a name; resume it with options that have durable");
+        }
         SubscribeOptions known = session == null ? request.options() : session.options();
         checkRights(caller, known);
         boolean hasFilters =
@@ -204,6 +225,21 @@ public final class Sessions {
         } else {
             resumptions.resumeKnown(session, caller, request, sink);
         }
+    }
+
+    /** An id that no node has made is that of a new holder. A client asks in this way if it also serves daemons without names. */
+    private void resumeNamed(Caller caller, ResumeOptions request, SubscriberSink stream) {
+        SubscribeOptions options = request.options()
+                .with(
+                        request.filters().isEmpty() ? request.options().filters() : request.filters(),
+                        request.retained() || request.options().retained());
+        SubscriptionRules.check(options, settings.get().app());
+        checkRights(caller, options);
+        String id = request.hasIssuedId()
+                ? request.id()
+                : ids.next(settings.get().cluster().id(), options.clientId(), options.filters(), "");
+        SubscriberSink sink = InterestWait.before(stream, options, bus);
+        names.claim(new NamedSubscription.Holder(caller, id, options, request.position(), sink), request.hasIssuedId());
     }
 
     /**
@@ -267,6 +303,10 @@ public final class Sessions {
         long keptMs = 0;
         if (pause) {
             keptMs = settings.get().history().pausedSubscriptionTtlMs();
+            if (sink instanceof NameSink named) {
+                named.owner().pause();
+                return keptMs;
+            }
             lifecycle.pause(session, System.nanoTime() + keptMs * 1_000_000);
         } else {
             registry.remove(session, Meters.Dropped.UNSUBSCRIBED);
@@ -278,14 +318,15 @@ public final class Sessions {
     }
 
     /**
-     * Queues nothing more for a subscription, and ends it when its stream has sent the queued messages. One with acknowledgements ends at once.
+     * Queues nothing more for a subscription, and ends it when its stream has sent the queued messages. One with acknowledgements ends at once,
+     * and one with a name is paused.
      *
      * @throws SessionException if the caller has no subscription with this id
      */
     public void drain(Caller caller, String id) {
         Session session = registry.get(caller, id);
         if (session == null || session.options().acknowledgement().isPresent()) {
-            unsubscribe(caller, id, false);
+            unsubscribe(caller, id, session != null && session.sink() instanceof NameSink);
         } else if (registry.isRouted(session) || session.sink() == null) {
             registry.unroute(session);
             endWhenSent(session);
@@ -404,8 +445,10 @@ public final class Sessions {
 
     /** Ends the subscriptions to which this node can deliver nothing more, and their streams. */
     public void endIdle(EndReason reason) {
+        ended.addAll(names.handOver(false));
         end(
-                session -> session.mailbox().inFlight() == 0
+                session -> !(session.sink() instanceof NameSink)
+                        && session.mailbox().inFlight() == 0
                         && (session.mailbox().queued() == 0
                                 || session.sink() == null
                                 || session.mailbox().isCatchingUp()),
@@ -414,6 +457,7 @@ public final class Sessions {
 
     /** Ends every subscription and every stream. */
     public void endAll(EndReason reason) {
+        ended.addAll(names.handOver(true));
         end(session -> true, reason);
     }
 

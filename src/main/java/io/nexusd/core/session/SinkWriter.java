@@ -116,7 +116,7 @@ final class SinkWriter {
 
     /** The size of the next write; 0 if the sink or the memory accepts none now. */
     private int room(SubscriberSink sink) {
-        return sink.writable() ? outlet.writes().room(sink, isNextLarge, onRoom) : 0;
+        return sink.writable() ? outlet.writes().room(sink.carrier(), isNextLarge, onRoom) : 0;
     }
 
     private boolean isNextLarge() {
@@ -192,7 +192,7 @@ final class SinkWriter {
         }
         outlet.writes()
                 .add(
-                        sink,
+                        sink.carrier(),
                         events,
                         awaited.isEmpty()
                                 ? null

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param backpressure the policy for a full queue; empty for that of the daemon
  * @param awaitInterestMs how long its first event waits until the other nodes know the subscription, 0 for not at all
  * @param positions whether the subscriber keeps a position
+ * @param durable the name under which a later subscription continues this one, empty for none
  */
 public record SubscribeOptions(
         String clientId,
@@ -28,9 +29,36 @@ public record SubscribeOptions(
         Optional<AcknowledgementRules> acknowledgement,
         Optional<BackpressurePolicy> backpressure,
         int awaitInterestMs,
-        boolean positions) {
+        boolean positions,
+        String durable) {
     public SubscribeOptions {
         filters = List.copyOf(filters);
+    }
+
+    /** The options of a subscription without a name. */
+    public SubscribeOptions(
+            String clientId,
+            List<String> filters,
+            String group,
+            int maxQueued,
+            boolean batches,
+            boolean retained,
+            Optional<AcknowledgementRules> acknowledgement,
+            Optional<BackpressurePolicy> backpressure,
+            int awaitInterestMs,
+            boolean positions) {
+        this(
+                clientId,
+                filters,
+                group,
+                maxQueued,
+                batches,
+                retained,
+                acknowledgement,
+                backpressure,
+                awaitInterestMs,
+                positions,
+                "");
     }
 
     /** The options of a subscriber that keeps no position. */
@@ -76,7 +104,12 @@ public record SubscribeOptions(
                 acknowledgement,
                 backpressure,
                 awaitInterestMs,
-                positions);
+                positions,
+                durable);
+    }
+
+    boolean isNamed() {
+        return !durable.isEmpty();
     }
 
     boolean isShared() {

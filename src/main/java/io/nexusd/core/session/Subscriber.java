@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Who has subscribed to what. The parts of a session share it. Lives on the event loop of the sessions. */
 final class Subscriber {
-    private final String id;
+    private String id;
     private Caller caller;
     private SubscribeOptions options;
     private long handle;
@@ -18,6 +18,10 @@ final class Subscriber {
 
     String id() {
         return id;
+    }
+
+    void setId(String ofHolder) {
+        id = ofHolder;
     }
 
     /** The application that subscribed or resumed last. */

@@ -39,6 +39,16 @@ public interface SubscriberSink {
         return false;
     }
 
+    /** Whether the subscriber is away, and its messages are kept up to the byte limit of its queue, however many they are. */
+    default boolean collects() {
+        return false;
+    }
+
+    /** The sink that has sent the last write and sends the next: this one, unless it passes its events to changing streams. */
+    default SubscriberSink carrier() {
+        return this;
+    }
+
     /** The number of further deliveries of an acknowledged subscription that may await their acknowledgements now. */
     default int freeDeliveries() {
         return Integer.MAX_VALUE;

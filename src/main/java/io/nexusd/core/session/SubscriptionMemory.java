@@ -41,6 +41,14 @@ final class SubscriptionMemory {
                 Shares.clients(budget.limit()) / 4 * 3);
     }
 
+    /** Refuses a new subscription with a name, which outlasts its client too. */
+    void admitName(List<String> filters) {
+        admit(
+                SESSION_BYTES + Topic.memoryOfFilters(filters),
+                "a subscription with a name",
+                Shares.clients(budget.limit()) / 4 * 3);
+    }
+
     private void admit(long bytes, String what, long shareBytes) {
 
         if (bytes > budget.room(Holder.SUBSCRIPTIONS) || account.bytes() + bytes > shareBytes) {

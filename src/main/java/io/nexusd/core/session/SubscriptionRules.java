@@ -90,6 +90,20 @@ final class SubscriptionRules {
             refuse(SharedFilter.problemWithGroup(options.group()));
         }
         options.acknowledgement().ifPresent(SubscriptionRules::check);
+        checkName(options);
+    }
+
+    private static void checkName(SubscribeOptions options) {
+        String name = options.durable();
+        if (name.length() > MAX_SUBSCRIPTION_ID_LENGTH || name.chars().anyMatch(Character::isISOControl)) {
+            throw invalid("durable is '" + SafeText.excerpt(name) + "'; a name has at most "
+                    + MAX_SUBSCRIPTION_ID_LENGTH + " characters and no control characters");
+        }
+        if (options.isNamed() && options.isShared()) {
+            throw invalid(
+                    "durable is '" + SafeText.excerpt(name) + "' and group is '" + SafeText.excerpt(options.group())
+                            + "'; a name has one holder, and a group has many; leave one of them out");
+        }
     }
 
     private static void check(AcknowledgementRules rules) {

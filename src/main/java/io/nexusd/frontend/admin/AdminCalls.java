@@ -5,13 +5,16 @@ import static io.nexusd.security.Requirement.INSPECT;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
+import io.nexusd.frontend.admin.inspect.Durables;
 import io.nexusd.frontend.admin.inspect.Inspector;
 import io.nexusd.frontend.admin.inspect.MqttSessions;
+import io.nexusd.proto.admin.DeleteDurablesRequest;
 import io.nexusd.proto.admin.DeleteGroupRequest;
 import io.nexusd.proto.admin.EndMqttClientsRequest;
 import io.nexusd.proto.admin.ExplainRequest;
 import io.nexusd.proto.admin.GetClientsRequest;
 import io.nexusd.proto.admin.GetConfigRequest;
+import io.nexusd.proto.admin.GetDurablesRequest;
 import io.nexusd.proto.admin.GetGroupsRequest;
 import io.nexusd.proto.admin.GetInfoRequest;
 import io.nexusd.proto.admin.GetMemoryRequest;
@@ -81,6 +84,7 @@ public final class AdminCalls {
         AdminService queries = new AdminService(vertx, bus, inspector, access);
         GroupCalls groups = new GroupCalls(bus, inspector, access, audit);
         MqttCalls mqtt = new MqttCalls(new MqttSessions(bus, audit));
+        DurableCalls durables = new DurableCalls(new Durables(bus, audit));
         GrpcService admin = new GrpcService(ServiceNames.ADMIN, Loop.CONNECTION, settings -> MAX_REQUEST_BYTES, false);
         return List.of(
                 admin.unary("GetInfo", INSPECT, GetInfoRequest.parser(), queries::getInfo),
@@ -103,6 +107,8 @@ public final class AdminCalls {
                 admin.unary("DeleteGroup", ADMINISTER, DeleteGroupRequest.parser(), groups::delete),
                 admin.unary("GetMqttClients", INSPECT, GetMqttClientsRequest.parser(), mqtt::list),
                 admin.unary("EndMqttClients", ADMINISTER, EndMqttClientsRequest.parser(), mqtt::end),
+                admin.unary("GetDurables", INSPECT, GetDurablesRequest.parser(), durables::list),
+                admin.unary("DeleteDurables", ADMINISTER, DeleteDurablesRequest.parser(), durables::delete),
                 admin.unary("GetObject", INSPECT, GetObjectRequest.parser(), queries::getObject));
     }
 

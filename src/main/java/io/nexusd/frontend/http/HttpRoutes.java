@@ -33,6 +33,7 @@ final class HttpRoutes {
     static final Set<String> SUBSCRIBE_PARAMETERS = Set.of(
             "filter",
             "group",
+            "durable",
             "retained",
             "payload",
             "resume_after",
@@ -133,7 +134,8 @@ final class HttpRoutes {
                 Optional.empty(),
                 Optional.empty(),
                 parameters.number("await_interest_ms"),
-                true);
+                true,
+                parameters.text("durable"));
         // A library adds its position to the first URL, which may have an older one.
         String lastEventId = Stream.of(
                         exchange.header("last-event-id"),

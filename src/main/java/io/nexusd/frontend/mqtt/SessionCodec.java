@@ -2,6 +2,7 @@ package io.nexusd.frontend.mqtt;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.nexusd.codec.StoredCallers;
 import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.core.session.HeldSubscription;
 import io.nexusd.core.session.QueuedMessage;
@@ -12,13 +13,10 @@ import io.nexusd.model.note.RoamingNote.Parcel;
 import io.nexusd.model.note.RoamingNote.Testament;
 import io.nexusd.model.note.RoamingNote.Title;
 import io.nexusd.proto.mqtt.Stored;
-import io.nexusd.security.Caller;
-import io.nexusd.security.PasswordFile;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 
 /** The form in which a session moves to another node. */
@@ -32,7 +30,7 @@ final class SessionCodec {
                 .setClientId(session.name())
                 .setShownId(session.clientId())
                 .setAwayMs((nowNs - session.sinceNs()) / NS_PER_MS)
-                .setCaller(toStored(session.caller()))
+                .setCaller(StoredCallers.toStored(session.caller()))
                 .setExpiresInMs((session.endsNs() - nowNs) / NS_PER_MS)
                 .setPosition(rest.position().map(Position::text).orElse(""))
                 .addAllUnreleased(session.unreleased());
@@ -100,7 +98,7 @@ final class SessionCodec {
                 services,
                 parcel.title(),
                 in.getShownId().isEmpty() ? in.getClientId() : in.getShownId(),
-                fromStored(in.getCaller()));
+                StoredCallers.fromStored(in.getCaller()));
         session.await(
                 nowNs - in.getAwayMs() * NS_PER_MS,
                 nowNs + in.getExpiresInMs() * NS_PER_MS,
@@ -139,7 +137,7 @@ final class SessionCodec {
     static Testament pack(Title title, Wills.Will will, long delayNs) {
         Stored.LastWill out = Stored.LastWill.newBuilder()
                 .setClientId(will.clientId())
-                .setCaller(toStored(will.caller()))
+                .setCaller(StoredCallers.toStored(will.caller()))
                 .setWill(toStored(will.message()))
                 .build();
         return new Testament(title, Bytes.wrap(out.toByteArray()), delayNs / NS_PER_MS);
@@ -148,7 +146,7 @@ final class SessionCodec {
     static Wills.Will unpack(Testament will) throws InvalidProtocolBufferException {
         Bytes bytes = will.will();
         Stored.LastWill in = Stored.LastWill.parser().parseFrom(bytes.array(), bytes.offset(), bytes.size());
-        return new Wills.Will(in.getClientId(), fromStored(in.getCaller()), fromStored(in.getWill()));
+        return new Wills.Will(in.getClientId(), StoredCallers.fromStored(in.getCaller()), fromStored(in.getWill()));
     }
 
     /** The client id in a parcel for the log, or its key if the parcel cannot be read. */
@@ -175,19 +173,6 @@ final class SessionCodec {
                 .requestedBy(in.getRequest());
     }
 
-    private static Caller fromStored(Stored.Caller in) {
-        return new Caller(
-                in.getPrincipal(),
-                in.getCredential().startsWith(PasswordFile.CREDENTIAL_PREFIX)
-                        ? Caller.Proof.PASSWORD
-                        : Caller.Proof.valueOf(in.getProof()),
-                in.getAddress(),
-                in.getLocal(),
-                Set.copyOf(in.getRolesList()),
-                in.getCredential(),
-                in.getExpiresAtMs());
-    }
-
     private static PlainPublication fromStored(Stored.Will in) {
         return new PlainPublication(
                 in.getTopic(),
@@ -197,18 +182,6 @@ final class SessionCodec {
                 in.getCorrelationId(),
                 in.getTtlMs(),
                 in.getHeadersMap());
-    }
-
-    private static Stored.Caller.Builder toStored(Caller caller) {
-        return Stored.Caller.newBuilder()
-                .setPrincipal(caller.principal())
-                // Nodes of version 0.2 refuse a session with a proof that they do not know.
-                .setProof((caller.proof() == Caller.Proof.PASSWORD ? Caller.Proof.TOKEN : caller.proof()).name())
-                .setAddress(caller.address())
-                .setLocal(caller.local())
-                .addAllRoles(caller.roles())
-                .setCredential(caller.credential())
-                .setExpiresAtMs(caller.expiresAtMs());
     }
 
     private static Stored.Will.Builder toStored(PlainPublication will) {

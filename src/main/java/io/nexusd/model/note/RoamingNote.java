@@ -1,8 +1,10 @@
 package io.nexusd.model.note;
 
 import io.nexusd.model.Bytes;
+import io.nexusd.model.Capability;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.MqttClients;
+import io.nexusd.model.NodeId;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,6 +25,11 @@ public sealed interface RoamingNote extends Note {
         public boolean isName() {
             return key.startsWith(NAME_PREFIX);
         }
+
+        /** What a node needs to hold such a session. */
+        public Capability capability() {
+            return isName() ? Capability.NAMES : Capability.ROAMING;
+        }
     }
 
     /**
@@ -41,21 +48,27 @@ public sealed interface RoamingNote extends Note {
      * A client has connected to the sender. The holder of its session disconnects the earlier client.
      *
      * @param isClean whether the session ends; otherwise it is sent before the answer
+     * @param resumer a digest of the subscription id that resumes a name, and yields to another connected one; otherwise empty
      */
-    record Seek(Title title, boolean isClean) implements RoamingNote {}
+    record Seek(Title title, boolean isClean, String resumer) implements RoamingNote {}
 
     /**
      * The answer to the {@link Seek} with this stamp.
      *
-     * @param isForeign whether the sender has a session of another principal under the id
+     * @param isForeign whether the sender has a session of another principal under the id, or a name to which a resumer yields
      * @param movedTo the node to which the sender has just passed the session, or empty. It is the sender itself if that has a later
      *     title, which it states in {@link Titles}
      * @param will that of the connection that the sender has ended. The asking node publishes it, so that it precedes the new messages
+     * @param spare the copy of the name that the sender keeps for another node
      */
-    record Sought(long stamp, boolean isForeign, String movedTo, Optional<Testament> will) implements RoamingNote {}
+    record Sought(long stamp, boolean isForeign, String movedTo, Optional<Testament> will, Optional<Spare> spare)
+            implements RoamingNote {}
+
+    /** The copy of a name, with which it continues if its holder does not answer. */
+    record Spare(NodeId holder, Testament copy) {}
 
     /**
-     * The will of a connection.
+     * What a standby keeps in case a node dies: the will of a connection, or the state of a name.
      *
      * @param will in the encoding of its frontend; empty once it is published or withdrawn
      * @param delayMs the time from the end of the connection until it is due
@@ -67,11 +80,11 @@ public sealed interface RoamingNote extends Note {
     }
 
     /**
-     * Wills that the receiver publishes if the sender dies.
+     * Wills that the receiver publishes if the sender dies, or names that it continues then.
      *
-     * @param isFirst whether the receiver forgets the earlier ones
+     * @param isFirst whether the receiver forgets the earlier ones of this kind
      */
-    record Testaments(boolean isFirst, List<Testament> changes) implements RoamingNote {
+    record Testaments(boolean isOfNames, boolean isFirst, List<Testament> changes) implements RoamingNote {
         public Testaments {
             changes = List.copyOf(changes);
         }

@@ -45,6 +45,6 @@ public @interface NexusdListener {
     /** The longest wait at the start until all nodes know the subscription; empty for none. */
     String awaitInterest() default "";
 
-    /** The id under which a later process continues this subscription, see {@link io.nexusd.client.Subscribe#durable}; empty for none. */
+    /** The name under which a later process continues this subscription on any node, see {@link io.nexusd.client.Subscribe#durable}; empty for none. */
     String durable() default "";
 }

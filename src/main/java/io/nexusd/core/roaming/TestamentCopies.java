@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Keeps a standby informed of the wills of this node's clients. Does no I/O. Not thread-safe. */
-final class WillCopies {
-    /** Some 30,000 wills of the usual size. Further ones have no copy. */
+/** Keeps a standby informed of the wills of this node's clients, or of its names. Does no I/O. Not thread-safe. */
+final class TestamentCopies {
+    /** Some 30,000 copies of the usual size. Further ones have no copy. */
     static final long MAX_BYTES = 16L * 1024 * 1024;
 
     private static final int OVERHEAD_BYTES = 350;
@@ -27,6 +27,7 @@ final class WillCopies {
     private static final int REMEMBERED_STANDBYS = 64;
 
     private final NotePeers peers;
+    private final boolean isOfNames;
     private final Map<String, Testament> own = new HashMap<>();
     private final Map<String, Testament> unsent = new LinkedHashMap<>();
     /** They may have outdated copies. */
@@ -39,7 +40,8 @@ final class WillCopies {
     private long sentNs;
     private long uncopied;
 
-    WillCopies(NotePeers peers) {
+    TestamentCopies(NotePeers peers, boolean isOfNames) {
+        this.isOfNames = isOfNames;
         this.peers = peers;
         sentNs = peers.clock().nowNs() - INTERVAL_NS;
     }
@@ -64,7 +66,7 @@ final class WillCopies {
         }
     }
 
-    /** The number of wills since the start for which there was no room. */
+    /** The number of copies since the start for which there was no room. */
     long uncopied() {
         return uncopied;
     }
@@ -74,7 +76,7 @@ final class WillCopies {
         if (peer.equals(standby)) {
             begin(peer);
         } else if (formerStandbys.contains(peer)) {
-            peers.send(peer, new Testaments(true, List.of()));
+            peers.send(peer, new Testaments(isOfNames, true, List.of()));
         }
     }
 
@@ -91,11 +93,12 @@ final class WillCopies {
     boolean advance() {
         if (standby != null && (!peers.isMember(standby) || peers.isDraining(standby))) {
             formerStandbys.add(standby);
-            peers.send(standby, new Testaments(true, List.of()));
+            peers.send(standby, new Testaments(isOfNames, true, List.of()));
             begin(null);
         }
         if (standby == null && !own.isEmpty()) {
-            peers.standby(node -> peers.has(node, Capability.FLEET)).ifPresent(this::begin);
+            peers.standby(node -> peers.has(node, isOfNames ? Capability.NAMES : Capability.FLEET))
+                    .ifPresent(this::begin);
         }
         long nowNs = peers.clock().nowNs();
         if (standby != null && (isFirst || !unsent.isEmpty()) && nowNs - sentNs >= INTERVAL_NS) {
@@ -106,7 +109,7 @@ final class WillCopies {
                 changes.add(next);
                 room -= bytes(next);
             }
-            peers.send(standby, new Testaments(isFirst, changes));
+            peers.send(standby, new Testaments(isOfNames, isFirst, changes));
             isFirst = false;
             sentNs = nowNs;
         }

@@ -1,0 +1,134 @@
+package io.nexusd.cli.command;
+
+import io.nexusd.cli.CliException;
+import io.nexusd.cli.render.Cell;
+import io.nexusd.cli.render.Fields;
+import io.nexusd.cli.render.Table;
+import io.nexusd.cli.render.Text;
+import io.nexusd.proto.admin.DeleteDurablesRequest;
+import io.nexusd.proto.admin.DeleteDurablesResponse;
+import io.nexusd.proto.admin.Durable;
+import io.nexusd.proto.admin.GetDurablesRequest;
+import io.nexusd.proto.admin.GetDurablesResponse;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands on the subscriptions with a name. */
+@Command(
+        name = "DURABLES",
+        description = "The subscriptions with a name in the mesh. Default: LIST.",
+        subcommands = {Durables.ListAll.class, Durables.Delete.class})
+final class Durables implements CommandGroup {
+    private static final String PATTERN = "A name, in which * stands for any text.";
+
+    @Override
+    public String defaultCommand() {
+        return "LIST";
+    }
+
+    /** The options that narrow a pattern. */
+    static final class Scope {
+        @Option(names = "--away", description = "Only names without a connection.")
+        private boolean isAwayOnly;
+
+        @Option(names = "--principal", paramLabel = "P", defaultValue = "", description = "Only names of this owner.")
+        private String principal;
+    }
+
+    /** Lists the names. */
+    @Command(name = "LIST", description = "Lists the names of all nodes, connected or not.")
+    static final class ListAll extends Subcommand {
+        @Parameters(arity = "0..1", paramLabel = "pattern", description = PATTERN + " Default: all.")
+        private String pattern;
+
+        @Mixin
+        private Scope scope;
+
+        @Override
+        void run() {
+            Table table = new Table(
+                    "name",
+                    "state",
+                    "node",
+                    "principal",
+                    "filters",
+                    "queued",
+                    "since_ms=since",
+                    "expires_in_ms=expires",
+                    "address");
+            Set<String> silent = new TreeSet<>();
+            GetDurablesRequest.Builder request = GetDurablesRequest.newBuilder()
+                    .setPattern(pattern == null ? "" : pattern)
+                    .setPrincipal(scope.principal)
+                    .setAwayOnly(scope.isAwayOnly);
+            int rows = 0;
+            GetDurablesResponse page;
+            do {
+                page = daemon().admin("GetDurables", request.build(), GetDurablesResponse.parser());
+                silent.addAll(page.getSilentNodesList());
+                for (Durable named : page.getDurablesList()) {
+                    add(named, table);
+                    request.setAfter(named.getName());
+                    rows++;
+                }
+            } while (page.getDurablesCount() > 0 && rows < page.getConnected() + page.getAway());
+            if (!table.isEmpty() || output().isJson()) {
+                output().table(table);
+            } else {
+                output().line("There is no such name.");
+            }
+            if (!silent.isEmpty()) {
+                output().note("no answer from " + Text.safe(Text.names(List.copyOf(silent)))
+                        + "; the names there are not listed");
+            }
+        }
+
+        private static void add(Durable named, Table table) {
+            table.row(
+                    named.getName(),
+                    named.getConnected() ? "connected" : "away",
+                    named.getNode(),
+                    named.getPrincipal(),
+                    named.getFilters(),
+                    named.getQueued(),
+                    Cell.duration(named.getSinceMs()),
+                    named.getConnected() ? null : Cell.duration(named.getExpiresInMs()),
+                    named.getAddress());
+        }
+    }
+
+    /** Deletes names. */
+    @Command(name = "DELETE", description = "Deletes the matching names with their messages, and ends their streams.")
+    static final class Delete extends Subcommand {
+        @Parameters(paramLabel = "pattern", description = PATTERN)
+        private String pattern;
+
+        @Mixin
+        private Scope scope;
+
+        @Override
+        void run() {
+            DeleteDurablesRequest request = DeleteDurablesRequest.newBuilder()
+                    .setPattern(pattern)
+                    .setPrincipal(scope.principal)
+                    .setAwayOnly(scope.isAwayOnly)
+                    .build();
+            DeleteDurablesResponse deleted = daemon().admin("DeleteDurables", request, DeleteDurablesResponse.parser());
+            output().fields(new Fields()
+                    .add("deleted", deleted.getConnected() + deleted.getAway())
+                    .add("disconnected", deleted.getConnected()));
+            if (deleted.getSilentNodesCount() > 0) {
+                output().flush();
+                throw new CliException(
+                        CliException.TIMED_OUT,
+                        "no answer from " + Text.safe(Text.names(deleted.getSilentNodesList()))
+                                + "; the names there may remain, so check DURABLES LIST later");
+            }
+        }
+    }
+}

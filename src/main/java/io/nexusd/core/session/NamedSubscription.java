@@ -1,0 +1,404 @@
+package io.nexusd.core.session;
+
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Roaming;
+import io.nexusd.codec.NameState;
+import io.nexusd.core.session.HeldSubscription.Remainder;
+import io.nexusd.model.Bytes;
+import io.nexusd.model.Loss;
+import io.nexusd.model.MqttClients;
+import io.nexusd.model.NameTexts;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.Position;
+import io.nexusd.model.Topic;
+import io.nexusd.model.note.RoamingNote.Parcel;
+import io.nexusd.model.note.RoamingNote.Testament;
+import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.security.Caller;
+import io.nexusd.telemetry.SafeText;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * A subscription with a name: a held subscription, and the one stream that reads it at present. Lives on the event loop of the sessions.
+ */
+final class NamedSubscription implements NameSink.Owner {
+    /** The rules while no application acknowledges. */
+    private static final AcknowledgementRules UNACKNOWLEDGED =
+            new AcknowledgementRules(AcknowledgementRules.MAX_IN_FLIGHT, 0, 0, "", 0, true);
+    /** Messages of this age are in the origin logs, which keep them for 30 s by default. */
+    private static final long LOGGED_MS = 20_000;
+
+    private static final long NS_PER_MS = 1_000_000;
+
+    /** Opens a held subscription. */
+    @FunctionalInterface
+    interface Opener {
+        HeldSubscription hold(Caller caller, SubscribeOptions options, SubscriberSink sink, Remainder moved);
+    }
+
+    /** What all names of a node share. */
+    record Services(Vertx vertx, Bus bus, NodeId self, Opener opener) {}
+
+    /**
+     * An application that asks for a name.
+     *
+     * @param id its subscription id, which it keeps when it resumes
+     * @param position what it has received, if it resumes
+     */
+    record Holder(
+            Caller caller, String id, SubscribeOptions options, Optional<Position> position, SubscriberSink stream) {}
+
+    private final Services services;
+    private final String name;
+    private final Consumer<NamedSubscription> onEnded;
+    private final NameSink sink = new NameSink(this);
+    private Title title;
+    private HeldSubscription subscription;
+    /** Null while there is none. Its stream begins when the subscription has started. */
+    private Holder holder;
+    /** When the holder has come or left. */
+    private long sinceNs;
+
+    private boolean isStarted;
+    /** The value of {@link HeldSubscription#progress} in the copy of the standby. */
+    private long copiedProgress;
+
+    private NamedSubscription(Services services, Title title, String name, Consumer<NamedSubscription> onEnded) {
+        this.services = services;
+        this.title = title;
+        this.name = name;
+        this.onEnded = onEnded;
+    }
+
+    /**
+     * Begins a name that the mesh does not know. Unless its holder says where it was, nobody knows whether a predecessor has left messages.
+     *
+     * @param earlier what the holder has had under this name on this node with an older client
+     */
+    static NamedSubscription begin(
+            Services services,
+            Title title,
+            Holder first,
+            Optional<Remainder> earlier,
+            Consumer<NamedSubscription> onEnded) {
+        NamedSubscription named =
+                new NamedSubscription(services, title, first.options().durable(), onEnded);
+        if (earlier.isEmpty() && first.position().isEmpty()) {
+            named.addUnknownGap();
+        }
+        Remainder rest = earlier.orElse(new Remainder(List.of(), first.position()));
+        named.open(first.caller(), held(first.options(), first.options().retained()), rest);
+        return named;
+    }
+
+    /** Continues the name of another node, without a holder. */
+    static NamedSubscription unpack(
+            Services services, Parcel parcel, long arrivedNs, Consumer<NamedSubscription> onEnded) {
+        NameState state = NameState.decode(parcel.state());
+        NamedSubscription named = new NamedSubscription(services, parcel.title(), state.name(), onEnded);
+        named.sinceNs = arrivedNs - state.awayMs() * NS_PER_MS;
+        named.sink.addDropped(state.dropped());
+        named.sink.setWritten(state.written());
+        state.gaps()
+                .forEach(gap ->
+                        named.sink.addGap(new Notice.Gap(gap.reason(), gap.origin(), gap.fromMs(), gap.untilMs())));
+        Set<Integer> retained = new HashSet<>(state.retained());
+        List<QueuedMessage> messages = IntStream.range(0, parcel.messages().size())
+                .mapToObj(i -> new QueuedMessage(
+                        parcel.messages().get(i),
+                        0,
+                        retained.contains(i) ? QueuedMessage.Kind.RETAINED : QueuedMessage.Kind.LIVE,
+                        true,
+                        arrivedNs))
+                .toList();
+        SubscribeOptions options = new SubscribeOptions(
+                "", state.filters(), "", state.maxQueued(), false, false, Optional.empty(), state.backpressure(), 0);
+        named.open(state.caller(), held(options, false), new Remainder(messages, state.position()));
+        named.copy();
+        return named;
+    }
+
+    /** The options of the session. It always acknowledges, so that it keeps what no application has processed. */
+    private static SubscribeOptions held(SubscribeOptions wanted, boolean wantsRetained) {
+        return new SubscribeOptions(
+                wanted.clientId(),
+                wanted.filters(),
+                "",
+                wanted.maxQueued(),
+                wanted.batches(),
+                wantsRetained,
+                wanted.acknowledgement().or(() -> Optional.of(UNACKNOWLEDGED)),
+                wanted.backpressure(),
+                0,
+                true);
+    }
+
+    private void open(Caller caller, SubscribeOptions options, Remainder rest) {
+        isStarted = false;
+        subscription = services.opener().hold(caller, options, sink, rest);
+    }
+
+    /** Gives the name to an application, and ends the stream that has it. */
+    void take(Title granted, Holder next) {
+        boolean isSame = holder != null && holder.id().equals(next.id());
+        dismiss(isSame ? EndReason.RESUMED_ELSEWHERE : EndReason.TAKEN_OVER);
+        title = granted;
+        SubscribeOptions present = subscription.options();
+        boolean lacksWritten = lacksWritten(next);
+        if (lacksWritten && System.currentTimeMillis() - sink.written().timestampMs() < LOGGED_MS) {
+            leaveSession();
+            open(next.caller(), held(next.options(), false), new Remainder(List.of(), next.position()));
+        } else {
+            if (lacksWritten) {
+                addUnknownGap();
+            }
+            if (!held(next.options(), present.retained()).equals(present)) {
+                open(next.caller(), held(next.options(), false), matching(leaveSession(), next.options()));
+            }
+        }
+        sink.setWritten(NameState.Written.NONE);
+        connect(next);
+    }
+
+    /** Whether an application that does not acknowledge states that the end of the last stream has not reached it. */
+    private boolean lacksWritten(Holder next) {
+        NameState.Written last = sink.written();
+        return next.options().acknowledgement().isEmpty()
+                && next.position()
+                        .filter(has -> has.numbers().getOrDefault(last.origin(), has.floor()) < last.number())
+                        .isPresent();
+    }
+
+    private void addUnknownGap() {
+        sink.addGap(new Notice.Gap(Loss.UNKNOWN_POSITION, "", 0, 0));
+    }
+
+    /** The messages of the new filters. The rights of the holder were checked for these only. */
+    private static Remainder matching(Remainder rest, SubscribeOptions options) {
+        return new Remainder(
+                rest.messages().stream()
+                        .filter(message ->
+                                options.filters().stream().anyMatch(filter -> Topic.matches(filter, message.topic())))
+                        .toList(),
+                rest.position());
+    }
+
+    /** Sets the holder of a name that has none. */
+    void connect(Holder next) {
+        holder = next;
+        sinceNs = System.nanoTime();
+        subscription.assignTo(next.caller(), next.id());
+        next.stream().open(next.options(), new SubscriberSink.Listener() {
+            @Override
+            public void onWritable() {
+                sink.session().onWritable();
+            }
+
+            @Override
+            public void onClosed() {
+                if (next.equals(holder)) {
+                    release();
+                }
+            }
+
+            @Override
+            public EventCursor cursor() {
+                return sink.session().cursor();
+            }
+        });
+        copy();
+        beginStream();
+    }
+
+    private void beginStream() {
+        if (isStarted && holder != null && sink.isAway() && subscription.isOpen()) {
+            SubscribeOptions options = holder.options();
+            sink.addDropped(subscription.takeLosses());
+            subscription.redeliver();
+            copy();
+            sink.attach(
+                    holder.stream(),
+                    options,
+                    new Notice.SubscriptionInfo(subscription.id(), options.filters(), false, 0, false)
+                            .at(
+                                    subscription.processed().filter(any -> options.positions()),
+                                    services.self().value())
+                            .named(name));
+            subscription.flush();
+        }
+    }
+
+    @Override
+    public void onStarted() {
+        isStarted = true;
+        services.vertx().runOnContext(v -> beginStream());
+    }
+
+    /** Ends the stream, if there is one. */
+    Future<Void> dismiss(EndReason reason) {
+        String quoted = "the name '" + SafeText.excerpt(name) + "' ";
+        return dismiss(
+                reason,
+                switch (reason) {
+                    case TAKEN_OVER -> takenOver(name);
+                    case NOT_FOUND -> quoted + "was deleted by an operator";
+                    default -> "";
+                });
+    }
+
+    static String takenOver(String name) {
+        return "the name '" + SafeText.excerpt(name) + "' " + NameTexts.TAKEN_OVER
+                + "; give each running process a name of its own";
+    }
+
+    private Future<Void> dismiss(EndReason reason, String detail) {
+        Holder last = holder;
+        if (last == null) {
+            return Future.succeededFuture();
+        }
+        release();
+        return last.stream().end(reason, detail);
+    }
+
+    private void release() {
+        holder = null;
+        sinceNs = System.nanoTime();
+        sink.detach();
+        services.bus().publish(Roaming.PROTECTION, new Roaming.Protection(title, false));
+    }
+
+    @Override
+    public void pause() {
+        dismiss(EndReason.UNSUBSCRIBED);
+        copy();
+    }
+
+    @Override
+    public Future<Void> onEnded(EndReason reason, String detail) {
+        Future<Void> sent = dismiss(reason, detail);
+        subscription.end(false);
+        onEnded.accept(this);
+        return sent;
+    }
+
+    /**
+     * Ends the name, and drops its messages.
+     *
+     * @param isWanted whether nobody misses them
+     */
+    void end(EndReason reason, boolean isWanted) {
+        dismiss(reason);
+        subscription.end(isWanted);
+        onEnded.accept(this);
+    }
+
+    /** Ends a name without a holder on this node, and returns what another one needs to continue it. */
+    Parcel leave() {
+        Remainder rest = leaveSession();
+        List<QueuedMessage> messages = rest.messages();
+        List<Integer> retained = IntStream.range(0, messages.size())
+                .filter(i -> messages.get(i).kind() == QueuedMessage.Kind.RETAINED)
+                .boxed()
+                .toList();
+        return new Parcel(
+                title,
+                state(rest.position(), retained),
+                messages.stream().map(QueuedMessage::envelope).toList());
+    }
+
+    private Remainder leaveSession() {
+        sink.addDropped(subscription.takeLosses());
+        return subscription.leave();
+    }
+
+    /** The state with which the name continues at a position. */
+    Bytes state(Optional<Position> position, List<Integer> retained) {
+        SubscribeOptions options = subscription.options();
+        return new NameState(
+                        name,
+                        subscription.caller(),
+                        options.filters(),
+                        options.maxQueued(),
+                        options.backpressure(),
+                        awayMs(),
+                        position,
+                        retained,
+                        sink.dropped(),
+                        sink.gaps().stream()
+                                .map(gap -> new NameState.Gap(gap.reason(), gap.origin(), gap.fromMs(), gap.untilMs()))
+                                .toList(),
+                        sink.written())
+                .encode();
+    }
+
+    /** Brings the copy of the standby up to date, if the position has moved. */
+    void copyIfChanged() {
+        if (subscription.progress() != copiedProgress) {
+            copy();
+        }
+    }
+
+    private void copy() {
+        Optional<Position> position = subscription.processed();
+        if (position.isPresent()) {
+            copiedProgress = subscription.progress();
+            services.bus().publish(Roaming.NAME_CHANGED, new Testament(title, state(position, List.of()), 0));
+        }
+    }
+
+    /** Begins no further delivery, so that the holder can finish those that it has. */
+    void stop() {
+        sink.stop();
+    }
+
+    /** Whether the holder has nothing to process or to acknowledge on this node. */
+    boolean isIdle() {
+        return sink.isAway()
+                || subscription.waiting() == 0
+                || (sink.freeDeliveries() == 0 && !subscription.hasDelivered());
+    }
+
+    /** 0 while it has a holder. */
+    long awayMs() {
+        return holder == null ? (System.nanoTime() - sinceNs) / NS_PER_MS : 0;
+    }
+
+    boolean hasHolder() {
+        return holder != null;
+    }
+
+    Title title() {
+        return title;
+    }
+
+    String name() {
+        return name;
+    }
+
+    String principal() {
+        return subscription.caller().principal();
+    }
+
+    /** The name as operators see it. */
+    MqttClients.Client view(String node, long keptMs) {
+        return new MqttClients.Client(
+                SafeText.excerpt(name),
+                node,
+                principal(),
+                subscription.caller().address(),
+                holder != null,
+                "",
+                subscription.options().filters().size(),
+                subscription.waiting(),
+                0,
+                (System.nanoTime() - sinceNs) / NS_PER_MS,
+                holder == null ? Math.max(0, keptMs - awayMs()) : 0);
+    }
+}

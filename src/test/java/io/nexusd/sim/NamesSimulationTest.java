@@ -1,0 +1,294 @@
+package io.nexusd.sim;
+
+import static io.nexusd.sim.GrpcClient.awaiting;
+import static io.nexusd.sim.GrpcClient.numbers;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Status;
+import io.nexusd.proto.sidecar.AckMode;
+import io.nexusd.proto.sidecar.AckRequest;
+import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
+import io.nexusd.proto.sidecar.SubscribeRequest;
+import io.nexusd.sim.load.Simulated;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Subscriptions with a name while their processes and nodes are replaced. */
+@Simulated
+class NamesSimulationTest {
+    private static SubscribeRequest.Builder plain() {
+        return awaiting("t").setDurable("billing").setAcceptPositions(true);
+    }
+
+    private static SubscribeRequest.Builder acknowledged() {
+        return plain().setAckMode(AckMode.ACK_EXPLICIT).setAckTimeoutMs(0);
+    }
+
+    private static GrpcClient client(Simulation sim, int node) {
+        return sim.grpc(sim.node(node));
+    }
+
+    private static void acknowledge(GrpcClient client, GrpcSubscription subscription, int count) {
+        client.acknowledge(AckRequest.newBuilder()
+                .setSubscriptionId(subscription.id())
+                .setUpTo(subscription.messages().get(count - 1).getDeliveryId()));
+    }
+
+    /** Leaves a process that has received 10 messages and has processed 5. */
+    private static GrpcClient halfDone(Simulation sim, int node, GrpcClient publisher) {
+        GrpcClient old = client(sim, node);
+        GrpcSubscription first = old.subscribe(acknowledged());
+        publisher.publishNumbers("t", 0, 10);
+        acknowledge(old, first.awaitMessages(10), 5);
+        sim.run(ofSeconds(1));
+        return old;
+    }
+
+    private static void assertGets(Simulation sim, GrpcSubscription successor, List<String> payloads) {
+        successor.awaitMessages(payloads.size());
+        sim.run(ofSeconds(1));
+        assertThat(successor.payloads()).isEqualTo(payloads);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldContinueAfterTheLastProcessedMessageOnAnyNode(int node) {
+        Simulation sim = new Simulation(1, 3).up();
+        GrpcClient publisher = client(sim, 0);
+        halfDone(sim, 1, publisher).kill();
+        publisher.publishNumbers("t", 10, 20);
+        sim.run(ofSeconds(60));
+
+        GrpcSubscription successor = client(sim, node).subscribe(acknowledged());
+        publisher.publishNumbers("t", 20, 25);
+
+        assertGets(sim, successor, numbers(5, 25));
+        assertThat(successor.info().getDurable()).isEqualTo("billing");
+        assertThat(successor.hasGap()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"drain", "kill", "vanish"})
+    void shouldContinueAtOnceWhenThePodIsReplaced(String end) {
+        Simulation sim = new Simulation(2, 4).up(0, 1, 2);
+        GrpcClient publisher = client(sim, 0);
+        halfDone(sim, 1, publisher).kill();
+        end(sim.node(1), end);
+        publisher.publishNumbers("t", 10, 20);
+        startAndAwait(sim, sim.node(3));
+
+        GrpcSubscription successor = client(sim, 3).subscribe(acknowledged());
+        publisher.publishNumbers("t", 20, 25);
+
+        assertGets(sim, successor, numbers(5, 25));
+        sim.run(ofSeconds(30));
+        assertThat(successor.status()).isNull();
+        assertThat(inherited(sim)).isZero();
+    }
+
+    private static void startAndAwait(Simulation sim, SimNode node) {
+        node.start();
+        sim.await("the start of " + node, node::isStarted);
+        sim.await("the readiness of " + node, node::isReady);
+    }
+
+    private static void end(SimNode node, String how) {
+        switch (how) {
+            case "drain" -> node.stop();
+            case "kill" -> node.kill();
+            default -> node.vanish();
+        }
+    }
+
+    /** The messages outlast the origin logs, the limit of a queue, and a second node. */
+    @ParameterizedTest
+    @ValueSource(strings = {"drain", "kill", "vanish"})
+    void shouldKeepCollectingAfterItsNodeHasGone(String end) {
+        Simulation sim =
+                new Simulation(3, 3).set("delivery.subscriber-queue-limit", 50).up();
+        GrpcClient publisher = client(sim, 0);
+        halfDone(sim, 1, publisher).kill();
+        end(sim.node(1), end);
+        for (int from = 10; from < 410; from += 20) {
+            publisher.publishNumbers("t", from, from + 20);
+            sim.run(ofSeconds(12));
+        }
+        startAndAwait(sim, sim.node(2).stop());
+
+        assertGets(sim, client(sim, 2).subscribe(plain()), numbers(5, 410));
+    }
+
+    @Test
+    void shouldLetItsHolderFinishDuringADrain() {
+        Simulation sim = new Simulation(4, 3).up();
+        GrpcClient publisher = client(sim, 0);
+        GrpcClient old = client(sim, 1);
+        GrpcSubscription first = old.subscribe(acknowledged());
+        publisher.publishNumbers("t", 0, 10);
+        first.awaitMessages(10);
+        sim.node(1).drain();
+        sim.run(ofSeconds(3));
+        publisher.publishNumbers("t", 10, 20);
+        acknowledge(publisher, first, 10);
+        assertThat(first.awaitEnd().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+
+        GrpcSubscription resumed = client(sim, 2).resume(first.resumption().setOptions(acknowledged()));
+
+        assertGets(sim, resumed, numbers(10, 20));
+        assertThat(resumed.hasGap()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldGiveTheNameToTheNewerProcessAndTellTheOlder(int node) {
+        Simulation sim = new Simulation(5, 2).up();
+        GrpcClient old = client(sim, 0);
+        GrpcSubscription first = old.subscribe(plain());
+        GrpcSubscription second = client(sim, node).subscribe(plain());
+        assertThat(first.awaitEnd().getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
+        assertThat(first.status().getDescription()).contains("'billing' was taken over");
+
+        // Neither the late close of the older process nor its attempt to resume concerns the newer one.
+        assertThat(old.unsubscribe(first.id()).getSuccess()).isFalse();
+        ResumeSubscribeRequest.Builder again = first.resumption().setOptions(plain());
+        assertThat(old.tryResume(again).awaitEnd().getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
+        old.publishNumbers("t", 0, 3);
+        assertGets(sim, second, numbers(0, 3));
+
+        second.cancel();
+        sim.run(ofMillis(100));
+        old.publishNumbers("t", 3, 5);
+        assertGets(sim, old.resume(again), numbers(3, 5));
+    }
+
+    @Test
+    void shouldKeepTheOriginalWhenANodeThatSeemedDeadReturns() {
+        Simulation sim = new Simulation(6, 3).up();
+        GrpcClient old = client(sim, 1);
+        GrpcSubscription first = old.subscribe(plain());
+        sim.run(ofSeconds(1));
+        Fault cut = sim.isolate(1);
+        sim.await("the takeover by the standby", () -> inherited(sim) == 1);
+        cut.end();
+        sim.awaitMesh().await("the end of the copy", () -> inherited(sim) == 0);
+
+        client(sim, 0).publishNumbers("t", 0, 3);
+
+        assertGets(sim, first, numbers(0, 3));
+    }
+
+    private static double inherited(Simulation sim) {
+        return sim.node(0).metric("nexusd_active_subscriptions") + sim.node(2).metric("nexusd_active_subscriptions");
+    }
+
+    @Test
+    void shouldReportAGapAfterFiveMinutes() {
+        Simulation sim = new Simulation(7, 2).up();
+        GrpcClient publisher = client(sim, 0);
+        halfDone(sim, 1, publisher).kill();
+        sim.run(ofSeconds(200));
+        sim.node(1).stop();
+        sim.run(ofSeconds(105));
+
+        GrpcSubscription successor = publisher.subscribe(acknowledged());
+        publisher.publishNumbers("t", 20, 22);
+
+        assertThat(successor.info().getGapDetected()).isTrue();
+        assertGets(sim, successor, numbers(20, 22));
+    }
+
+    @Test
+    void shouldTellTheSuccessorOnAnotherNodeHowManyMessagesHadNoRoom() {
+        Simulation sim = new Simulation(8, 2).up();
+        GrpcClient old = client(sim, 0);
+        old.pause(old.subscribe(plain().setMaxBufferSize(10)).id());
+        old.publishNumbers("t", 0, 25);
+
+        GrpcSubscription successor = client(sim, 1).subscribe(plain().setMaxBufferSize(10));
+
+        assertThat(successor.info().getMissedMessageCount()).isEqualTo(15);
+        assertGets(sim, successor, numbers(15, 25));
+    }
+
+    @Test
+    void shouldReplaceTheFiltersAndDeleteTheNameOnUnsubscribe() {
+        Simulation sim = new Simulation(9, 1).up();
+        GrpcClient client = client(sim, 0);
+        client.pause(client.subscribe(plain().addTopics("old")).id());
+        client.publish("old", "unwanted");
+        client.publish("t", "kept");
+
+        GrpcSubscription successor = client.subscribe(plain().addTopics("new"));
+        client.publish("old", "unwanted");
+        client.publish("new", "added");
+        assertGets(sim, successor, List.of("kept", "added"));
+        assertThat(successor.hasGap()).isFalse();
+
+        client.unsubscribe(successor.id());
+        assertThat(client.subscribe(plain()).hasGap()).isTrue();
+    }
+
+    @Test
+    void shouldRepeatWhatWasWrittenToABrokenStreamForAClientWithAPosition() {
+        Simulation sim = new Simulation(10, 2).up();
+        GrpcClient publisher = client(sim, 0);
+        GrpcSubscription first = client(sim, 1).subscribe(plain());
+        publisher.publishNumbers("t", 0, 10);
+        var last = first.awaitMessages(10).messages().get(5);
+
+        GrpcSubscription resumed = publisher.resume(first.resumption()
+                .setOptions(plain())
+                .setPosition(first.info().getPosition())
+                .putAllLastSequencePerSource(Map.of(last.getSourceNodeId(), last.getSourceSequence())));
+
+        assertGets(sim, resumed, numbers(6, 10));
+    }
+
+    @Test
+    void shouldKeepManyNamesThroughAKillAndADrain() {
+        int names = 300;
+        Simulation sim = new Simulation(11, 3).up();
+        GrpcClient old = client(sim, 1);
+        for (int i = 0; i < names; i++) {
+            old.pause(old.subscribe(plain().setAwaitInterestMs(0).setDurable("n" + i))
+                    .id());
+        }
+        sim.run(ofSeconds(1));
+        sim.node(1).kill();
+        client(sim, 0).publishNumbers("t", 0, 3);
+        sim.run(ofSeconds(40));
+        sim.node(2).stop();
+
+        GrpcClient successor = client(sim, 0);
+        for (int i = 0; i < names; i++) {
+            GrpcSubscription one = successor.subscribe(plain().setDurable("n" + i));
+            assertThat(one.awaitMessages(3).payloads()).isEqualTo(numbers(0, 3));
+            one.cancel();
+        }
+    }
+
+    @Test
+    void shouldRefuseAGroupAndNamesBeyondTheLimitButServeSuccessors() {
+        Simulation sim = new Simulation(12, 1).set("app.max-subscriptions", 1).up();
+        GrpcClient client = client(sim, 0);
+        client.pause(client.subscribe(plain()).id());
+
+        assertThat(refusal(client, plain().setGroup("g"))).isEqualTo(Status.Code.INVALID_ARGUMENT);
+        assertThat(refusal(client, plain().setDurable("a\nb"))).isEqualTo(Status.Code.INVALID_ARGUMENT);
+        assertThat(refusal(client, plain().setDurable("other"))).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+        assertThat(client.subscribe(plain()).hasGap()).isFalse();
+    }
+
+    private static Status.Code refusal(GrpcClient client, SubscribeRequest.Builder options) {
+        return client.tryResume(ResumeSubscribeRequest.newBuilder()
+                        .setSubscriptionId("any")
+                        .setOptions(options))
+                .awaitEnd()
+                .getCode();
+    }
+}
