@@ -41,7 +41,9 @@ public final class Lifecycle {
     public static final Address<Void> JOIN_ENDED = new Address<>("lifecycle.join-ended");
 
     /** All components are deployed. Sent exactly once, unless the start fails. */
-    @Flow(from = LAUNCH, to = FRONTEND_ADMIN)
+    @Flow(
+            from = LAUNCH,
+            to = {CORE_ROUTING, FRONTEND_ADMIN})
     public static final Address<Void> STARTED = new Address<>("lifecycle.started");
 
     /** The node has become ready, or is no longer ready. Sent at each change. */

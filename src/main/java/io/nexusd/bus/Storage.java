@@ -32,9 +32,9 @@ public final class Storage {
     public enum Table {
         RETAINED(1),
         SESSIONS(2),
-        /** The jobs that are also in memory, by group. */
+        /** The jobs that their process has in memory too, by group. */
         JOBS(3),
-        /** The jobs that are on disk only, by group. */
+        /** The jobs for which its memory was full, by group. */
         SPILLED_JOBS(4),
         GROUPS(5),
         /** The processes that have used the directory. */
@@ -82,17 +82,18 @@ public final class Storage {
         }
     }
 
-    /** The number of spilled jobs of one group. */
-    public record Extent(String key, long rows) {}
+    /** The number of rows of one key. */
+    public record Extent(Table table, String key, long rows) {}
 
     /**
      * The directory at the start, and its present room.
      *
+     * @param jobs the rows of both tables of jobs
      * @param awayMs the time since the last process was known to run; too long by up to a minute after a kill
      */
-    public record Found(long awayMs, List<Extent> spilled, Room room) {
+    public record Found(long awayMs, List<Extent> jobs, Room room) {
         public Found {
-            spilled = List.copyOf(spilled);
+            jobs = List.copyOf(jobs);
         }
     }
 

@@ -74,7 +74,7 @@ public final class BackupCommand {
         }
         OwnerOnly.sync(draft);
         try (Connection copy = Format.connect(draft, true)) {
-            return Format.check(copy).rows();
+            return Format.check(copy, true).rows();
         }
     }
 }

@@ -86,7 +86,7 @@ final class DataDirectory {
             }
             Format.Content content;
             try (Connection reader = Format.connect(file(), true)) {
-                content = Format.check(reader);
+                content = Format.check(reader, false);
             }
             if (!content.cluster().equals(cluster)) {
                 throw new StorageException("the data directory " + path + " (data.dir) belongs to the cluster '"
@@ -101,7 +101,7 @@ final class DataDirectory {
             throw new StorageException(
                     file() + " " + e.getMessage() + "; run the later release that wrote it, or restore a backup", e);
         } catch (SQLException e) {
-            throw isDamage(e) ? damaged(e.getMessage()) : unusable(path, e);
+            throw failure(e);
         } catch (IOException e) {
             throw unusable(path, e);
         }
@@ -122,6 +122,11 @@ final class DataDirectory {
         OwnerOnly.sync(path);
     }
 
+    /** The cause and the remedy for a database that cannot be read. */
+    StorageException failure(SQLException cause) {
+        return isDamage(cause) ? damaged(cause.getMessage()) : unusable(path, cause);
+    }
+
     private static boolean isDamage(SQLException failure) {
         // The low byte is the primary code.
         int code = failure instanceof SQLiteException own ? own.getResultCode().code & 0xff : 0;
@@ -131,7 +136,7 @@ final class DataDirectory {
     }
 
     private StorageException damaged(String detail) {
-        return new StorageException(file() + " is damaged (" + detail + "), and was not changed; restore a backup,"
+        return new StorageException(file() + " is damaged (" + detail + "); restore a backup,"
                 + " or move the files of " + path + " away to start without their data");
     }
 

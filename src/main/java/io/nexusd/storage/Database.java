@@ -6,6 +6,9 @@ import java.util.List;
 
 /** The rows of a data directory. Every method blocks, and all are called on one thread. */
 public interface Database {
+    /** The tables whose rows are counted at the start, and read later. */
+    List<Storage.Table> JOB_TABLES = List.of(Storage.Table.JOBS, Storage.Table.SPILLED_JOBS);
+
     /** A row in its stored form. Without a message, that array is empty. */
     @SuppressWarnings("ArrayRecordComponent") // It is passed on, and never compared.
     record Entry(int table, String key, long number, byte[] state, byte[] message) {}
@@ -27,8 +30,8 @@ public interface Database {
     /** When the last process was known to run, by the wall clock. */
     long aliveAtMs();
 
-    /** The spilled jobs at the time of opening. */
-    List<Storage.Extent> spilled();
+    /** The rows of jobs at the time of opening. */
+    List<Storage.Extent> jobs();
 
     /** Deletes and then writes rows, all or none, and returns when that would survive a power loss. */
     void commit(List<Storage.Range> deletes, List<Entry> puts) throws StorageException;

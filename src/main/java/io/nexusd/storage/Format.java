@@ -9,9 +9,8 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.zip.CRC32C;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteOpenMode;
@@ -29,8 +28,11 @@ final class Format {
 
     private static final int BUSY_MS = 5000;
 
+    /** 32 MiB. */
+    private static final int THOROUGH_PAGES = 8192;
+
     /** What a sound file holds. */
-    record Content(String cluster, long aliveAtMs, long rows, List<Storage.Extent> spilled) {}
+    record Content(String cluster, long aliveAtMs, long rows, List<Storage.Extent> jobs) {}
 
     /** A file that a later release has written. */
     static final class NewerException extends SQLException {
@@ -38,6 +40,15 @@ final class Format {
 
         NewerException(long version) {
             super("has format " + version + ", and this release reads format " + VERSION);
+        }
+    }
+
+    /** A row whose content is damaged. */
+    static final class ChecksumException extends SQLException {
+        private static final long serialVersionUID = 1;
+
+        ChecksumException(int table, long number) {
+            super("row " + number + " of table " + table + " has a wrong checksum");
         }
     }
 
@@ -76,8 +87,12 @@ final class Format {
         }
     }
 
-    /** Reads the whole file. Fails if it is damaged or of a later release. */
-    static Content check(Connection connection) throws SQLException {
+    /**
+     * Fails if a file is damaged or of a later release.
+     *
+     * @param isThorough whether the rows of a large file are checked too; otherwise each is checked when it is read
+     */
+    static Content check(Connection connection, boolean isThorough) throws SQLException {
         if (number(connection, "PRAGMA application_id") != APPLICATION_ID) {
             throw new SQLException("it is empty, or the database of another program");
         }
@@ -91,35 +106,40 @@ final class Format {
                     throw new SQLException(verdict.getString(1).replace('\n', ' '));
                 }
             }
-            Map<String, Long> spilled = new LinkedHashMap<>();
-            long rows = checkRows(sql, spilled);
+            if (isThorough || number(connection, "PRAGMA page_count") <= THOROUGH_PAGES) {
+                checkRows(sql);
+            }
+            List<Storage.Extent> jobs = countJobs(sql);
             try (ResultSet node = sql.executeQuery("SELECT cluster, alive_at_ms FROM node")) {
                 if (!node.next()) {
                     throw new SQLException("it names no cluster");
                 }
                 return new Content(
-                        node.getString(1),
-                        node.getLong(2),
-                        rows,
-                        spilled.entrySet().stream()
-                                .map(group -> new Storage.Extent(group.getKey(), group.getValue()))
-                                .toList());
+                        node.getString(1), node.getLong(2), number(connection, "SELECT count(*) FROM entries"), jobs);
             }
         }
     }
 
-    /** Goes by the index, so that a damaged key there shows in a checksum too. */
-    private static long checkRows(Statement sql, Map<String, Long> spilled) throws SQLException {
-        long count = 0;
-        try (ResultSet rows = sql.executeQuery("SELECT " + COLUMNS + " FROM entries ORDER BY tbl, key, number")) {
-            for (; rows.next(); count++) {
-                Database.Entry entry = entry(rows);
-                if (entry.table() == Storage.Table.SPILLED_JOBS.id()) {
-                    spilled.merge(entry.key(), 1L, Long::sum);
+    private static List<Storage.Extent> countJobs(Statement sql) throws SQLException {
+        List<Storage.Extent> jobs = new ArrayList<>();
+        for (Storage.Table table : Database.JOB_TABLES) {
+            try (ResultSet counts =
+                    sql.executeQuery("SELECT key, count(*) FROM entries WHERE tbl = " + table.id() + " GROUP BY key")) {
+                while (counts.next()) {
+                    jobs.add(new Storage.Extent(table, counts.getString(1), counts.getLong(2)));
                 }
             }
         }
-        return count;
+        return jobs;
+    }
+
+    /** Goes by the index, so that a damaged key there shows in a checksum too. */
+    private static void checkRows(Statement sql) throws SQLException {
+        try (ResultSet rows = sql.executeQuery("SELECT " + COLUMNS + " FROM entries ORDER BY tbl, key, number")) {
+            while (rows.next()) {
+                entry(rows);
+            }
+        }
     }
 
     static Database.Entry entry(ResultSet row) throws SQLException {
@@ -127,7 +147,7 @@ final class Format {
         Database.Entry entry = new Database.Entry(
                 row.getInt(1), new String(key, StandardCharsets.UTF_8), row.getLong(3), bytes(row, 4), bytes(row, 5));
         if (row.getInt(6) != checksum(entry, key)) {
-            throw new SQLException("row " + entry.number() + " of table " + entry.table() + " has a wrong checksum");
+            throw new ChecksumException(entry.table(), entry.number());
         }
         return entry;
     }

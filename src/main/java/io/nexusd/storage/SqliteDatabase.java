@@ -14,9 +14,13 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The rows in SQLite, in WAL mode with a sync for each commit. */
 final class SqliteDatabase implements Database {
+    private static final Logger LOG = LoggerFactory.getLogger(SqliteDatabase.class);
+
     /** What a row counts for in a page besides its content. */
     private static final int ROW_BYTES = 256;
 
@@ -64,8 +68,8 @@ final class SqliteDatabase implements Database {
     }
 
     @Override
-    public List<Storage.Extent> spilled() {
-        return content.spilled();
+    public List<Storage.Extent> jobs() {
+        return content.jobs();
     }
 
     @Override
@@ -124,14 +128,27 @@ final class SqliteDatabase implements Database {
             List<Entry> page = new ArrayList<>();
             try (ResultSet rows = select.executeQuery()) {
                 for (long bytes = 0; bytes < wanted.maxBytes() && rows.next(); ) {
-                    Entry entry = Format.entry(rows);
+                    Entry entry = entry(wanted, rows);
                     page.add(entry);
                     bytes += ROW_BYTES + entry.state().length + entry.message().length;
                 }
             }
             return page;
         } catch (SQLException e) {
-            throw new StorageException(e.getMessage(), e);
+            throw directory.failure(e);
+        }
+    }
+
+    /** Jobs are read after the start. A damaged one comes without its message, so that it does not hold up the others. */
+    private Entry entry(Storage.Read wanted, ResultSet row) throws SQLException {
+        try {
+            return Format.entry(row);
+        } catch (Format.ChecksumException e) {
+            if (!JOB_TABLES.contains(wanted.table())) {
+                throw e;
+            }
+            LOG.error("a job is lost, because {} is damaged ({}); check its disk", directory.file(), e.getMessage());
+            return new Entry(wanted.table().id(), wanted.key(), row.getLong("number"), new byte[0], new byte[0]);
         }
     }
 

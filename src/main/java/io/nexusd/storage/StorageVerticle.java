@@ -75,8 +75,7 @@ public final class StorageVerticle extends VerticleBase {
         meters.gauge(MeterId.DATA_REFUSING, refusing);
         bus.answer(
                 Storage.FOUND,
-                () -> Future.succeededFuture(
-                        new Storage.Found(awayMs, database.spilled(), new Storage.Room(lackOfRoom))));
+                () -> Future.succeededFuture(new Storage.Found(awayMs, database.jobs(), new Storage.Room(lackOfRoom))));
         bus.answer(Storage.COMMIT, this::commit);
         bus.answer(Storage.READ, this::read);
         bus.on(Lifecycle.CONFIG_CHANGED, changed -> settings = changed.after());

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -67,6 +68,18 @@ final class ColdServer implements AutoCloseable {
      * @param peers the endpoints of other nodes, for NATS only one; empty for none
      */
     ColdServer(Kind kind, Path jar, Path javaHome, String javaOptions, int meshPort, String peers) {
+        this(kind, jar, javaHome, javaOptions, meshPort, peers, Map.of());
+    }
+
+    /** The same with further environment variables. */
+    ColdServer(
+            Kind kind,
+            Path jar,
+            Path javaHome,
+            String javaOptions,
+            int meshPort,
+            String peers,
+            Map<String, String> environment) {
         this.kind = kind;
         this.meshPort = meshPort;
         cgroup = kind.isLimited() ? new Cgroup("nexusd-cold-" + port, POD_BYTES, POD_CPU_MILLIS) : null;
@@ -74,6 +87,7 @@ final class ColdServer implements AutoCloseable {
         command.addAll(kind.isNats() ? nats(peers) : daemon(jar, javaHome, javaOptions, peers));
         ProcessBuilder builder = new ProcessBuilder(command).redirectOutput(Redirect.DISCARD);
         builder.redirectError(kind.isNats() ? Redirect.DISCARD : Redirect.INHERIT);
+        builder.environment().putAll(environment);
         builder.environment().put("NEXUSD_JAR", jar.toAbsolutePath().toString());
         builder.environment().put("JAVA_HOME", javaHome.toString());
         builder.environment().merge("PATH", javaHome + "/bin", (path, own) -> own + ":" + path);
@@ -127,12 +141,15 @@ final class ColdServer implements AutoCloseable {
         try {
             Path file = Files.createTempFile("nexusd-cold-", ".yaml");
             file.toFile().deleteOnExit();
-            Files.writeString(
-                    file, "cluster:\n  id: cold-" + ProcessHandle.current().pid() + "\n");
+            Files.writeString(file, "cluster:\n  id: " + cluster() + "\n");
             return file.toString();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    static String cluster() {
+        return "cold-" + ProcessHandle.current().pid();
     }
 
     private void awaitReady() {

@@ -20,19 +20,23 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * Compares a work queue on three daemons with one on three JetStream servers, in memory with three replicas. The publisher is at the first
- * node, two workers at each of the others. Prints a Markdown table.
+ * Compares a work queue on daemons with one on as many JetStream servers, each with a replica. The publisher is at the first node, and the
+ * workers are at the others, if there are any. Prints a Markdown table.
  */
 public final class JobRace {
     private static final int JOBS = 100_000;
@@ -44,11 +48,23 @@ public final class JobRace {
     private final Semaphore done = new Semaphore(0);
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
 
-    private JobRace() {}
+    private final int nodes;
+
+    /** Empty for queues in memory. */
+    private final Optional<Path> directory;
+
+    private JobRace(int nodes, Optional<Path> directory) {
+        this.nodes = nodes;
+        this.directory = directory;
+    }
 
     /** Runs the comparison. */
     public static void main(String[] args) throws Exception {
-        JobRace race = new JobRace();
+        run(3, Optional.empty());
+    }
+
+    static void run(int nodes, Optional<Path> directory) throws Exception {
+        JobRace race = new JobRace(nodes, directory);
         try {
             race.run();
         } finally {
@@ -74,7 +90,8 @@ public final class JobRace {
         double ideal = IntStream.of(mixed).sum() / 1000.0 / WORKERS;
         System.out.printf(
                 Locale.ROOT,
-                "| NexusD, jobs/s | JetStream, jobs/s | ratio | mixed durations, time to ideal |%n|---|---|---|---|%n| %s | %s | %s | %.2f |%n",
+                "| nodes | NexusD, jobs/s | JetStream, jobs/s | ratio | mixed durations, time to ideal |%n|---|---|---|---|---|%n| %d | %s | %s | %s | %.2f |%n",
+                nodes,
                 Median.withRange(own),
                 Median.withRange(other),
                 Median.withRange(IntStream.range(0, ROUNDS)
@@ -108,30 +125,44 @@ public final class JobRace {
     }
 
     private Function<byte[], CompletionStage<?>> nexusd() {
-        LoopbackMesh mesh = keep(new LoopbackMesh(
-                "race",
-                node -> node.command(
-                        List.of(Path.of("bin/nexusd").toAbsolutePath().toString()))));
-        mesh.complete();
+        List<String> addresses = new ArrayList<>();
+        UnaryOperator<TestDaemon.Builder> options = node -> node.command(
+                        List.of(Path.of("bin/nexusd").toAbsolutePath().toString()))
+                .environment(
+                        "NEXUSD_DATA_DIR",
+                        directory
+                                .map(parent -> parent.resolve(UUID.randomUUID().toString())
+                                        .toString())
+                                .orElse(""));
+        if (nodes == 1) {
+            addresses.add("127.0.0.1:"
+                    + keep(options.apply(TestDaemon.onLoopback("race")).start())
+                            .awaitReady()
+                            .appPort());
+        } else {
+            LoopbackMesh mesh = keep(new LoopbackMesh("race", options));
+            mesh.complete();
+            IntStream.range(0, nodes).forEach(node -> addresses.add(mesh.at(node)));
+        }
         for (int i = 0; i < WORKERS; i++) {
-            keep(NexusdClient.connect(mesh.at(1 + i % 2)))
+            keep(NexusdClient.connect(addresses.get((1 + i % 2) % nodes)))
                     .subscribe(Subscribe.to("jobs").group("workers").acknowledged(), job -> work(job.payload()));
         }
-        NexusdClient publisher = keep(NexusdClient.connect(mesh.at(0)));
+        NexusdClient publisher = keep(NexusdClient.connect(addresses.get(0)));
         return job -> publisher.publishAsync(Message.of("jobs", job));
     }
 
     private Function<byte[], CompletionStage<?>> jetStream() throws Exception {
         List<NatsServer> servers =
-                NatsServer.ofOtherVersion(Files.createTempDirectory(TestDaemon.logDirectory(), "race"), 3);
+                NatsServer.ofOtherVersion(Files.createTempDirectory(TestDaemon.logDirectory(), "race"), nodes);
         servers.forEach(open::push);
         Connection publisher = keep(servers.get(0).connect());
         StreamConfiguration stream = StreamConfiguration.builder()
                 .name("JOBS")
                 .subjects("jobs")
                 .retentionPolicy(RetentionPolicy.WorkQueue)
-                .storageType(StorageType.Memory)
-                .replicas(3)
+                .storageType(directory.isPresent() ? StorageType.File : StorageType.Memory)
+                .replicas(nodes)
                 .build();
         await().atMost(LoopbackMesh.LIMIT)
                 .ignoreExceptions()
@@ -142,7 +173,8 @@ public final class JobRace {
                         "JOBS",
                         ConsumerConfiguration.builder().durable("workers").build());
         for (int i = 0; i < WORKERS; i++) {
-            ConsumerContext consumer = keep(servers.get(1 + i % 2).connect()).getConsumerContext("JOBS", "workers");
+            ConsumerContext consumer =
+                    keep(servers.get((1 + i % 2) % nodes).connect()).getConsumerContext("JOBS", "workers");
             open.push(consumer.consume(job -> {
                 work(job.getData());
                 job.ack();

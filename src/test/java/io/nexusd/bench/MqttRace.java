@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -45,17 +46,32 @@ public final class MqttRace {
             new Shape("one to one, one topic", 1, 1, 1, "bench/0", 1),
             new Shape("one to 100, one topic", 1, 1, 100, "bench/0", 100));
 
+    private static final List<Shape> RETAINED_SHAPES = List.of(
+            new Shape("retained, one to one, 1,000 topics", 1, DEVICES, 1, "bench/+", 1),
+            new Shape("retained, 1,000 devices to one, a topic each", DEVICES, DEVICES, 1, "bench/+", 1));
+
     private MqttRace() {}
 
     /** Runs the comparison. */
     public static void main(String[] args) throws Exception {
+        run(Optional.empty());
+        System.exit(0);
+    }
+
+    /** With a directory, both servers persist there, and only retained publishes are compared. */
+    static void run(Optional<Path> directory) throws Exception {
         int ownPort = FreePort.tcp();
         int otherPort = FreePort.tcp();
         // By default, Mosquitto drops what exceeds 1,000 queued messages, and has 20 in flight.
         Path config = Files.writeString(
                 TestDaemon.logDirectory().resolve("mosquitto.conf"),
                 "listener " + otherPort
-                        + " 127.0.0.1\nallow_anonymous true\nmax_queued_messages 100000\nmax_inflight_messages 1024\n");
+                        + " 127.0.0.1\nallow_anonymous true\nmax_queued_messages 100000\nmax_inflight_messages 1024\n"
+                        + directory
+                                .map(path -> "user " + System.getProperty("user.name")
+                                        + "\npersistence true\nautosave_interval 1\npersistence_location " + path
+                                        + "/\n")
+                                .orElse(""));
         try (TestDaemon own = TestDaemon.onLoopback("mqtt-race")
                         .command(List.of(
                                 Path.of("bin/nexusd").toAbsolutePath().toString(),
@@ -63,6 +79,11 @@ public final class MqttRace {
                                 "127.0.0.1",
                                 "--mqtt-port",
                                 String.valueOf(ownPort)))
+                        .environment(
+                                "NEXUSD_DATA_DIR",
+                                directory
+                                        .map(path -> path.resolve("nexusd").toString())
+                                        .orElse(""))
                         .start()
                         .awaitReady();
                 TestDaemon other = TestDaemon.builder("mosquitto")
@@ -74,10 +95,11 @@ public final class MqttRace {
                     "| | NexusD, deliveries/s | Mosquitto, deliveries/s | ratio | server CPU per delivery, ratio |");
             System.out.println("|---|---:|---:|---|---|");
             Pattern wanted = Pattern.compile(System.getProperty("nexusd.shapes", ""));
-            for (Shape shape : SHAPES.stream()
-                    .filter(one -> wanted.matcher(one.name()).find())
-                    .toList()) {
-                for (MqttQos qos : List.of(MqttQos.AT_MOST_ONCE, MqttQos.AT_LEAST_ONCE)) {
+            for (Shape shape : (directory.isPresent() ? RETAINED_SHAPES : SHAPES)
+                    .stream().filter(one -> wanted.matcher(one.name()).find()).toList()) {
+                for (MqttQos qos : directory.isPresent()
+                        ? List.of(MqttQos.AT_LEAST_ONCE)
+                        : List.of(MqttQos.AT_MOST_ONCE, MqttQos.AT_LEAST_ONCE)) {
                     try (Load first = new Load(ownPort, own.pid(), shape, qos);
                             Load second = new Load(otherPort, other.pid(), shape, qos)) {
                         compare(shape.name() + ", QoS " + qos.getCode(), first, second);
@@ -85,7 +107,6 @@ public final class MqttRace {
                 }
             }
         }
-        System.exit(0);
     }
 
     private static void compare(String name, Load own, Load other) throws InterruptedException {
@@ -126,6 +147,7 @@ public final class MqttRace {
                         .topic("bench/" + i)
                         .payload(new byte[256])
                         .qos(qos)
+                        .retain(RETAINED_SHAPES.contains(shape))
                         .build());
             }
             for (int i = 0; i < shape.publishers() + shape.subscribers(); i++) {
@@ -142,7 +164,7 @@ public final class MqttRace {
                         .subscribeWith()
                         .topicFilter(shape.filter().replace("%d", String.valueOf(i)))
                         .qos(qos)
-                        .callback(received -> ahead.release())
+                        .callback(received -> ahead.release(received.isRetain() ? 0 : 1))
                         .send()
                         .join();
             }

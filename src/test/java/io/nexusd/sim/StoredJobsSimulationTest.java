@@ -197,6 +197,24 @@ class StoredJobsSimulationTest {
     }
 
     @Test
+    void shouldPurgeJobsThatAreOnDiskOnly() {
+        Simulation sim = mesh(16, 1)
+                .set("jobs.backlog-bytes", SMALL_BACKLOG)
+                .declare("w", "j")
+                .up();
+        sim.publisher(0).publish("j", 1000).awaitConfirmed();
+        sim.node(0).kill();
+        sim.node(0).set("jobs.groups", "other/o").set("jobs.group-linger-ms", 5000);
+
+        sim.up();
+
+        awaitEmptyDisks(sim);
+        assertThat(sim.node(0).metric("nexusd_messages_dropped_total", "reason", "disconnected"))
+                .isEqualTo(1000);
+        assertThat(sim.node(0).disk().rows(Table.GROUPS)).isOne();
+    }
+
+    @Test
     void shouldHandSpilledJobsOver() {
         Simulation sim = mesh(10, 2)
                 .set("jobs.backlog-bytes", SMALL_BACKLOG)

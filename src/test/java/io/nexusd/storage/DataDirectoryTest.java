@@ -72,7 +72,7 @@ class DataDirectoryTest {
     @Test
     void shouldDeleteBeforeItWritesAndReadInOrder() throws StorageException {
         Database database = Database.open(dir, "shop");
-        assertThat(database.spilled()).containsExactly(new Storage.Extent("k", ROWS));
+        assertThat(database.jobs()).containsExactly(new Storage.Extent(Table.SPILLED_JOBS, "k", ROWS));
 
         database.commit(List.of(new Storage.Range(Table.SPILLED_JOBS, "k", 1, ROWS - 1)), entries("k", 2, 20));
         database.commit(List.of(), entries("ü\0😀", 1, 20));
@@ -161,6 +161,25 @@ class DataDirectoryTest {
     }
 
     @Test
+    void shouldReadPastADamagedJobOfALargeFile() throws Exception {
+        Database database = Database.open(dir, "shop");
+        database.commit(List.of(), entries("large", 33, 1 << 20));
+        database.close();
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[new String(bytes, ISO_8859_1).lastIndexOf("message 150;")] ^= 1;
+        Files.write(file, bytes);
+
+        database = Database.open(dir, "shop");
+
+        assertThat(database.read(new Storage.Read(Table.SPILLED_JOBS, "k", 0, true, 1 << 20)))
+                .hasSize(ROWS)
+                .filteredOn(entry -> entry.message().length == 0)
+                .map(Database.Entry::number)
+                .containsExactly(150L);
+        database.close();
+    }
+
+    @Test
     void shouldRefuseALogWithoutItsDatabase() throws IOException {
         Files.move(file, dir.resolve("nexusd.db-wal"));
 
@@ -191,7 +210,10 @@ class DataDirectoryTest {
 
         assertThat(text.toString(UTF_8)).contains("copied 203 rows", "is not overwritten");
         Database copy = Database.open(parent.resolve("copy"), "shop");
-        assertThat(copy.spilled()).containsExactly(new Storage.Extent("k", ROWS), new Storage.Extent("late", 3));
+        assertThat(copy.jobs())
+                .containsExactly(
+                        new Storage.Extent(Table.SPILLED_JOBS, "k", ROWS),
+                        new Storage.Extent(Table.SPILLED_JOBS, "late", 3));
         copy.close();
         running.close();
     }

@@ -47,9 +47,9 @@ final class Backlog {
         this.groups = groups;
         this.effects = effects;
         rows = new JobRows(disk);
-        spill = new Spill(disk, rows, job -> insert(job, State.WAITING, 0));
+        spill = new Spill(disk, rows, effects, (job, row) -> insert(job, State.WAITING, row));
         takeovers = new Takeovers(disk);
-        replication = new Replication(peers, jobs.values(), rows);
+        replication = new Replication(peers, jobs.values(), rows, () -> spill.hasFound() ? 0 : rows.last());
     }
 
     JobRows rows() {
@@ -110,16 +110,13 @@ final class Backlog {
         return insert(copy, state, 0);
     }
 
-    /** Adds a job that has this row already. The caller enters it in the ledger. */
-    void restore(JobCopy copy, State state, long row) {
-        insert(copy, state, row);
-    }
-
+    /** Adds a job that is in the ledger already. It gets a row unless it has one. */
     private Job insert(JobCopy copy, State state, long row) {
         Job known = jobs.get(copy.id());
         if (known != null) {
-            // It was spilled, and has also been taken over from a node that had got it earlier.
+            // It was on disk only, and has also been taken over from a node that had got it earlier.
             effects.superseded();
+            rows.remove(copy.group(), row);
             return known;
         }
         Job job = new Job(copy);

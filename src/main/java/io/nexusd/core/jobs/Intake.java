@@ -169,14 +169,19 @@ public final class Intake {
         return (int) Math.min(MAX_PAGE_BYTES, rules.get().backlogBytes() / MARGIN_DIVISOR);
     }
 
-    /** Whether spilled jobs of a group may return: while the memory is half empty, and whenever its workers are about to run out. */
-    boolean hasRoomForPage(String key) {
+    /**
+     * Whether jobs of a group may return from the disk: while the memory is half empty, and whenever its workers are about to run out.
+     *
+     * @param wereInMemory whether an earlier process had them in memory, so that they return in any case and get their second copy
+     */
+    boolean hasRoomForPage(String key, boolean wereInMemory) {
         if (effects.memoryLeft(backlog.bytes()) < pageBytes() && !backlog.isEmpty()) {
             return false;
         }
         Group group = groups.get(key);
         GroupQueue queue = backlog.queue(key);
-        return backlog.bytes() < rules.get().backlogBytes() / 2
+        return wereInMemory
+                || backlog.bytes() < rules.get().backlogBytes() / 2
                 || (group != null
                         && (group.workers > 0 || group.hasPlainMembers)
                         && (queue == null || queue.queued() == 0 || fitsInMargin(group, 0)));

@@ -82,7 +82,7 @@ public final class JobNode {
         adoption = new Adoption(peers, groups, backlog, grants, disk);
         parcels = new JobParcels(peers, backlog, grants, effects);
         census = new GroupCensus(peers, groups, backlog, () -> this.rules.isDiskACopy());
-        restoration = new Restoration(peers, disk, groups, backlog, grants, effects);
+        restoration = new Restoration(peers, disk, groups, backlog, effects);
         setRules(rules);
     }
 
@@ -256,7 +256,10 @@ public final class JobNode {
         waits |= parcels.advance();
         waits |= backlog.replication().advance();
         waits |= intake.advance();
-        backlog.spill().advance(intake::hasRoomForPage, intake.pageBytes());
+        backlog.spill()
+                .advance(
+                        (group, wereInMemory) -> restoration.isCleared() && intake.hasRoomForPage(group, wereInMemory),
+                        intake.pageBytes());
         if (peers.isDraining(peers.self()) && backlog.isEmpty()) {
             adoption.passOnTakeovers();
         }

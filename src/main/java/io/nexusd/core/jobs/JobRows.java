@@ -16,6 +16,7 @@ final class JobRows {
     private static final int COUNTER_BITS = 40;
 
     private final JobDisk disk;
+    private long lastOfPredecessors;
     private long last;
 
     JobRows(JobDisk disk) {
@@ -24,7 +25,13 @@ final class JobRows {
 
     /** Sets how many processes the directory has had, this one included. */
     void setGeneration(long generation) {
-        last = generation << COUNTER_BITS;
+        lastOfPredecessors = generation << COUNTER_BITS;
+        last = lastOfPredecessors;
+    }
+
+    /** No row of an earlier process is above this number. */
+    long lastOfPredecessors() {
+        return lastOfPredecessors;
     }
 
     boolean isOn() {
@@ -52,20 +59,23 @@ final class JobRows {
     }
 
     void remove(Job job) {
-        if (job.row != 0) {
-            disk.delete(Table.JOBS, job.id.group(), job.row, job.row);
+        remove(job.id.group(), job.row);
+    }
+
+    void remove(String group, long row) {
+        if (row != 0) {
+            disk.delete(Table.JOBS, group, row, row);
         }
     }
 
-    /** Stores a job that is not kept in memory, and returns the number of its row. */
-    long spill(JobCopy job) {
+    /** Stores a job that is not kept in memory, as the last row. */
+    void spill(JobCopy job) {
         disk.put(
                 Table.SPILLED_JOBS,
                 job.group(),
                 ++last,
                 encode(job.deliveries()),
                 job.message().unpack());
-        return last;
     }
 
     static JobCopy job(Row row) {

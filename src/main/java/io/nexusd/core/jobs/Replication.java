@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
 
 /**
  * The owner's side of the second copy. Chooses the standby, sends it every open job and then the changes, and tells publishers when their
@@ -48,6 +49,7 @@ final class Replication {
     private final NotePeers peers;
     private final Collection<Job> jobs;
     private final JobRows rows;
+    private final LongSupplier lastRow;
     private final Deque<Job> unsent = new ArrayDeque<>();
     private final Deque<Sent> sent = new ArrayDeque<>();
     private final Deque<Waiter> waiters = new ArrayDeque<>();
@@ -79,8 +81,9 @@ final class Replication {
     /** The open jobs that any standby has got. */
     private int copiedJobs;
 
-    /** Creates the replication of a live view of jobs. */
-    Replication(NotePeers peers, Collection<Job> jobs, JobRows rows) {
+    /** Creates the replication of a live view of jobs, which has all rows up to {@code lastRow}. */
+    Replication(NotePeers peers, Collection<Job> jobs, JobRows rows, LongSupplier lastRow) {
+        this.lastRow = lastRow;
         this.rows = rows;
         this.peers = peers;
         this.jobs = jobs;
@@ -293,11 +296,11 @@ final class Replication {
     private long storedThrough(long through) {
         if (through == queued) {
             mark = null;
-            return rows.last();
+            return lastRow.getAsLong();
         }
         Mark reached = mark != null && mark.queued() <= through ? mark : null;
         if (mark == null || reached != null) {
-            mark = new Mark(queued, rows.last());
+            mark = new Mark(queued, lastRow.getAsLong());
         }
         return reached == null ? 0 : reached.row();
     }

@@ -9,7 +9,6 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings.BacklogPolicy;
-import io.nexusd.model.note.JobNote.JobCopy;
 import io.nexusd.model.note.JobNote.Returned;
 import io.nexusd.model.note.JobNote.Succeeded;
 import io.nexusd.telemetry.Meters;
@@ -29,7 +28,6 @@ public final class Restoration {
     private final JobDisk disk;
     private final GroupTable groups;
     private final Backlog backlog;
-    private final Grants grants;
     private final JobEffects effects;
     private final Polls<Long> polls;
 
@@ -38,20 +36,20 @@ public final class Restoration {
 
     private long generation = 1;
 
-    /** The last row of the jobs that were found; 0 once none of them is in doubt. */
-    private long lastFound;
+    /** Whether jobs may be open that a standby has taken over. */
+    private boolean isInDoubt;
 
-    private boolean isHolding;
+    private boolean isStarted;
+    private boolean wasAnswered;
     private boolean isAsking;
     private boolean isQuestionDue = true;
     private boolean isRegistered;
 
-    Restoration(NotePeers peers, JobDisk disk, GroupTable groups, Backlog backlog, Grants grants, JobEffects effects) {
+    Restoration(NotePeers peers, JobDisk disk, GroupTable groups, Backlog backlog, JobEffects effects) {
         this.peers = peers;
         this.disk = disk;
         this.groups = groups;
         this.backlog = backlog;
-        this.grants = grants;
         this.effects = effects;
         polls = new Polls<>(peers, 0L, NotePeers.PATIENCE_NS, 1);
     }
@@ -90,34 +88,27 @@ public final class Restoration {
         }
     }
 
-    public void addSpilled(Extent extent) {
-        groups.obtain(extent.key(), peers.clock().next(), 0);
-        backlog.spill().restore(extent);
-        effects.entered(extent.rows());
-    }
-
-    /** Takes a row of {@link Table#JOBS}, after the spilled jobs. It joins them if this process has less memory than the last. */
-    public void addJob(Row row) {
-        JobCopy job = JobRows.job(row);
-        groups.obtain(job.group(), peers.clock().next(), 0);
-        effects.entered(1);
-        if (effects.memoryLeft(backlog.bytes()) < Job.bytes(job.message())) {
-            disk.delete(Table.JOBS, row.key(), row.number(), row.number());
-            backlog.spill().append(job);
-        } else if (predecessors.isEmpty()) {
-            backlog.restore(job, Job.State.WAITING, row.number());
-        } else {
-            backlog.restore(job, Job.State.HELD, row.number());
-            lastFound = Math.max(lastFound, row.number());
-            isHolding = true;
+    /** Takes the last part of what was found. The jobs themselves are read later. */
+    public void addJobs(List<Extent> extents) {
+        for (Extent extent : extents) {
+            groups.obtain(extent.key(), peers.clock().next(), 0);
+            backlog.spill().restore(extent);
+            effects.entered(extent.rows());
         }
-    }
-
-    /** All rows were read. */
-    public void end() {
-        if (!isHolding) {
+        isInDoubt = backlog.spill().hasFound() && !predecessors.isEmpty();
+        if (!isInDoubt) {
             disk.delete(Table.PROCESSES, "", 0, generation - 1);
         }
+    }
+
+    /** The node has started. Reading jobs earlier would delay that. */
+    public void onStarted() {
+        isStarted = true;
+    }
+
+    /** Whether jobs may return from the disk. */
+    boolean isCleared() {
+        return isStarted && (wasAnswered || !isInDoubt);
     }
 
     void onSucceeded(NodeId from, Succeeded answer) {
@@ -135,15 +126,13 @@ public final class Restoration {
             isRegistered = true;
             disk.put(Table.PROCESSES, "", generation, Bytes.utf8(peers.self().value()), null);
         }
-        if (lastFound == 0) {
+        if (!isInDoubt) {
             return false;
         }
         if (isQuestionDue && !isAsking && peers.joining().isSettled(true)) {
             ask();
         }
-        boolean wasAsking = isAsking;
-        polls.advance();
-        return wasAsking || isHolding;
+        return polls.advance() || !wasAnswered;
     }
 
     private void ask() {
@@ -164,18 +153,12 @@ public final class Restoration {
 
     private void onAnswers(long through) {
         isAsking = false;
-        List<Job> found = backlog.select(job -> job.row <= lastFound);
-        for (Job job : found) {
-            if (job.row <= through && job.state != Job.State.LEASED) {
-                backlog.drop(job, Meters.Dropped.SUPERSEDED);
-            } else if (isHolding && job.state == Job.State.HELD) {
-                backlog.move(job, Job.State.UNCERTAIN, null, 0);
-            }
-        }
-        if (isHolding) {
-            isHolding = false;
-            grants.inquireOfAll();
-        }
-        lastFound = found.stream().allMatch(job -> job.state == Job.State.CLOSED) ? 0 : lastFound;
+        wasAnswered = true;
+        backlog.spill().setTakenThrough(through);
+        List<Job> found = backlog.select(job -> job.row <= backlog.rows().lastOfPredecessors());
+        found.stream()
+                .filter(job -> job.row <= through && job.state != Job.State.LEASED)
+                .forEach(job -> backlog.drop(job, Meters.Dropped.SUPERSEDED));
+        isInDoubt = backlog.spill().hasFound() || found.stream().anyMatch(job -> job.state != Job.State.CLOSED);
     }
 }

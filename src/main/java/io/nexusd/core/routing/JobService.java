@@ -3,6 +3,7 @@ package io.nexusd.core.routing;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Interests;
 import io.nexusd.bus.Jobs;
+import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Routing;
 import io.nexusd.core.cluster.NoteExchange;
@@ -122,10 +123,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     /** Reads the groups and jobs of the data directory, if there is one. */
     Future<Void> restore() {
         return disk.isOn()
-                ? storage.restore(node.restoration()).onSuccess(v -> {
-                    charge();
-                    meters.update(node, rules.backlogBytes());
-                })
+                ? storage.restore(node.restoration()).onSuccess(v -> meters.update(node, rules.backlogBytes()))
                 : Future.succeededFuture();
     }
 
@@ -143,6 +141,10 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
         bus.answer(
                 Jobs.FIGURES,
                 () -> Future.succeededFuture(new Jobs.GroupTotals(node.census().here(), List.of())));
+        bus.on(Lifecycle.STARTED, () -> {
+            node.restoration().onStarted();
+            notes.wake();
+        });
         bus.on(Jobs.KEPT, changed -> {
             kept = changed.groups();
             apply(applied);

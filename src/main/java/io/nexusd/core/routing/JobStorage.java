@@ -27,14 +27,9 @@ record JobStorage(Disk disk, Runnable wake) implements JobDisk {
                 })
                 .compose(v -> disk.load(Table.GROUPS, found::addGroup))
                 .compose(v -> disk.found())
-                .compose(start -> {
-                    start.spilled().forEach(found::addSpilled);
-                    return disk.load(Table.JOBS, found::addJob);
-                })
-                .andThen(loaded -> {
-                    if (loaded.succeeded()) {
-                        found.end();
-                    }
+                .map(start -> {
+                    found.addJobs(start.jobs());
+                    return null;
                 });
     }
 

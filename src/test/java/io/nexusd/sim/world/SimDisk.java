@@ -22,7 +22,7 @@ public final class SimDisk implements Database {
 
     Duration latency = Duration.ofMillis(3);
 
-    private List<Storage.Extent> spilled = List.of();
+    private List<Storage.Extent> jobs = List.of();
     private long aliveAtMs = -1;
     private long bytes;
     private long commits;
@@ -48,13 +48,13 @@ public final class SimDisk implements Database {
 
     Database open() {
         aliveAtMs = aliveAtMs < 0 ? Hooks.currentTimeMillis() : aliveAtMs;
-        spilled = rows.keySet().stream()
-                .filter(key -> key.table() == Storage.Table.SPILLED_JOBS.id())
-                .collect(Collectors.groupingBy(Key::key, TreeMap::new, Collectors.counting()))
-                .entrySet()
-                .stream()
-                .map(group -> new Storage.Extent(group.getKey(), group.getValue()))
-                .toList();
+        jobs = new ArrayList<>();
+        for (Storage.Table table : JOB_TABLES) {
+            rows.keySet().stream()
+                    .filter(key -> key.table() == table.id())
+                    .collect(Collectors.groupingBy(Key::key, TreeMap::new, Collectors.counting()))
+                    .forEach((group, count) -> jobs.add(new Storage.Extent(table, group, count)));
+        }
         return this;
     }
 
@@ -64,8 +64,8 @@ public final class SimDisk implements Database {
     }
 
     @Override
-    public List<Storage.Extent> spilled() {
-        return spilled;
+    public List<Storage.Extent> jobs() {
+        return jobs;
     }
 
     @Override
