@@ -373,7 +373,7 @@ history:
   # Maximum size of the history of all topics; beyond it the least recently used topic is removed. With 0 there is no history.
   # Value: an integer from 0 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
   max-bytes: 52428800
-  # Time for which a paused subscription can be resumed.
+  # Time for which a paused subscription, or one with a name, can be resumed.
   # Value: an integer from 0 to 315360000000.
   paused-subscription-ttl-ms: 300000
   # Time for which a subscription can be resumed after its stream broke.

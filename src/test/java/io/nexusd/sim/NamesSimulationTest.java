@@ -123,6 +123,79 @@ class NamesSimulationTest {
         assertGets(sim, client(sim, 2).subscribe(plain()), numbers(5, 410));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldKeepTheOrderOfMessagesThatWereReturnedBeforeEarlierOnes(int node) {
+        Simulation sim = new Simulation(13, 2).up();
+        GrpcClient old = client(sim, 0);
+        GrpcSubscription first = old.subscribe(acknowledged());
+        old.publishNumbers("t", 0, 4);
+        old.acknowledge(AckRequest.newBuilder()
+                .setSubscriptionId(first.id())
+                .setConcurrency(0)
+                .addReleased(first.awaitMessages(4).messages().get(2).getDeliveryId()));
+        old.pause(first.id());
+
+        assertGets(sim, client(sim, node).subscribe(acknowledged()), numbers(0, 4));
+    }
+
+    @Test
+    void shouldKeepEverythingFromASuccessorThatGivesUpWhileItsNameIsSought() {
+        Simulation sim = new Simulation(14, 3).up();
+        GrpcClient publisher = client(sim, 0);
+        publisher.pause(publisher.subscribe(plain().setMaxBufferSize(2)).id());
+        publisher.publishNumbers("t", 0, 5);
+        Fault pause = sim.node(0).pause();
+        GrpcSubscription impatient = client(sim, 1).tryResume(claim(plain().setMaxBufferSize(2)));
+        sim.run(ofSeconds(1));
+        impatient.cancel();
+        sim.run(ofSeconds(1));
+        pause.end();
+        sim.run(ofSeconds(1));
+
+        GrpcSubscription successor = client(sim, 2).subscribe(plain());
+
+        assertThat(successor.info().getMissedMessageCount()).isEqualTo(3);
+        assertGets(sim, successor, numbers(3, 5));
+    }
+
+    @Test
+    void shouldGiveWayWhenTheBudgetIsFullAndAccountForEveryMessage() {
+        int count = 600;
+        Simulation sim = new Simulation(15, 2).memory(32L << 20).up();
+        GrpcClient publisher = client(sim, 0);
+        publisher.pause(publisher.subscribe(plain()).id());
+        String padding = " ".repeat(64 * 1024);
+        numbers(0, count).forEach(number -> publisher.publish("t", number + padding));
+        sim.node(0).stop();
+
+        GrpcSubscription successor = client(sim, 1).subscribe(plain());
+
+        successor.awaitEvent(event -> GrpcSubscription.text(event.getMessage()).startsWith(count - 1 + " "));
+        sim.run(ofSeconds(2));
+        long missed = successor.info().getMissedMessageCount()
+                + successor.events().stream()
+                        .mapToLong(event -> event.getBackpressureWarning().getMessagesDropped())
+                        .sum();
+        assertThat(successor.info().getGapDetected()).isTrue();
+        assertThat(successor.payloads().stream().map(text -> Integer.valueOf(text.strip())))
+                .isSorted()
+                .doesNotHaveDuplicates()
+                .hasSize(count - (int) missed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"drain", "kill"})
+    void shouldFollowItsProcessInASparseMesh(String end) {
+        Simulation sim = new Simulation(16, 9).set("mesh.full-mesh-limit", 4).up();
+        GrpcClient publisher = client(sim, 0);
+        halfDone(sim, 3, publisher).kill();
+        end(sim.node(3), end);
+        publisher.publishNumbers("t", 10, 20);
+
+        assertGets(sim, client(sim, 7).subscribe(acknowledged()), numbers(5, 20));
+    }
+
     @Test
     void shouldLetItsHolderFinishDuringADrain() {
         Simulation sim = new Simulation(4, 3).up();
@@ -285,10 +358,11 @@ class NamesSimulationTest {
     }
 
     private static Status.Code refusal(GrpcClient client, SubscribeRequest.Builder options) {
-        return client.tryResume(ResumeSubscribeRequest.newBuilder()
-                        .setSubscriptionId("any")
-                        .setOptions(options))
-                .awaitEnd()
-                .getCode();
+        return client.tryResume(claim(options)).awaitEnd().getCode();
+    }
+
+    /** The request of a new holder in the form that the Java client uses. */
+    private static ResumeSubscribeRequest.Builder claim(SubscribeRequest.Builder options) {
+        return ResumeSubscribeRequest.newBuilder().setSubscriptionId("billing").setOptions(options);
     }
 }

@@ -114,7 +114,7 @@ public final class DeliveryKeys {
                     "history.paused-subscription-ttl-ms",
                     longInteger(0, TEN_YEARS),
                     "frontend.grpc",
-                    "Time for which a paused subscription can be resumed.")
+                    "Time for which a paused subscription, or one with a name, can be resumed.")
             .defaultsTo(300 * SECOND)
             .flag("--paused-subscription-ttl")
             .in("ms");

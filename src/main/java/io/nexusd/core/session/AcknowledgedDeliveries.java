@@ -84,7 +84,9 @@ abstract class AcknowledgedDeliveries {
                 return events;
             }
         }
-        while (backlog.isEmpty() && !catchUp.holdsLive() && bytes < maxBytes && room() > 0) {
+        // Live messages stay within a limit that the application has chosen for its queue.
+        boolean staysQueued = to.collects() && subscriber.options().maxQueued() > 0;
+        while (!staysQueued && backlog.isEmpty() && !catchUp.holdsLive() && bytes < maxBytes && room() > 0) {
             QueuedMessage message = queue.poll(nowNs);
             if (message == null) {
                 break;

@@ -160,7 +160,7 @@ public final class HeldSubscription {
     /** A new stream begins. The deliveries that the last one has started count as failed, and all come again. */
     void redeliver() {
         Mailbox mailbox = session.mailbox();
-        mailbox.restart(new MissedMessages(), Meters.Dropped.DISCONNECTED, System.nanoTime());
+        mailbox.redeliverInOrder(System.nanoTime());
         mailbox.setConcurrency(options().acknowledgement().orElseThrow().concurrency());
         // A late report about a delivery of another node may be forwarded here, and must not match a new one.
         mailbox.continueIdsAfter(System.currentTimeMillis() * Resumptions.DELIVERY_IDS_PER_MS);

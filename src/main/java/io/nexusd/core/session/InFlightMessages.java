@@ -5,6 +5,7 @@ import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Envelope;
 import io.nexusd.telemetry.Meters;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -190,6 +191,16 @@ final class InFlightMessages {
         List.copyOf(delivered.keySet()).forEach(id -> messages.add(release(id)));
         messages.addAll(drainAgain());
         messages.forEach(message -> redeliver(message, nowNs));
+    }
+
+    /** Puts the messages that are due again into the order of their publication, whichever delivery has ended first. */
+    void sortDue(long nowNs) {
+        List<QueuedMessage> due = new ArrayList<>();
+        while (!again.isEmpty() && again.peek().dueNs() - nowNs <= 0) {
+            due.add(pollAgain());
+        }
+        due.sort(Comparator.comparingLong(message -> message.envelope().number()));
+        due.forEach(message -> redeliver(message, nowNs));
     }
 
     /** Null if the delivery is not overdue. */

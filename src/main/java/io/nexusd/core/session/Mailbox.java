@@ -208,6 +208,12 @@ final class Mailbox {
         return queue.takeLosses();
     }
 
+    /** Ends the outstanding deliveries for a new process, which gets their messages in order. */
+    void redeliverInOrder(long nowNs) {
+        acknowledged.failOutstanding(nowNs);
+        acknowledged.inFlight.sortDue(nowNs);
+    }
+
     /** Whether the application has deliveries that it has not acknowledged. */
     boolean hasDelivered() {
         return acknowledged.inFlight.hasDelivered();

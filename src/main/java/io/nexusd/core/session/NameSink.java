@@ -30,7 +30,6 @@ final class NameSink implements SubscriberSink {
     private long dropped;
     private NameState.Written written = NameState.Written.NONE;
     private Listener session;
-    private boolean hasOwnLimit;
     private boolean isStopped;
     /** Null while there is none, like its options. */
     private SubscriberSink stream;
@@ -100,7 +99,6 @@ final class NameSink implements SubscriberSink {
     @Override
     public void open(SubscribeOptions ofSession, Listener listener) {
         session = listener;
-        hasOwnLimit = ofSession.maxQueued() > 0;
     }
 
     @Override
@@ -115,12 +113,12 @@ final class NameSink implements SubscriberSink {
 
     @Override
     public boolean collects() {
-        return stream == null && !hasOwnLimit;
+        return stream == null;
     }
 
     @Override
     public int freeDeliveries() {
-        return isStopped || (stream == null && hasOwnLimit) ? 0 : Integer.MAX_VALUE;
+        return isStopped ? 0 : Integer.MAX_VALUE;
     }
 
     @Override

@@ -46,15 +46,6 @@ final class NamedSubscription implements NameSink.Owner {
     /** What all names of a node share. */
     record Services(Vertx vertx, Bus bus, NodeId self, Opener opener) {}
 
-    /**
-     * An application that asks for a name.
-     *
-     * @param id its subscription id, which it keeps when it resumes
-     * @param position what it has received, if it resumes
-     */
-    record Holder(
-            Caller caller, String id, SubscribeOptions options, Optional<Position> position, SubscriberSink stream) {}
-
     private final Services services;
     private final String name;
     private final Consumer<NamedSubscription> onEnded;
@@ -62,12 +53,12 @@ final class NamedSubscription implements NameSink.Owner {
     private Title title;
     private HeldSubscription subscription;
     /** Null while there is none. Its stream begins when the subscription has started. */
-    private Holder holder;
+    private NameHolder holder;
     /** When the holder has come or left. */
     private long sinceNs;
 
     private boolean isStarted;
-    /** The value of {@link HeldSubscription#progress} in the copy of the standby. */
+    /** The value of {@link #progress} in the copy of the standby. */
     private long copiedProgress;
 
     private NamedSubscription(Services services, Title title, String name, Consumer<NamedSubscription> onEnded) {
@@ -85,7 +76,7 @@ final class NamedSubscription implements NameSink.Owner {
     static NamedSubscription begin(
             Services services,
             Title title,
-            Holder first,
+            NameHolder first,
             Optional<Remainder> earlier,
             Consumer<NamedSubscription> onEnded) {
         NamedSubscription named =
@@ -146,10 +137,15 @@ final class NamedSubscription implements NameSink.Owner {
     }
 
     /** Gives the name to an application, and ends the stream that has it. */
-    void take(Title granted, Holder next) {
+    void take(Title granted, NameHolder next) {
         boolean isSame = holder != null && holder.id().equals(next.id());
         dismiss(isSame ? EndReason.RESUMED_ELSEWHERE : EndReason.TAKEN_OVER);
         title = granted;
+        if (next.isClosed()) {
+            services.bus().publish(Roaming.PROTECTION, new Roaming.Protection(title, false));
+            copy();
+            return;
+        }
         SubscribeOptions present = subscription.options();
         boolean lacksWritten = lacksWritten(next);
         if (lacksWritten && System.currentTimeMillis() - sink.written().timestampMs() < LOGGED_MS) {
@@ -168,7 +164,7 @@ final class NamedSubscription implements NameSink.Owner {
     }
 
     /** Whether an application that does not acknowledge states that the end of the last stream has not reached it. */
-    private boolean lacksWritten(Holder next) {
+    private boolean lacksWritten(NameHolder next) {
         NameState.Written last = sink.written();
         return next.options().acknowledgement().isEmpty()
                 && next.position()
@@ -191,26 +187,13 @@ final class NamedSubscription implements NameSink.Owner {
     }
 
     /** Sets the holder of a name that has none. */
-    void connect(Holder next) {
+    void connect(NameHolder next) {
         holder = next;
         sinceNs = System.nanoTime();
         subscription.assignTo(next.caller(), next.id());
-        next.stream().open(next.options(), new SubscriberSink.Listener() {
-            @Override
-            public void onWritable() {
-                sink.session().onWritable();
-            }
-
-            @Override
-            public void onClosed() {
-                if (next.equals(holder)) {
-                    release();
-                }
-            }
-
-            @Override
-            public EventCursor cursor() {
-                return sink.session().cursor();
+        next.listen(() -> sink.session().onWritable(), () -> {
+            if (next.equals(holder)) {
+                release();
             }
         });
         copy();
@@ -259,7 +242,7 @@ final class NamedSubscription implements NameSink.Owner {
     }
 
     private Future<Void> dismiss(EndReason reason, String detail) {
-        Holder last = holder;
+        NameHolder last = holder;
         if (last == null) {
             return Future.succeededFuture();
         }
@@ -314,6 +297,7 @@ final class NamedSubscription implements NameSink.Owner {
     }
 
     private Remainder leaveSession() {
+        subscription.redeliver();
         sink.addDropped(subscription.takeLosses());
         return subscription.leave();
     }
@@ -340,15 +324,20 @@ final class NamedSubscription implements NameSink.Owner {
 
     /** Brings the copy of the standby up to date, if the position has moved. */
     void copyIfChanged() {
-        if (subscription.progress() != copiedProgress) {
+        if (progress() != copiedProgress) {
             copy();
         }
+    }
+
+    /** A number that changes whenever the position or the losses do. */
+    private long progress() {
+        return subscription.progress() + sink.dropped() + sink.gaps().size();
     }
 
     private void copy() {
         Optional<Position> position = subscription.processed();
         if (position.isPresent()) {
-            copiedProgress = subscription.progress();
+            copiedProgress = progress();
             services.bus().publish(Roaming.NAME_CHANGED, new Testament(title, state(position, List.of()), 0));
         }
     }

@@ -1,7 +1,6 @@
 package io.nexusd.core.session;
 
 import io.nexusd.bus.Roaming;
-import io.nexusd.core.session.NamedSubscription.Holder;
 import io.nexusd.model.ClientIdPattern;
 import io.nexusd.model.MqttClients;
 import io.nexusd.model.Settings;
@@ -61,10 +60,11 @@ final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscription> {
      *
      * @param isResumed whether the holder has had the name, so that it yields to one that has taken it since
      */
-    void claim(Holder holder, boolean isResumed) {
+    void claim(NameHolder holder, boolean isResumed) {
         if (held.claims() >= capacity()) {
             throw limit(held.claims() + " streams that wait for their names");
         }
+        holder.stream().open(holder.options(), holder);
         String principal = holder.caller().principal();
         String key = Title.NAME_PREFIX + digest(holder.options().durable() + "\n" + principal);
         held.claim(
@@ -87,11 +87,11 @@ final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscription> {
         return Sha256.hex(text).substring(0, DIGEST_LENGTH);
     }
 
-    private void grant(Holder holder, Title title) {
+    private void grant(NameHolder holder, Title title) {
         NamedSubscription known = held.get(title.key());
         if (known != null) {
             known.take(title, holder);
-        } else if (held.isSealed()) {
+        } else if (held.isSealed() || holder.isClosed()) {
             refuse(holder, title, EndReason.DRAINING, "");
         } else {
             try {
@@ -102,13 +102,13 @@ final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscription> {
         }
     }
 
-    private void refuse(Holder holder, Title title, EndReason reason, String detail) {
+    private void refuse(NameHolder holder, Title title, EndReason reason, String detail) {
         held.remove(title, Optional.empty(), Optional.empty());
         holder.stream().end(reason, detail);
     }
 
     /** Only a new name is subject to the limits, so that a full node still serves the successors. */
-    private void begin(Holder holder, Title title) {
+    private void begin(NameHolder holder, Title title) {
         if (registry.limited() + held.size() >= settings.get().app().maxSubscriptions()) {
             throw limit(registry.limited() + held.size() + " subscriptions");
         }
@@ -120,7 +120,7 @@ final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscription> {
     }
 
     /** Released Java clients keep a subscription on one node, with the name as its id. Their successor continues it. */
-    private Optional<HeldSubscription.Remainder> takeEarlier(Holder holder) {
+    private Optional<HeldSubscription.Remainder> takeEarlier(NameHolder holder) {
         return Optional.ofNullable(
                         registry.get(holder.caller(), holder.options().durable()))
                 .filter(session -> session.sink() == null

@@ -127,7 +127,7 @@ public final class Sessions {
         SubscribeOptions options = request.with(request.filters(), request.retained());
         String id = ids.next(settings.get().cluster().id(), options.clientId(), options.filters(), options.group());
         if (options.isNamed()) {
-            names.claim(new NamedSubscription.Holder(caller, id, options, Optional.empty(), sink), false);
+            names.claim(new NameHolder(caller, id, options, Optional.empty(), sink), false);
             return;
         }
         Session session = lifecycle.create(caller, id, options);
@@ -239,7 +239,7 @@ public final class Sessions {
                 ? request.id()
                 : ids.next(settings.get().cluster().id(), options.clientId(), options.filters(), "");
         SubscriberSink sink = InterestWait.before(stream, options, bus);
-        names.claim(new NamedSubscription.Holder(caller, id, options, request.position(), sink), request.hasIssuedId());
+        names.claim(new NameHolder(caller, id, options, request.position(), sink), request.hasIssuedId());
     }
 
     /**
