@@ -38,8 +38,7 @@ public final class PublishCoalescer {
     public Future<Published> join(List<Envelope> messages) {
         // With the policy block the reply waits for the slowest receiver of all messages, so calls are not joined.
         if (settings.get().delivery().backpressurePolicy() == Settings.BackpressurePolicy.BLOCK) {
-            flush();
-            return bus.request(Routing.PUBLISH, new Routing.Publish(messages));
+            return sendAlone(messages);
         }
         if (parts.isEmpty()) {
             vertx.runOnContext(v -> flush());
@@ -48,6 +47,12 @@ public final class PublishCoalescer {
         envelopes.addAll(messages);
         parts.add(part);
         return part.promise().future();
+    }
+
+    /** Publishes messages at once, after the collected ones. */
+    public Future<Published> sendAlone(List<Envelope> messages) {
+        flush();
+        return bus.request(Routing.PUBLISH, new Routing.Publish(messages));
     }
 
     /** Publishes the collected messages at once. To be called before a message that is not collected, which must not overtake them. */

@@ -1,7 +1,6 @@
 package io.nexusd.frontend.grpc;
 
 import io.nexusd.bus.Bus;
-import io.nexusd.bus.Routing;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.core.publish.Publication;
 import io.nexusd.core.publish.PublishCoalescer;
@@ -62,13 +61,11 @@ final class PublishIntake {
      */
     Future<?> route(PublishBurst burst, boolean isSingle) {
         request = new PublishRequestDecoder(request);
-        if (isSingle && !burst.awaitsReceipts()) {
-            return coalescer.join(burst.envelopes()).onSuccess(published -> burst.onPublished(0, published));
+        if (burst.awaitsReceipts()) {
+            coalescer.flush();
+            return ConfirmedPublishes.route(bus, burst);
         }
-        coalescer.flush();
-        return burst.awaitsReceipts()
-                ? ConfirmedPublishes.route(bus, burst)
-                : bus.request(Routing.PUBLISH, new Routing.Publish(burst.envelopes()))
-                        .onSuccess(published -> burst.onPublished(0, published));
+        return (isSingle ? coalescer.join(burst.envelopes()) : coalescer.sendAlone(burst.envelopes()))
+                .onSuccess(published -> burst.onPublished(0, published));
     }
 }

@@ -120,7 +120,7 @@ public final class Echo<K, P, A> {
         collected.remove(branches.remove(question));
     }
 
-    /** Forgets the questions whose time is over. For users that give each a time with {@link Branch#keepUntil}. */
+    /** Forgets the questions that have expired. For users that set their expiry with {@link Branch#keepUntil}. */
     public void expire(long nowNs) {
         branches.values().removeIf(branch -> branch.untilNs - nowNs <= 0);
     }
