@@ -69,6 +69,26 @@ public final class Roaming {
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
     public static final Query<MqttClients.Selection, MqttClients> NAMES = new Query<>("roaming.names");
 
+    /** This node holds a session from its disk. Another node may have a later one. */
+    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
+    public static final Address<Title> RESTORED = new Address<>("roaming.restored");
+
+    /** The node has a disk, and every session on it is RESTORED. */
+    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
+    public static final Address<Loaded> LOADED = new Address<>("roaming.loaded");
+
+    /** The number of other nodes to expect after a restart has changed. Only with a disk. */
+    @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
+    public static final Address<Members> MEMBERS = new Address<>("roaming.members");
+
+    /** Another node has taken a session that was RELEASED, so the disk need not keep it. */
+    @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
+    public static final Address<Title> PLACED = new Address<>("roaming.placed");
+
+    /** The reply follows when all changes of sessions so far are committed. Fails if the disk does. */
+    @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
+    public static final Query<Void, Void> STORED = Query.patient("roaming.stored");
+
     /** Lists or ends the sessions of all nodes. */
     @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
     public static final Query<MqttClients.Selection, Census> CENSUS = Query.patient("roaming.census");
@@ -78,6 +98,12 @@ public final class Roaming {
     public static final Query<MqttClients.Selection, MqttClients> CLIENTS = new Query<>("roaming.clients");
 
     private Roaming() {}
+
+    /** The stored number of other nodes, and the latest reading of the clock of the mesh that the stored sessions may contain. */
+    public record Loaded(int members, long clock) {}
+
+    /** A number of other nodes that may have sessions. */
+    public record Members(int count) {}
 
     /** Whether a session keeps other principals from its client id. If not, their claim ends it. */
     public record Protection(Title title, boolean isProtected) {}

@@ -51,7 +51,7 @@ public final class Routing {
      * The reply means that the messages are in the queues of the subscribers or are counted as dropped.
      * For messages of a peer it also means that the streams have accepted as much as they can now, so that a peer is not read faster than
      * its messages are delivered. The reply is delayed while a subscriber is behind but making progress, and under the policy {@code
-     * block}. The windows of publishers and links bound the requests in flight.
+     * block}. It follows the commit of messages for stored subscriptions. The windows of publishers and links bound the requests in flight.
      */
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
     public static final Query<Deliver, Delivered> DELIVER = Query.patient("routing.deliver");
@@ -305,10 +305,17 @@ public final class Routing {
      * The outcome of a delivery: the messages are in the queues of the subscribers or are counted as dropped.
      *
      * @param overflows counts by the index of the delivery
+     * @param unstored the indexes of the deliveries that the disk has not taken for a subscription that is stored there
+     * @param problem the reason for that; otherwise empty
      */
-    public record Delivered(List<OverflowCount> overflows) {
+    public record Delivered(List<OverflowCount> overflows, List<Integer> unstored, String problem) {
         public Delivered {
             overflows = List.copyOf(overflows);
+            unstored = List.copyOf(unstored);
+        }
+
+        public Delivered(List<OverflowCount> overflows) {
+            this(overflows, List.of(), "");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.nexusd.bus;
 
 import static io.nexusd.bus.Component.CORE_ROUTING;
+import static io.nexusd.bus.Component.FRONTEND_GRPC;
 import static io.nexusd.bus.Component.STORAGE;
 
 import io.nexusd.model.Bytes;
@@ -11,19 +12,27 @@ import java.util.Optional;
 /** The data directory, as tables of rows in the order of key and number. Without {@code data.dir} nobody sends or answers these. */
 public final class Storage {
     /** Requests what was found at the start. */
-    @Flow(from = CORE_ROUTING, to = STORAGE)
+    @Flow(
+            from = {CORE_ROUTING, FRONTEND_GRPC},
+            to = STORAGE)
     public static final Query<Void, Found> FOUND = new Query<>("storage.found");
 
     /** Applies changes in one transaction. The reply follows when they would survive a power loss, or says why nothing was changed. */
-    @Flow(from = CORE_ROUTING, to = STORAGE)
+    @Flow(
+            from = {CORE_ROUTING, FRONTEND_GRPC},
+            to = STORAGE)
     public static final Query<Changes, Optional<String>> COMMIT = Query.patient("storage.commit");
 
     /** Reads committed rows. An empty page is the last. */
-    @Flow(from = CORE_ROUTING, to = STORAGE)
+    @Flow(
+            from = {CORE_ROUTING, FRONTEND_GRPC},
+            to = STORAGE)
     public static final Query<Read, Page> READ = Query.patient("storage.read");
 
     /** The directory has become full, or has room again. */
-    @Flow(from = STORAGE, to = CORE_ROUTING)
+    @Flow(
+            from = STORAGE,
+            to = {CORE_ROUTING, FRONTEND_GRPC})
     public static final Address<Room> ROOM = new Address<>("storage.room");
 
     private Storage() {}

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
@@ -71,6 +72,25 @@ public record Position(
         Map<String, Long> merged = new HashMap<>(numbers);
         received.forEach((origin, number) -> merged.merge(origin, number, Math::max));
         return new Position(cluster, home, floor, merged, reported, flags);
+    }
+
+    /** Whether a message comes after this position. */
+    public boolean precedes(Envelope message) {
+        return message.number() > of(message.source());
+    }
+
+    private long of(String origin) {
+        return numbers.getOrDefault(origin, floor);
+    }
+
+    /** The position after what this one or another has passed. */
+    public Position joined(Position other) {
+        Map<String, Long> merged = new HashMap<>();
+        Stream.concat(numbers.keySet().stream(), other.numbers.keySet().stream())
+                .forEach(origin -> merged.put(origin, Math.max(of(origin), other.of(origin))));
+        Map<String, Long> allReported = new HashMap<>(other.reported);
+        allReported.putAll(reported);
+        return new Position(cluster, home, Math.max(floor, other.floor), merged, allReported, flags);
     }
 
     /** The position from which the messages with these numbers, by origin, come again. */

@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** One connection of an MQTT 5 client. It acknowledges messages of QoS 1, and sends no pings. */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write shows as a missing answer.
@@ -30,6 +31,7 @@ public final class MqttDevice {
     private final Channel channel;
     private final List<MqttMessage> packets = new ArrayList<>();
     private final List<String> texts = new ArrayList<>();
+    private Consumer<MqttMessage> listener = packet -> {};
     private boolean acknowledges = true;
     private int lastId;
 
@@ -46,7 +48,7 @@ public final class MqttDevice {
                 new ChannelInboundHandlerAdapter() {
                     @Override
                     public void channelRead(ChannelHandlerContext context, Object packet) {
-                        onPacket((MqttMessage) packet);
+                        read((MqttMessage) packet);
                     }
 
                     @Override
@@ -56,7 +58,13 @@ public final class MqttDevice {
                 });
     }
 
-    private void onPacket(MqttMessage packet) {
+    /** Passes each later packet on. The listener must not wait. */
+    public void onPacket(Consumer<MqttMessage> newListener) {
+        listener = newListener;
+    }
+
+    private void read(MqttMessage packet) {
+        listener.accept(packet);
         packets.add(packet);
         if (packet instanceof MqttPublishMessage message) {
             texts.add(message.payload().toString(StandardCharsets.UTF_8).strip());
@@ -100,16 +108,17 @@ public final class MqttDevice {
                 MqttMessageType.SUBACK);
     }
 
+    public static MqttMessageBuilders.PublishBuilder message(String topic, String text, int qos, int packetId) {
+        return MqttMessageBuilders.publish()
+                .messageId(packetId)
+                .qos(MqttQoS.valueOf(qos))
+                .topicName(topic)
+                .payload(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8));
+    }
+
     /** Publishes with QoS 1, and waits for the answer. */
     public MqttMessage publish(String topic, String text) {
-        return exchange(
-                MqttMessageBuilders.publish()
-                        .messageId(++lastId)
-                        .qos(MqttQoS.AT_LEAST_ONCE)
-                        .topicName(topic)
-                        .payload(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8))
-                        .build(),
-                MqttMessageType.PUBACK);
+        return exchange(message(topic, text, 1, ++lastId).build(), MqttMessageType.PUBACK);
     }
 
     /** Sends a packet, and waits for the next one of a type. */

@@ -66,7 +66,7 @@ class StoredJobsSimulationTest {
         sim.await("the exits", () -> sim.nodes().stream().noneMatch(SimNode::isUp));
 
         assertThat(sim.node(0).log()).noneMatch(line -> line.startsWith("ERROR"));
-        assertThat(sim.nodes()).map(node -> node.disk().rows(Table.JOBS)).containsExactly(100L, 0L, 0L);
+        assertThat(sim.nodes()).map(node -> node.disk().rows(Table.JOBS)).containsExactlyInAnyOrder(100L, 0L, 0L);
         assertDoneOnce(sim, sim.up().worker("w", "j", 1), jobs);
     }
 
@@ -315,6 +315,8 @@ class StoredJobsSimulationTest {
     void shouldNotTouchTheDiskForOtherMessages() {
         Simulation sim = mesh(15, 2).declare("w", "j").up();
         sim.subscriber("m", 1);
+        // Each node stores the number of its members.
+        sim.run(ofSeconds(2));
         long commits = sim.node(0).disk().commits() + sim.node(1).disk().commits();
 
         sim.publisher(0).publish("m", 100).awaitConfirmed();

@@ -77,7 +77,7 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
     private final SiftedDeque<E> queue = new SiftedDeque<>();
     private final WaitingElements<E> waiting = new WaitingElements<>();
     private final LossCounter<E> losses = new LossCounter<>();
-    private final Ledger<E> ledger;
+    private Ledger<E> ledger;
 
     /** Null if no element is worth less than another. */
     private Predicate<E> isDiscardable;
@@ -106,6 +106,11 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
 
     public void recoverWith(Recovery<E> newRecovery) {
         losses.recoverWith(newRecovery);
+    }
+
+    /** Replaces the ledger of a queue that is still empty. */
+    public void setLedger(Ledger<E> newLedger) {
+        ledger = newLedger;
     }
 
     /** Names the elements that give way first under every policy, and that never displace one of the others. */

@@ -5,6 +5,7 @@ import io.nexusd.bus.Retention;
 import io.nexusd.bus.Routing;
 import io.nexusd.codec.EventSize;
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.disk.Disk;
 import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.memory.MemoryBudget;
@@ -19,15 +20,18 @@ import io.nexusd.telemetry.FetchLog;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +52,14 @@ public final class RetainedMessages implements RetainedPublishes {
 
     /** The entries of a message in the indexes of the store. */
     private static final int INDEX_BYTES = 120;
+
+    /** The tombstones that are kept for nodes with a disk take at most this part of the memory limit. */
+    private static final int TOMBSTONE_MEMORY_DIVISOR = 16;
+
+    /** The longest time for which subscriptions wait for the comparison of loaded messages with those of the peers. */
+    private static final long CHECK_NS = 3_000_000_000L;
+
+    private static final long CHECK_POLL_MS = 10;
 
     private final Vertx vertx;
     private final Bus bus;
@@ -73,6 +85,10 @@ public final class RetainedMessages implements RetainedPublishes {
     private final Meters meters;
     private long maxEventBytes;
     private boolean warnedOfOversized;
+    /** Null without one. */
+    private Disk disk;
+
+    private Future<Void> checked = Future.succeededFuture();
 
     /**
      * Creates the retained messages of a node and registers the handlers of their queries.
@@ -125,6 +141,62 @@ public final class RetainedMessages implements RetainedPublishes {
                         Future.succeededFuture(new Retention.Messages(store.some(wanted.topics(), System.nanoTime()))));
     }
 
+    /**
+     * Loads the stored messages, and stores every later change.
+     *
+     * @param joined completes when this node knows its peers, with which it then compares what it has loaded
+     */
+    public Future<Void> load(Disk from, Supplier<Future<Void>> joined) {
+        if (!from.isOn()) {
+            return Future.succeededFuture();
+        }
+        disk = from;
+
+        store.tombstones().keepLong((int) Math.min(
+                RetainedTombstones.MAX_TOMBSTONES,
+                bus.memory().limit() / TOMBSTONE_MEMORY_DIVISOR / RetainedTombstones.BYTES));
+        return new RetainedRows(disk, store)
+                .load(message -> {
+                    limitStore();
+                    store.offer(message, System.nanoTime());
+                    charge();
+                })
+                .onSuccess(v -> {
+                    changed();
+                    if (store.size() > 0) {
+                        LOG.info("retained messages loaded messages={}", store.size());
+                        Promise<Void> compared = Promise.promise();
+                        checked = compared.future();
+                        joined.get().onSuccess(any -> check(System.nanoTime() + CHECK_NS, compared));
+                    }
+                });
+    }
+
+    private void check(long untilNs, Promise<Void> compared) {
+        long nowNs = System.nanoTime();
+        if (untilNs - nowNs <= 0 || sync.compareOnce(routes.neighbours(), hash, nowNs)) {
+            compared.complete();
+        } else {
+            vertx.setTimer(CHECK_POLL_MS, timer -> check(untilNs, compared));
+        }
+    }
+
+    /** Completes when the loaded messages may be delivered: the peers have had their turn to clear or replace them. */
+    public Future<Void> checked() {
+        return checked;
+    }
+
+    /** Completes when all changes so far are on disk, if there is one. */
+    public Future<Void> committed() {
+        return disk == null ? Future.succeededFuture() : disk.committed();
+    }
+
+    @Override
+    public Optional<String> refusal(Envelope envelope) {
+        // Clearing a topic makes room.
+        return disk == null || (envelope.payload().isEmpty() && !disk.isFailing()) ? Optional.empty() : disk.refusal();
+    }
+
     private Retention.Messages fitting(long maxBytes) {
         List<Envelope> fitting = new ArrayList<>();
         long size = 0;
@@ -166,7 +238,10 @@ public final class RetainedMessages implements RetainedPublishes {
     }
 
     private void charge() {
-        memory.set(store.bytes() + (long) INDEX_BYTES * store.size());
+        long tombstoneBytes = disk == null
+                ? 0
+                : (long) RetainedTombstones.BYTES * store.tombstones().size();
+        memory.set(store.bytes() + (long) INDEX_BYTES * store.size() + tombstoneBytes);
     }
 
     private RetainedStore.OfferResult offer(Envelope envelope) {
@@ -224,6 +299,8 @@ public final class RetainedMessages implements RetainedPublishes {
     public void reap(long nowNs) {
         if (store.reap(nowNs)) {
             changed();
+        } else {
+            charge();
         }
     }
 

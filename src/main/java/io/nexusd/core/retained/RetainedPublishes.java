@@ -2,9 +2,13 @@ package io.nexusd.core.retained;
 
 import io.nexusd.model.Envelope;
 import java.util.List;
+import java.util.Optional;
 
 /** The storage of retained publishes, as far as routing depends on it. */
 public interface RetainedPublishes {
+    /** The reason why a retained publish of this node cannot be stored; empty if it can. */
+    Optional<String> refusal(Envelope envelope);
+
     /** Stores a retained publish of this node; returns it with a timestamp that makes it the newest on its topic. */
     Envelope onPublish(Envelope envelope);
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * The retained messages by topic: for each the newest one ({@link VersionOrder}), whatever the order of arrival, so that all nodes converge.
@@ -46,6 +47,7 @@ public final class RetainedStore {
     private final TreeMap<String, Envelope> held = new TreeMap<>(Utf8Order.INSTANCE);
     private final TreeSet<Version> byAge = new TreeSet<>(VersionOrder.OLDEST_FIRST);
     private final RetainedTombstones tombstones = new RetainedTombstones();
+    private Consumer<String> watcher = topic -> {};
     private int maxMessages;
     private long maxBytes;
     private long bytes;
@@ -55,6 +57,21 @@ public final class RetainedStore {
     public RetainedStore(int maxMessages, long maxBytes) {
         this.maxMessages = maxMessages;
         this.maxBytes = maxBytes;
+    }
+
+    /** Sets who is told after a topic has got or lost its message or its tombstone. */
+    void watch(Consumer<String> newWatcher) {
+        watcher = newWatcher;
+        tombstones.watch(newWatcher);
+    }
+
+    RetainedTombstones tombstones() {
+        return tombstones;
+    }
+
+    /** The message of a topic, possibly an expired one; null if there is none. */
+    Envelope held(String topic) {
+        return held.get(topic);
     }
 
     /** The timestamp of a publish that makes it newer than the known version of its topic. */
@@ -273,6 +290,7 @@ public final class RetainedStore {
     private void hold(Envelope envelope, Version version) {
         held.put(version.topic(), envelope);
         byAge.add(version);
+        watcher.accept(version.topic());
         bytes += envelope.memoryBytes();
         withTtl += envelope.expiresNs() == Envelope.NEVER ? 0 : 1;
     }
@@ -281,6 +299,7 @@ public final class RetainedStore {
         Envelope envelope = held.remove(topic);
         if (envelope != null) {
             byAge.remove(version(envelope));
+            watcher.accept(topic);
             bytes -= envelope.memoryBytes();
             withTtl -= envelope.expiresNs() == Envelope.NEVER ? 0 : 1;
         }

@@ -16,6 +16,7 @@ import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.NodeId;
 import io.nexusd.telemetry.FetchLog;
 import io.nexusd.telemetry.Meters.Fetched;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -85,6 +86,17 @@ final class RetainedSync {
                     peer.id(),
                     new Comparison(peer.hash(), ownHash, last.fetchedPeerHash, last.fetchedOwnHash, last.fetchedNs));
         }
+    }
+
+    /** Begins a comparison with the next of these peers that has had none; returns whether all have ended or failed. */
+    boolean compareOnce(Collection<NodeId> peers, long ownHash, long nowNs) {
+        if (!busy) {
+            peers.stream()
+                    .filter(peer -> !comparisons.containsKey(peer) && !attempts.containsKey(peer))
+                    .findFirst()
+                    .ifPresent(peer -> new Transfer(new PeerRetained(peer, 0), ownHash, nowNs).begin());
+        }
+        return !busy;
     }
 
     /** Removes the state of a peer. When it returns, it is compared at once. */

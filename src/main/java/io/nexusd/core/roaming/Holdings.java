@@ -43,6 +43,8 @@ final class Holdings implements Transfer.Cargo<Parcel> {
 
     /** The held sessions that another principal may end. */
     private final Set<String> unprotected = new HashSet<>();
+    /** The held sessions that came from the disk, and whose clients have not connected since. */
+    private final Set<String> restored = new HashSet<>();
     /** The wills that wait for the answer to the node that has taken their client id. */
     private final Map<String, Testament> wills = new BoundedMap<>(REMEMBERED_MOVES);
 
@@ -90,7 +92,17 @@ final class Holdings implements Transfer.Cargo<Parcel> {
         return Optional.ofNullable(moved.get(key));
     }
 
+    void restore(Title title) {
+        hold(title);
+        restored.add(title.key());
+    }
+
+    boolean isRestored(String key) {
+        return restored.contains(key);
+    }
+
     void hold(Title title) {
+        restored.remove(title.key());
         held.put(title.key(), title);
         moved.remove(title.key());
         holders.remove(title.key());
@@ -150,6 +162,7 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     void release(Title title, Optional<NodeId> receiver, Cause cause) {
         held.remove(title.key());
         holders.remove(title.key());
+        restored.remove(title.key());
         unprotected.remove(title.key());
         leaving.put(title.key(), receiver);
         frontend.release(new Release(title, receiver.isPresent(), cause));
@@ -160,6 +173,7 @@ final class Holdings implements Transfer.Cargo<Parcel> {
         if (held.remove(key, released.title())) {
             unprotected.remove(key);
             holders.remove(key);
+            restored.remove(key);
         }
         released.will().ifPresent(will -> wills.put(key, will));
         Optional<NodeId> receiver = leaving.getOrDefault(key, Optional.empty());
@@ -193,6 +207,7 @@ final class Holdings implements Transfer.Cargo<Parcel> {
         leaving.remove(parcel.title().key());
         moved.put(parcel.title().key(), to);
         onGone.accept(parcel.title());
+        frontend.onPlaced(parcel.title());
     }
 
     @Override

@@ -59,7 +59,8 @@ final class InheritedWills {
         doubtEndsNs = tickedNs;
     }
 
-    private static long hash(Title title) {
+    /** Identifies the key and the owner of a title. */
+    static long hash(Title title) {
         long hash = title.owner().hashCode();
         for (int i = 0; i < title.key().length(); i++) {
             hash = hash * 1_099_511_628_211L + title.key().charAt(i);
@@ -140,7 +141,7 @@ final class InheritedWills {
 
     /** Keeps a will of this node, or one that came too late for its takeover, until later connections would be known. */
     void postpone(Testament will) {
-        if (peers.joining().hasMet()) {
+        if (peers.joining().hasMet() || !peers.joining().isSettled(false)) {
             await(will, peers.self(), DOUBT_NS);
         } else {
             frontend.onWillDue(new DueWill(will, peers.self(), 0));

@@ -58,7 +58,7 @@ final class Parcels {
         return pieces;
     }
 
-    /** Takes a piece, and returns the parcel that it completes. A draining node takes none, and its sender learns why. */
+    /** Takes a piece, and returns the parcel that it completes, which the caller confirms. A draining node takes none, and its sender learns why. */
     Optional<Parcel> onPiece(NodeId from, Piece piece) {
         List<Envelope> messages = piece.offset() == 0 ? new ArrayList<>() : incoming.get(from);
         incoming.remove(from);
@@ -72,8 +72,8 @@ final class Parcels {
         for (Envelope message : content.messages()) {
             messages.add(shared.computeIfAbsent(message.messageId(), id -> message));
         }
-        peers.send(from, new Taken(piece.serial()));
         if (!piece.isLast()) {
+            peers.send(from, new Taken(piece.serial()));
             incoming.put(from, messages);
             return Optional.empty();
         }

@@ -22,6 +22,8 @@ final class RivalTitles {
     private static final int TITLES_PER_NOTE = 2048;
     private static final int REMEMBERED = 16_384;
 
+    private static final int REMEMBERED_GRANTS = 32_768;
+
     private final NotePeers peers;
     private final Holdings holdings;
 
@@ -34,8 +36,12 @@ final class RivalTitles {
     /** The keys of sessions that came unasked. If the confirmation of a transfer is late, two nodes have the same one. */
     private final Map<String, Title> doubted = new BoundedMap<>(REMEMBERED);
 
+    /** The stamps of the latest grants, by {@link InheritedWills#hash}. They end earlier sessions that return from a disk. */
+    private final Map<Long, Long> granted = BoundedMap.leastRecentlyUsed(REMEMBERED_GRANTS);
+
     private final List<Title> unasked = new ArrayList<>();
     private final List<Title> unannounced = new ArrayList<>();
+    private boolean hasDisk;
 
     RivalTitles(NotePeers peers, Holdings holdings) {
         this.peers = peers;
@@ -62,6 +68,19 @@ final class RivalTitles {
         unasked.clear();
     }
 
+    /** Announces the sessions from the disk, so that the nodes with later ones answer. */
+    void onLoaded() {
+        hasDisk = true;
+        unannounced.addAll(holdings.titles());
+    }
+
+    /** Remembers a title beyond the end of its session, if this node has a disk. */
+    void remember(Title title) {
+        if (hasDisk) {
+            granted.put(InheritedWills.hash(title), title.stamp());
+        }
+    }
+
     void onGranted(Title title) {
         if (doubted.remove(title.key()) != null) {
             unannounced.add(title);
@@ -73,8 +92,18 @@ final class RivalTitles {
         List<Title> later = new ArrayList<>(0);
         for (Title other : stated.titles()) {
             Title own = holdings.get(other.key());
-            if (own != null && own.owner().equals(other.owner()) && own.stamp() > other.stamp()) {
+            long stamp = own != null || granted.isEmpty() ? 0 : granted.getOrDefault(InheritedWills.hash(other), 0L);
+            if (stamp > other.stamp()) {
+                later.add(new Title(other.key(), other.owner(), stamp));
+            } else if (own != null && own.owner().equals(other.owner()) && own.stamp() > other.stamp()) {
                 later.add(own);
+            } else if (own != null
+                    && hasDisk
+                    && own.isName()
+                    && own.stamp() == other.stamp() - 1
+                    && peers.isMember(from)) {
+                // This node has continued the name as a standby, and the original may be back from a disk.
+                holdings.release(own, Optional.of(from), Cause.OUTDATED);
             } else if (own != null) {
                 yieldTo(other);
             } else if (holdings.isLeaving(other.key())

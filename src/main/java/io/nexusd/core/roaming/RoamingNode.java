@@ -4,6 +4,7 @@ import io.nexusd.bus.Roaming.Cause;
 import io.nexusd.bus.Roaming.Claim;
 import io.nexusd.bus.Roaming.Decided;
 import io.nexusd.bus.Roaming.DueWill;
+import io.nexusd.bus.Roaming.Loaded;
 import io.nexusd.bus.Roaming.Outcome;
 import io.nexusd.bus.Roaming.Protection;
 import io.nexusd.bus.Roaming.Release;
@@ -72,6 +73,17 @@ public final class RoamingNode {
 
         /** Another node has published the will of a session of this one. */
         void onWillSpent(Title title);
+
+        /** Runs an action when the sessions that have arrived are on disk, which may be never. */
+        default void whenStored(Runnable action) {
+            action.run();
+        }
+
+        /** Another node has taken a session. */
+        default void onPlaced(Title title) {}
+
+        /** The number of members to expect after a restart has changed. */
+        default void onMembers(int count) {}
     }
 
     /** A claim of this node. */
@@ -138,6 +150,8 @@ public final class RoamingNode {
     private final long startedNs;
     private OptionalLong titlesDueNs = OptionalLong.empty();
     private boolean isMoving;
+    /** Null without a disk. */
+    private FormerMembers former;
 
     public RoamingNode(NotePeers peers, Frontend frontend) {
         this.peers = peers;
@@ -154,6 +168,19 @@ public final class RoamingNode {
     public void onClaim(Claim claim) {
         long stamp = peers.clock().next();
         searches.put(stamp, new Search(claim, stamp, stamp, peers.clock().nowNs() + 2 * NotePeers.PATIENCE_NS));
+    }
+
+    public void onRestored(Title title) {
+        peers.clock().observe(title.stamp());
+        holdings.restore(title);
+    }
+
+    /** This node has a disk, and has restored its sessions. */
+    public void onLoaded(Loaded loaded) {
+        // The wall clock may have been set back.
+        peers.clock().observe(loaded.clock());
+        former = new FormerMembers(peers, loaded.members());
+        rivals.onLoaded();
     }
 
     public void onReleased(Released released) {
@@ -210,7 +237,10 @@ public final class RoamingNode {
             onSought(from, sought);
         } else if (note instanceof Piece piece) {
             peers.clock().observe(piece.content().title().stamp());
-            parcels.onPiece(from, piece).ifPresent(holdings::adopt);
+            parcels.onPiece(from, piece).ifPresent(parcel -> {
+                holdings.adopt(parcel);
+                frontend.whenStored(() -> peers.send(from, new Taken(piece.serial())));
+            });
         } else if (note instanceof Taken taken) {
             holdings.transfers().onConfirmed(from, taken.serial());
         } else if (note instanceof Testaments changed && changed.isOfNames()) {
@@ -288,6 +318,9 @@ public final class RoamingNode {
     public void tick() {
         wills.tick();
         rivals.tick();
+        if (former != null) {
+            former.tick().ifPresent(frontend::onMembers);
+        }
         noteSilence();
         if (titlesDueNs.isPresent() && titlesDueNs.getAsLong() - peers.clock().nowNs() <= 0) {
             titlesDueNs = OptionalLong.empty();
@@ -411,7 +444,7 @@ public final class RoamingNode {
         Outcome outcome = Outcome.GRANTED;
         if (search.rival > title.stamp()) {
             outcome = Outcome.SUPERSEDED;
-        } else if (held != null) {
+        } else if (held != null && (!holdings.isRestored(title.key()) || holdings.excludes(held, title))) {
             outcome = holdings.excludes(held, title) || holdings.hasOtherHolder(title.key(), search.claim.resumer())
                     ? Outcome.FOREIGN
                     : Outcome.GRANTED;
@@ -433,6 +466,9 @@ public final class RoamingNode {
                 onNameGranted(search, held == null);
             }
             rivals.onGranted(title);
+            if (!search.claim.isAssigned()) {
+                rivals.remember(title);
+            }
             wills.onClaimed(title);
             if (held == null && !search.claim.isAssigned()) {
                 // They end their session under this id when they run again.
@@ -469,9 +505,12 @@ public final class RoamingNode {
                 new Seek(search.title, search.claim.isClean(), search.claim.resumer()),
                 node -> searches.containsKey(search.title.stamp()) && canvass.awaits(node));
         // A new session need not wait for the start of this node: an earlier one ends when its node gets the titles.
-        return canvass.isAnswered()
-                && isComplete
-                && (search.claim.isClean() || peers.joining().isSettled(false));
+        return canvass.isAnswered() && isComplete && (search.claim.isClean() || hasMetHolders(search.title));
+    }
+
+    private boolean hasMetHolders(Title title) {
+        return peers.joining().isSettled(false)
+                && (former == null || holdings.get(title.key()) != null || !former.areMissing());
     }
 
     /**

@@ -52,6 +52,7 @@ final class Departure {
         long beganNs = peers.clock().nowNs();
         long limitNs = withinMs * 1_000_000L;
         jobs.handOver();
+        roaming.handOver();
         replay.handOver(vertx, withinMs);
         return notes.when(() -> {
                     long passedNs = peers.clock().nowNs() - beganNs;

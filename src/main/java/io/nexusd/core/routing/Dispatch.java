@@ -94,6 +94,13 @@ final class Dispatch {
             List<String> jobGroups = backlogs.groupsOf(envelope.topic());
             Optional<Refused> refusal =
                     jobGroups.isEmpty() && !refusesAll ? Optional.empty() : backlogs.refusal(jobGroups, envelope, i);
+            if (envelope.retain() && refusal.isEmpty()) {
+                int index = i;
+                refusal = retained.refusal(envelope).map(reason -> new Refused(index, reason, false));
+                if (refusal.isEmpty()) {
+                    batch.addRetained(i);
+                }
+            }
             if (refusal.isPresent()) {
                 batch.refuse(refusal.get());
                 continue;

@@ -16,6 +16,8 @@ import io.nexusd.model.note.JobNote;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The decisions of {@link Dispatch} for a burst of messages: deliveries to local subscriptions and forwardings to peers, in order. */
@@ -36,6 +38,7 @@ final class DispatchBatch {
 
     private final List<OverflowCount> ofDispatch = new ArrayList<>(0);
     private final List<Routing.Refused> refused = new ArrayList<>(0);
+    private final List<Integer> retainedIndexes = new ArrayList<>(0);
     private int copies;
     private long receipt;
     private long targets;
@@ -101,6 +104,34 @@ final class DispatchBatch {
     void withdrawJobs(String reason) {
         jobIndexes.forEach(index -> refused.add(new Routing.Refused(index, reason, true)));
         jobIndexes.clear();
+    }
+
+    void addRetained(int index) {
+        retainedIndexes.add(index);
+    }
+
+    boolean hasRetained() {
+        return !retainedIndexes.isEmpty();
+    }
+
+    /** Refuses the retained publishes, which are routed but not on disk. */
+    Void failRetained(Throwable failure) {
+        fail(retainedIndexes.stream(), failure.getMessage());
+        return null;
+    }
+
+    /** Refuses the publishes that a stored subscription lacks, and returns the counts by message. */
+    List<OverflowCount> onDelivered(Routing.Delivered delivered) {
+        if (!delivered.unstored().isEmpty()) {
+            fail(delivered.unstored().stream().map(delivery -> deliveryIndexes[delivery]), delivered.problem());
+        }
+        return byMessageOfDeliveries(delivered.overflows());
+    }
+
+    private void fail(Stream<Integer> indexes, String reason) {
+        Set<Integer> known = refused.stream().map(Routing.Refused::index).collect(Collectors.toSet());
+        indexes.filter(index -> !known.contains(index))
+                .forEach(index -> refused.add(new Routing.Refused(index, reason, false)));
     }
 
     void setCopies(int nodes) {

@@ -11,7 +11,9 @@ import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
@@ -28,6 +30,8 @@ final class LocalSubscriptions {
     private final JobService jobs;
     private final Interest interest = new Interest();
     private final AnnouncementThrottle announcements = new AnnouncementThrottle();
+    /** The subscriptions that wait for their retained messages. */
+    private final Set<Long> starting = new HashSet<>();
     /** Read by metrics scrapes on other threads. */
     private final AtomicInteger filters = new AtomicInteger();
 
@@ -78,11 +82,17 @@ final class LocalSubscriptions {
             jobs.onJoined(subscribe, added);
         }
         changeInterest(added, List.of());
-        return Future.succeededFuture(new Subscribed(
-                subscribe.wantsRetained() && !isMember
-                        ? retained.onSubscribe(subscribe.handle(), subscribe.filters())
-                        : List.of(),
-                start.get()));
+        Position position = start.get();
+        if (!subscribe.wantsRetained() || isMember) {
+            return Future.succeededFuture(new Subscribed(List.of(), position));
+        }
+        starting.add(subscribe.handle());
+        return retained.checked()
+                .map(v -> new Subscribed(
+                        starting.remove(subscribe.handle())
+                                ? retained.onSubscribe(subscribe.handle(), subscribe.filters())
+                                : List.of(),
+                        position));
     }
 
     private Future<Subscribed> onRefilter(Interests.Refilter change) {
@@ -91,10 +101,12 @@ final class LocalSubscriptions {
             routes.addSubscription(change.handle(), change.filters());
         }
         changeInterest(change.filters(), before);
-        return Future.succeededFuture(new Subscribed(retained.matching(change.retainedOf()), start.get()));
+        Position position = start.get();
+        return retained.checked().map(v -> new Subscribed(retained.matching(change.retainedOf()), position));
     }
 
     private void onUnsubscribe(long handle) {
+        starting.remove(handle);
         retained.onUnsubscribe(handle);
         jobs.onLeft(handle);
         changeInterest(List.of(), routes.removeSubscription(handle));

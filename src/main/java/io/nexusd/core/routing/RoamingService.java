@@ -26,6 +26,11 @@ final class RoamingService implements NoteExchange.Protocol, RoamingNode.Fronten
     private final Account memory;
     private long warnedUncopied;
     private long warnedUncopiedNames;
+    private boolean hasDisk;
+    /** The commits that are awaited, and whether the last one has succeeded. */
+    private int committing;
+
+    private boolean isStored;
 
     RoamingService(Bus bus, NoteExchange notes) {
         this.bus = bus;
@@ -48,6 +53,12 @@ final class RoamingService implements NoteExchange.Protocol, RoamingNode.Fronten
             node.onClaim(claim);
             notes.wake();
         });
+        bus.on(Roaming.RESTORED, node::onRestored);
+        bus.on(Roaming.LOADED, loaded -> {
+            hasDisk = true;
+            node.onLoaded(loaded);
+            notes.wake();
+        });
         bus.on(Roaming.PROTECTION, node::onProtection);
         bus.on(Roaming.WILL_POSTPONED, node::onWillPostponed);
         bus.on(Roaming.WILL_CHANGED, will -> {
@@ -65,13 +76,50 @@ final class RoamingService implements NoteExchange.Protocol, RoamingNode.Fronten
         });
     }
 
-    /** Whether sessions are on their way to other nodes. */
-    boolean isMoving() {
-        return node.isMoving();
+    /** The node drains, and the frontend has given up its sessions. */
+    void handOver() {
+        whenStored(() -> {});
     }
 
+    /** Whether sessions are on their way to other nodes or to the disk. */
+    boolean isMoving() {
+        return node.isMoving() || committing > 0;
+    }
+
+    /** The number of sessions that would end with this process. */
     int undelivered() {
-        return node.undelivered();
+        return isStored ? 0 : node.undelivered();
+    }
+
+    @Override
+    public void whenStored(Runnable action) {
+        if (!hasDisk) {
+            action.run();
+            return;
+        }
+        committing++;
+        bus.request(Roaming.STORED).onComplete(commit -> {
+            committing--;
+            isStored = commit.succeeded();
+            if (isStored) {
+                action.run();
+            }
+            notes.wake();
+        });
+    }
+
+    @Override
+    public void onPlaced(RoamingNote.Title title) {
+        if (hasDisk) {
+            bus.publish(Roaming.PLACED, title);
+            // A drain waits for the deletion, or the session would return.
+            whenStored(() -> {});
+        }
+    }
+
+    @Override
+    public void onMembers(int count) {
+        bus.publish(Roaming.MEMBERS, new Roaming.Members(count));
     }
 
     @Override

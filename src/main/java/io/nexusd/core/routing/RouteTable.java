@@ -151,7 +151,7 @@ public final class RouteTable {
     }
 
     /** The peers that get every retained message from its origin. The others get it from their neighbours. */
-    Collection<NodeId> neighbours() {
+    public Collection<NodeId> neighbours() {
         return neighbours.among(peers());
     }
 

@@ -172,7 +172,9 @@ public final class RouterVerticle extends VerticleBase {
                                 vertx, flush.withinMs(), !settings.peers().dns().isEmpty())
                         .map(new Lifecycle.Flushed(0)));
         scheduleReaper(settings.delivery().ttlReaperIntervalMs());
-        return jobs.restore();
+        return jobs.restore()
+                .compose(v -> retained.load(
+                        disk, () -> notes.when(() -> notes.peers().joining().isSettled(false))));
     }
 
     private void listenToMessages() {
@@ -299,7 +301,10 @@ public final class RouterVerticle extends VerticleBase {
     private Future<Published> send(DispatchBatch batch) {
         Future<List<OverflowCount>> atSubscribers = deliver(batch);
         Future<List<OverflowCount>> atLinks = forward(batch);
+        Future<Void> stored =
+                batch.hasRetained() ? retained.committed().otherwise(batch::failRetained) : Future.succeededFuture();
         return jobs.confirmed(batch)
+                .compose(v -> stored)
                 .compose(v -> atSubscribers)
                 .compose(here -> atLinks.map(there -> batch.published(here, there)));
     }
@@ -311,7 +316,7 @@ public final class RouterVerticle extends VerticleBase {
                                 Routing.DELIVER,
                                 new Routing.Deliver(
                                         batch.deliveries(), !batch.forwardings().isEmpty()))
-                        .map(delivered -> batch.byMessageOfDeliveries(delivered.overflows()))
+                        .map(batch::onDelivered)
                         .otherwise(List.of());
     }
 

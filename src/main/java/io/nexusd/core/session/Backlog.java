@@ -79,6 +79,7 @@ final class Backlog {
     private final Meters meters;
     private final QueueMemory memory;
     private final boolean isAcknowledged;
+    private Journal journal = Journal.NONE;
     private int messages;
     private long bytes;
     private String lastMessageId = "";
@@ -92,6 +93,10 @@ final class Backlog {
         this.memory = memory;
         this.meters = meters;
         this.isAcknowledged = isAcknowledged;
+    }
+
+    void keepIn(Journal newJournal) {
+        journal = newJournal;
     }
 
     /** Adds messages of the retained store. */
@@ -126,6 +131,9 @@ final class Backlog {
 
     private void add(Run run) {
         runs.add(run);
+        for (int i = 0; journal.isOn() && i < run.messages.length; i++) {
+            journal.add(run.messages[i], run.kind, run.commonSequence);
+        }
         messages += run.messages.length;
         bytes += RUN_BYTES + (long) REFERENCE_BYTES * run.messages.length;
         for (int i = 0; !run.isShared && i < run.messages.length; i++) {
@@ -136,6 +144,7 @@ final class Backlog {
     private Envelope take(Run run) {
         Envelope envelope = run.messages[run.next];
         run.messages[run.next++] = null;
+        journal.remove(envelope);
         messages--;
         bytes -= run.isShared ? 0 : envelope.memoryBytes();
         return envelope;

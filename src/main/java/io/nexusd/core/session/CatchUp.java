@@ -84,6 +84,7 @@ final class CatchUp {
     private SubscribeOptions options;
     private Position node;
     private State state = State.LIVE;
+    private Journal journal = Journal.NONE;
 
     /** Null unless the state is a replay. */
     private ResumeReplay replay;
@@ -104,6 +105,10 @@ final class CatchUp {
         this.meters = meters;
         this.outlet = outlet;
         this.onProgress = onProgress;
+    }
+
+    void keepIn(Journal newJournal) {
+        journal = newJournal;
     }
 
     void setOptions(SubscribeOptions changed) {
@@ -134,6 +139,7 @@ final class CatchUp {
     /** Begins the replay of a resumed subscription. */
     void resume(ResumeReplay begun, Position position, long nowNs) {
         replay = begun;
+        begun.history().forEach(journal::add);
         resumedNs = OptionalLong.of(nowNs);
         state = state.lacksSurvey() ? State.SURVEYING : State.REPLAYING;
         if (state == State.SURVEYING) {
@@ -234,6 +240,7 @@ final class CatchUp {
         List<QueuedMessage> all = replay == null ? new ArrayList<>() : replay.takeThrough(frontier);
         long replayedThrough = -1;
         for (QueuedMessage message : all) {
+            journal.remove(message.envelope());
             replayedThrough = Math.max(replayedThrough, message.envelope().number());
         }
         all.addAll(queue.takeThrough(frontier));
@@ -262,11 +269,16 @@ final class CatchUp {
         all.removeIf(message -> lanes.isPremature(message.envelope()) && supersede(message));
         all.forEach(message -> retained.onMerged(message.envelope()));
         readyMessages += all.size();
-        all.forEach(message -> readyBytes += message.bytes());
+        all.forEach(this::onReady);
         ready.addAll(replay == null ? all : replay.label(all, isLast ? replayedThrough : frontier, recovered, isLast));
         if (isLast) {
             finish(nowNs);
         }
+    }
+
+    private void onReady(QueuedMessage message) {
+        readyBytes += message.bytes();
+        journal.add(message);
     }
 
     private void finish(long nowNs) {
@@ -277,7 +289,7 @@ final class CatchUp {
         List<QueuedMessage> late = retained.takeDeferred(nowNs);
         meters.targets(late.size());
         readyMessages += late.size();
-        late.forEach(message -> readyBytes += message.bytes());
+        late.forEach(this::onReady);
         for (int i = late.size() - 1; i >= 0; i--) {
             ready.addFirst(late.get(i));
         }
@@ -341,6 +353,7 @@ final class CatchUp {
     private boolean isDue(QueuedMessage message, long nowNs) {
         readyMessages--;
         readyBytes -= message.bytes();
+        journal.remove(message.envelope());
         if (!pass(message)) {
             return !supersede(message);
         }
@@ -407,10 +420,21 @@ final class CatchUp {
         return false;
     }
 
+    /** The messages that wait here, none of which the position has passed. */
+    List<QueuedMessage> waiting() {
+        List<QueuedMessage> messages = new ArrayList<>();
+        ready.stream().filter(QueuedMessage.class::isInstance).forEach(event -> messages.add((QueuedMessage) event));
+        messages.addAll(replay == null ? List.of() : replay.history());
+        return messages;
+    }
+
     /** Discards what was merged and not written, because the stream or the session has ended. The next replay reads it again. */
     void reset(Meters.Dropped reason) {
         state = state == State.LIVE && readyMessages == 0 ? State.LIVE : State.SURVEY_DUE;
         meters.dropped(reason, size());
+        if (journal.isOn()) {
+            waiting().forEach(message -> journal.remove(message.envelope()));
+        }
         replay = null;
         ready.clear();
         readyMessages = 0;
@@ -444,6 +468,11 @@ final class CatchUp {
     /** Whether the history of this node does not reflect what the subscription has received or lacks. */
     boolean hasLeftHistory() {
         return state.lacksSurvey() || (cursor != null && mergedThrough > cursor.floor());
+    }
+
+    /** Whether logs may have messages that the subscription lacks. */
+    boolean isBehind() {
+        return isStopped || state != State.LIVE || !lanes.isEmpty() || !ready.isEmpty();
     }
 
     boolean isInterrupted() {

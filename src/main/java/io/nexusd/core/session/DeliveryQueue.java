@@ -55,6 +55,28 @@ final class DeliveryQueue implements BackpressureMonitor.Receiver {
         throttle = new ProducerThrottle(queue);
     }
 
+    /** Reports the messages to a journal too. To be called while the queue is empty. */
+    void keepIn(Journal journal, QueueMemory memory) {
+        queue.setLedger(new BoundedQueue.Ledger<>() {
+            @Override
+            public void onAdded(QueuedMessage message) {
+                memory.onAdded(message);
+                journal.add(message);
+            }
+
+            @Override
+            public void onRemoved(QueuedMessage message) {
+                memory.onRemoved(message);
+                journal.remove(message.envelope());
+            }
+
+            @Override
+            public boolean isCrowded(long bytes, int messages) {
+                return memory.isCrowded(bytes, messages);
+            }
+        });
+    }
+
     /** Queues a message if there is room for it; returns whether there was. */
     boolean offerIfRoom(QueuedMessage message) {
         return queue.offerIfRoom(message);

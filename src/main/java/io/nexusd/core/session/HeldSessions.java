@@ -35,15 +35,21 @@ public final class HeldSessions<S> {
          * Continues a session whose client is away.
          *
          * @param arrivedNs the time from which those in the parcel count
+         * @param journal to which the session attaches itself
          * @throws IllegalArgumentException for a parcel that no valid node sends
          */
-        S open(Parcel parcel, long arrivedNs);
+        S open(Parcel parcel, long arrivedNs, Journal journal);
 
         /** Ends a session, because a later one has arrived under its key. It is to be {@link HeldSessions#remove}d. */
         void onReplaced(S session);
 
         /** Gives up a session whose client has connected to another node. It is to be {@link HeldSessions#remove}d. */
         void onWanted(S session, Roaming.Release release);
+
+        /** Adds what an earlier session under the same key has; false if that is lost. */
+        default boolean absorb(S session, Parcel earlier) {
+            return false;
+        }
 
         /** Reports that a session and its messages are lost. */
         void onLost(Parcel parcel, String reason);
@@ -55,6 +61,7 @@ public final class HeldSessions<S> {
     private final Vertx vertx;
     private final Bus bus;
     private final Meters meters;
+    private final SessionStore store;
     private final Kind<S> kind;
     private final Account memory;
     private final Map<String, S> byKey = new HashMap<>();
@@ -66,7 +73,8 @@ public final class HeldSessions<S> {
     private boolean isSealed;
     private boolean isOpening;
 
-    public HeldSessions(Vertx vertx, Bus bus, Meters meters, Kind<S> kind) {
+    public HeldSessions(Vertx vertx, Bus bus, Meters meters, SessionStore store, Kind<S> kind) {
+        this.store = store;
         this.vertx = vertx;
         this.bus = bus;
         this.meters = meters;
@@ -75,6 +83,7 @@ public final class HeldSessions<S> {
     }
 
     public void listen() {
+        store.register(kind::has, (parcel, baseNs, journal) -> add(parcel.title(), kind.open(parcel, baseNs, journal)));
         bus.on(Roaming.DECIDED, decided -> {
             if (kind.has(decided.title())) {
                 claims.remove(decided.id()).accept(decided);
@@ -91,7 +100,8 @@ public final class HeldSessions<S> {
             }
         });
         bus.on(Roaming.OUTDATED, parcel -> {
-            if (kind.has(parcel.title())) {
+            S later = kind.has(parcel.title()) ? byKey.get(parcel.title().key()) : null;
+            if (kind.has(parcel.title()) && (later == null || !kind.absorb(later, parcel))) {
                 countLost(parcel, "its node was out of reach when the client connected");
             }
         });
@@ -147,6 +157,9 @@ public final class HeldSessions<S> {
      */
     public void remove(Title title, Optional<Parcel> parcel, Optional<Testament> will) {
         byKey.remove(title.key());
+        if (parcel.isEmpty()) {
+            store.delete(title.key());
+        }
         kind.onChanged();
         bus.publish(Roaming.RELEASED, new Roaming.Released(title, parcel, will));
     }
@@ -168,7 +181,7 @@ public final class HeldSessions<S> {
             remove(parcel.title(), Optional.of(parcel), Optional.empty());
         } else if (size() >= kind.capacity()) {
             refuse(parcel, "it has " + kind.capacity() + " sessions, twice its limit");
-        } else if (arrivals.defer(parcel, nowNs)) {
+        } else if (!store.isOn() && arrivals.defer(parcel, nowNs)) {
             kind.onChanged();
         } else {
             open(parcel, nowNs);
@@ -181,7 +194,9 @@ public final class HeldSessions<S> {
 
     private void open(Parcel parcel, long arrivedNs) {
         try {
-            add(parcel.title(), kind.open(parcel, arrivedNs));
+            add(
+                    parcel.title(),
+                    kind.open(parcel, arrivedNs, store.open(parcel.title().key())));
         } catch (IllegalArgumentException e) {
             refuse(parcel, e.getMessage());
         }

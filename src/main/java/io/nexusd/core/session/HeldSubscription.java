@@ -2,10 +2,12 @@ package io.nexusd.core.session;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Interests;
+import io.nexusd.codec.SessionRowCodec;
 import io.nexusd.model.Position;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -124,13 +126,9 @@ public final class HeldSubscription {
 
     /** Ends an acknowledged subscription without a group, so that another node can continue it. */
     public Remainder leave() {
-        boolean isResuming = session.state() instanceof SessionState.Resuming;
-        List<QueuedMessage> messages = session.mailbox().takeAll(!isResuming, System.nanoTime());
-        Optional<Position> position = session.mailbox()
-                .position()
-                .filter(own -> !isResuming)
-                .map(own -> own.limitedTo(Position.MAX_ORIGINS))
-                .or(() -> broughtPosition);
+
+        List<QueuedMessage> messages = session.mailbox().takeAll(!isResuming(), System.nanoTime());
+        Optional<Position> position = position();
         meters.dropped(Meters.Dropped.SUPERSEDED, messages.size());
         registry.remove(session, Meters.Dropped.SUPERSEDED);
         return new Remainder(messages, position);
@@ -140,7 +138,7 @@ public final class HeldSubscription {
     Optional<Position> processed() {
         return session.mailbox()
                 .position()
-                .filter(own -> !(session.state() instanceof SessionState.Resuming))
+                .filter(own -> !isResuming())
                 .or(() -> broughtPosition)
                 .map(taken -> session.mailbox().beforeUnprocessed(taken).limitedTo(Position.MAX_ORIGINS));
     }
@@ -189,5 +187,52 @@ public final class HeldSubscription {
 
     SubscribeOptions options() {
         return session.options();
+    }
+
+    /** The position at which it was opened. */
+    Optional<Position> brought() {
+        return broughtPosition;
+    }
+
+    private boolean isResuming() {
+        return session.state() instanceof SessionState.Resuming;
+    }
+
+    private Optional<Position> position() {
+        return session.mailbox()
+                .position()
+                .filter(own -> !isResuming())
+                .map(own -> own.limitedTo(Position.MAX_ORIGINS))
+                .or(() -> broughtPosition);
+    }
+
+    /** Stores the messages that the sink does not {@link SubscriberSink#mayDiscard}, beginning with these. */
+    void keepIn(Journal journal, SubscriberSink sink, List<QueuedMessage> brought) {
+        Mailbox mailbox = session.mailbox();
+        mailbox.keepIn(journal);
+        journal.follow(
+                message -> !sink.mayDiscard(message),
+                () -> position().map(now -> new SessionRowCodec.Progress(now, isResuming() || mailbox.isBehind())));
+        long nowNs = System.nanoTime();
+        List<QueuedMessage> unsent = new ArrayList<>();
+        for (QueuedMessage message : brought) {
+            if (sink.mustRepeat(message)) {
+                mailbox.addPassed(journal.share(message));
+            } else {
+                unsent.add(message);
+            }
+        }
+        for (QueuedMessage message : unsent) {
+            if (isAhead(message)) {
+                mailbox.addAhead(journal.share(message), nowNs);
+            } else {
+                mailbox.addPassed(journal.share(message));
+            }
+        }
+    }
+
+    private boolean isAhead(QueuedMessage message) {
+        return message.kind() != QueuedMessage.Kind.RETAINED
+                && broughtPosition.filter(at -> at.precedes(message.envelope())).isPresent();
     }
 }

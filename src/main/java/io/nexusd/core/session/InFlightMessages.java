@@ -74,6 +74,7 @@ final class InFlightMessages {
     private final QueueMemory memory;
     private final HandlerSlots slots;
     private final long timeoutNs;
+    private Journal journal = Journal.NONE;
     private int started;
     private int jobs;
     private int expiring;
@@ -98,6 +99,10 @@ final class InFlightMessages {
     /** Converts a time that an application has chosen, so that its nanoseconds do not overflow. */
     static long toNs(long ms) {
         return Math.min(ms, TEN_YEARS_MS) * 1_000_000;
+    }
+
+    void keepIn(Journal newJournal) {
+        journal = newJournal;
     }
 
     void continueIdsAfter(long deliveryId) {
@@ -404,12 +409,14 @@ final class InFlightMessages {
         bytes += message.bytes();
         expiring += message.expiresNs() == Envelope.NEVER ? 0 : 1;
         memory.onAdded(message);
+        journal.add(message);
     }
 
     private void uncount(QueuedMessage message) {
         bytes -= message.bytes();
         expiring -= message.expiresNs() == Envelope.NEVER ? 0 : 1;
         memory.onRemoved(message);
+        journal.remove(message.envelope());
     }
 
     /** The size of all messages on the stream. */

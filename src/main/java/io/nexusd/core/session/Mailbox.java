@@ -39,6 +39,7 @@ final class Mailbox {
     private final AcknowledgedDeliveries acknowledged;
 
     private final SessionMemory memory;
+    private Journal journal = Journal.NONE;
 
     /**
      * An empty mailbox.
@@ -92,6 +93,38 @@ final class Mailbox {
         return acknowledged instanceof DurableSubscription;
     }
 
+    // The disk
+
+    /** Reports every message that enters or leaves to a journal. To be called while the mailbox is empty, and only if it keeps messages. */
+    void keepIn(Journal newJournal) {
+        journal = newJournal;
+        backlog.keepIn(journal);
+        catchUp.keepIn(journal);
+        queue.keepIn(journal, outlet.memory());
+        acknowledged.inFlight.keepIn(journal);
+    }
+
+    Journal journal() {
+        return journal;
+    }
+
+    /** Adds a message that the position has passed, without a copy. It is delivered before all others that are added later. */
+    void addPassed(QueuedMessage message) {
+        meters.targets(1);
+        acknowledged.inFlight.park(message);
+    }
+
+    /** Adds a message that follows the position, so that it is merged with those from the logs. */
+    void addAhead(QueuedMessage message, long nowNs) {
+        meters.targets(1);
+        queue.offer(message, Settings.BackpressurePolicy.DROP_OLDEST, 0, null, nowNs);
+    }
+
+    /** Whether logs may have messages that the subscription lacks. */
+    boolean isBehind() {
+        return catchUp.isBehind();
+    }
+
     // Live messages and their producers
 
     boolean offerIfRoom(QueuedMessage message) {
@@ -101,7 +134,20 @@ final class Mailbox {
     /** Queues a message, or applies the backpressure policy. The producer is null if it may not wait. */
     BoundedQueue.Offered offer(
             QueuedMessage message, Settings.Delivery rules, BoundedQueue.WaitingProducer producer, long nowNs) {
-        return queue.offer(message, policy(rules), rules.blockTimeoutMs(), producer, nowNs);
+        if (producer == null || !journal.isOn()) {
+            return queue.offer(message, policy(rules), rules.blockTimeoutMs(), producer, nowNs);
+        }
+        // A message that waits for room is stored too.
+        journal.add(message);
+        BoundedQueue.WaitingProducer released = evicted -> {
+            journal.remove(message.envelope());
+            producer.onReleased(evicted);
+        };
+        BoundedQueue.Offered offered = queue.offer(message, policy(rules), rules.blockTimeoutMs(), released, nowNs);
+        if (offered != BoundedQueue.Offered.BLOCKED) {
+            journal.remove(message.envelope());
+        }
+        return offered;
     }
 
     private Settings.BackpressurePolicy policy(Settings.Delivery rules) {
@@ -179,6 +225,7 @@ final class Mailbox {
     /** The router has added the subscription at this position. */
     void begin(Position start) {
         catchUp.begin(start);
+        journal.onMoved();
     }
 
     /** Sets the position from which a subscription is resumed, unless it is a member of a group. */
@@ -383,6 +430,10 @@ final class Mailbox {
         if (withLive && !catchUp.holdsLive()) {
             queue.discardTo(0);
             queue.pollTo(messages, Integer.MAX_VALUE, nowNs);
+        } else if (journal.isOn()) {
+            // Their logs may have ended with a restart.
+            messages.addAll(catchUp.waiting());
+            messages.addAll(queue.drain());
         }
         return messages;
     }

@@ -80,6 +80,11 @@ final class NameSink implements SubscriberSink {
         }
     }
 
+    /** Forgets all gaps but the first ones. */
+    void keepGaps(int count) {
+        gaps.subList(Math.min(count, gaps.size()), gaps.size()).clear();
+    }
+
     long dropped() {
         return dropped;
     }

@@ -18,17 +18,21 @@ import io.nexusd.security.Caller;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A subscription with a name: a held subscription, and the one stream that reads it at present. Lives on the event loop of the sessions.
  */
-final class NamedSubscription implements NameSink.Owner {
+final class NamedSubscription implements NameSink.Owner, Journal.Source {
     /** The rules while no application acknowledges. */
     private static final AcknowledgementRules UNACKNOWLEDGED =
             new AcknowledgementRules(AcknowledgementRules.MAX_IN_FLIGHT, 0, 0, "", 0, true);
@@ -40,16 +44,18 @@ final class NamedSubscription implements NameSink.Owner {
     /** Opens a held subscription. */
     @FunctionalInterface
     interface Opener {
-        HeldSubscription hold(Caller caller, SubscribeOptions options, SubscriberSink sink, Remainder moved);
+        HeldSubscription hold(
+                Caller caller, SubscribeOptions options, SubscriberSink sink, Remainder moved, Journal journal);
     }
 
     /** What all names of a node share. */
-    record Services(Vertx vertx, Bus bus, NodeId self, Opener opener) {}
+    record Services(Vertx vertx, Bus bus, NodeId self, SessionStore store, Opener opener) {}
 
     private final Services services;
     private final String name;
     private final Consumer<NamedSubscription> onEnded;
     private final NameSink sink = new NameSink(this);
+    private final Journal journal;
     private Title title;
     private HeldSubscription subscription;
     /** Null while there is none. Its stream begins when the subscription has started. */
@@ -60,12 +66,20 @@ final class NamedSubscription implements NameSink.Owner {
     private boolean isStarted;
     /** The value of {@link #progress} in the copy of the standby. */
     private long copiedProgress;
+    /** The losses in the stored state, and the number of gaps with which the name was opened here. */
+    private long storedDropped;
 
-    private NamedSubscription(Services services, Title title, String name, Consumer<NamedSubscription> onEnded) {
+    private int storedGaps;
+    private int broughtGaps;
+
+    private NamedSubscription(
+            Services services, Title title, String name, Journal journal, Consumer<NamedSubscription> onEnded) {
         this.services = services;
         this.title = title;
         this.name = name;
         this.onEnded = onEnded;
+        this.journal = journal;
+        journal.attach(this);
     }
 
     /**
@@ -79,8 +93,8 @@ final class NamedSubscription implements NameSink.Owner {
             NameHolder first,
             Optional<Remainder> earlier,
             Consumer<NamedSubscription> onEnded) {
-        NamedSubscription named =
-                new NamedSubscription(services, title, first.options().durable(), onEnded);
+        NamedSubscription named = new NamedSubscription(
+                services, title, first.options().durable(), services.store().open(title.key()), onEnded);
         if (earlier.isEmpty() && first.position().isEmpty()) {
             named.addUnknownGap();
         }
@@ -91,17 +105,29 @@ final class NamedSubscription implements NameSink.Owner {
 
     /** Continues the name of another node, without a holder. */
     static NamedSubscription unpack(
-            Services services, Parcel parcel, long arrivedNs, Consumer<NamedSubscription> onEnded) {
+            Services services, Parcel parcel, long arrivedNs, Journal journal, Consumer<NamedSubscription> onEnded) {
         NameState state = NameState.decode(parcel.state());
-        NamedSubscription named = new NamedSubscription(services, parcel.title(), state.name(), onEnded);
+        NamedSubscription named = new NamedSubscription(services, parcel.title(), state.name(), journal, onEnded);
         named.sinceNs = arrivedNs - state.awayMs() * NS_PER_MS;
         named.sink.addDropped(state.dropped());
         named.sink.setWritten(state.written());
         state.gaps()
                 .forEach(gap ->
                         named.sink.addGap(new Notice.Gap(gap.reason(), gap.origin(), gap.fromMs(), gap.untilMs())));
+        named.broughtGaps = named.sink.gaps().size();
+        SubscribeOptions options = new SubscribeOptions(
+                "", state.filters(), "", state.maxQueued(), false, false, Optional.empty(), state.backpressure(), 0);
+        named.open(
+                state.caller(),
+                held(options, false),
+                new Remainder(messages(parcel, state, arrivedNs), state.position()));
+        named.copy();
+        return named;
+    }
+
+    private static List<QueuedMessage> messages(Parcel parcel, NameState state, long arrivedNs) {
         Set<Integer> retained = new HashSet<>(state.retained());
-        List<QueuedMessage> messages = IntStream.range(0, parcel.messages().size())
+        return IntStream.range(0, parcel.messages().size())
                 .mapToObj(i -> new QueuedMessage(
                         parcel.messages().get(i),
                         0,
@@ -109,11 +135,42 @@ final class NamedSubscription implements NameSink.Owner {
                         true,
                         arrivedNs))
                 .toList();
-        SubscribeOptions options = new SubscribeOptions(
-                "", state.filters(), "", state.maxQueued(), false, false, Optional.empty(), state.backpressure(), 0);
-        named.open(state.caller(), held(options, false), new Remainder(messages, state.position()));
-        named.copy();
-        return named;
+    }
+
+    /**
+     * Adds what a standby has collected while this name was on the disk of a dead node. The logs may no longer have that, and the standby
+     * lacks what was published on the dead node.
+     *
+     * @return whether the parcel is that of the standby
+     */
+    boolean absorb(Parcel parcel) {
+        if (!journal.isOn() || parcel.title().stamp() != title.stamp() - 1) {
+            return false;
+        }
+        NameState standby = NameState.decode(parcel.state());
+        Optional<Position> loaded = subscription.brought();
+        if (holder != null || loaded.isEmpty() || standby.position().isEmpty()) {
+            return true;
+        }
+        Remainder own = leaveSession();
+        Map<String, QueuedMessage> byId = new LinkedHashMap<>();
+        Stream.concat(
+                        own.messages().stream(),
+                        messages(parcel, standby, System.nanoTime()).stream()
+                                .filter(message -> loaded.get().precedes(message.envelope())))
+                .sorted(Comparator.comparingLong(message -> message.envelope().number()))
+                .forEach(message -> byId.putIfAbsent(message.envelope().messageId(), message));
+        sink.keepGaps(broughtGaps);
+        sink.addDropped(standby.dropped());
+        standby.gaps().stream()
+                .filter(gap -> !loaded.get().reported().containsKey(gap.origin()))
+                .forEach(gap -> sink.addGap(new Notice.Gap(gap.reason(), gap.origin(), gap.fromMs(), gap.untilMs())));
+        Position position = standby.position().get().joined(loaded.get());
+        open(
+                subscription.caller(),
+                subscription.options(),
+                new Remainder(List.copyOf(byId.values()), Optional.of(position)));
+        return true;
     }
 
     /** The options of the session. It always acknowledges, so that it keeps what no application has processed. */
@@ -133,7 +190,8 @@ final class NamedSubscription implements NameSink.Owner {
 
     private void open(Caller caller, SubscribeOptions options, Remainder rest) {
         isStarted = false;
-        subscription = services.opener().hold(caller, options, sink, rest);
+        subscription = services.opener().hold(caller, options, sink, rest, journal);
+        journal.onHeadChanged();
     }
 
     /** Gives the name to an application, and ends the stream that has it. */
@@ -189,6 +247,7 @@ final class NamedSubscription implements NameSink.Owner {
     /** Sets the holder of a name that has none. */
     void connect(NameHolder next) {
         holder = next;
+        journal.onHeadChanged();
         sinceNs = System.nanoTime();
         subscription.assignTo(next.caller(), next.id());
         next.listen(() -> sink.session().onWritable(), () -> {
@@ -214,14 +273,19 @@ final class NamedSubscription implements NameSink.Owner {
                                     subscription.processed().filter(any -> options.positions()),
                                     services.self().value())
                             .named(name));
+            journal.onHeadChanged();
             subscription.flush();
         }
     }
 
     @Override
     public void onStarted() {
-        isStarted = true;
-        services.vertx().runOnContext(v -> beginStream());
+        HeldSubscription started = subscription;
+        // The first event tells the application that the name exists. If the disk fails, it exists in memory.
+        services.store().committed().onComplete(commit -> {
+            isStarted |= started.equals(subscription);
+            services.vertx().runOnContext(v -> beginStream());
+        });
     }
 
     /** Ends the stream, if there is one. */
@@ -254,6 +318,7 @@ final class NamedSubscription implements NameSink.Owner {
         holder = null;
         sinceNs = System.nanoTime();
         sink.detach();
+        journal.onHeadChanged();
         services.bus().publish(Roaming.PROTECTION, new Roaming.Protection(title, false));
     }
 
@@ -284,6 +349,7 @@ final class NamedSubscription implements NameSink.Owner {
 
     /** Ends a name without a holder on this node, and returns what another one needs to continue it. */
     Parcel leave() {
+        journal.freeze();
         Remainder rest = leaveSession();
         List<QueuedMessage> messages = rest.messages();
         List<Integer> retained = IntStream.range(0, messages.size())
@@ -363,8 +429,29 @@ final class NamedSubscription implements NameSink.Owner {
         return holder != null;
     }
 
-    Title title() {
+    @Override
+    public Title title() {
         return title;
+    }
+
+    @Override
+    public boolean isConnected() {
+        return holder != null;
+    }
+
+    @Override
+    public boolean isHeadOutdated() {
+        if (sink.isAway()) {
+            sink.addDropped(subscription.takeLosses());
+        }
+        return storedDropped != sink.dropped() || storedGaps != sink.gaps().size();
+    }
+
+    @Override
+    public Bytes head() {
+        storedDropped = sink.dropped();
+        storedGaps = sink.gaps().size();
+        return state(Optional.empty(), List.of());
     }
 
     String name() {

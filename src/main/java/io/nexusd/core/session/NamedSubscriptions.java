@@ -47,7 +47,7 @@ final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscription> {
         this.services = services;
         this.registry = registry;
         this.settings = settings;
-        held = new HeldSessions<>(services.vertx(), services.bus(), meters, this);
+        held = new HeldSessions<>(services.vertx(), services.bus(), meters, services.store(), this);
     }
 
     void listen() {
@@ -112,6 +112,9 @@ final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscription> {
         if (registry.limited() + held.size() >= settings.get().app().maxSubscriptions()) {
             throw limit(registry.limited() + held.size() + " subscriptions");
         }
+        services.store().refusal().ifPresent(problem -> {
+            throw new SessionException(SessionException.Reason.LIMIT, problem);
+        });
         registry.quotas().admit(holder.caller(), registry::remove);
         registry.subscriptionMemory().admitName(holder.options().filters());
         NamedSubscription named = NamedSubscription.begin(services, title, holder, takeEarlier(holder), this::onEnded);
@@ -157,8 +160,13 @@ final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscription> {
     }
 
     @Override
-    public NamedSubscription open(Parcel parcel, long arrivedNs) {
-        return NamedSubscription.unpack(services, parcel, arrivedNs, this::onEnded);
+    public NamedSubscription open(Parcel parcel, long arrivedNs, Journal journal) {
+        return NamedSubscription.unpack(services, parcel, arrivedNs, journal, this::onEnded);
+    }
+
+    @Override
+    public boolean absorb(NamedSubscription named, Parcel earlier) {
+        return named.absorb(earlier);
     }
 
     @Override

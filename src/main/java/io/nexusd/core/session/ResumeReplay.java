@@ -49,6 +49,11 @@ final class ResumeReplay {
         needsRetained = wantsRetained || (missing != 0 && !isSurveyed);
     }
 
+    /** The messages of the history that are not merged yet. */
+    List<QueuedMessage> history() {
+        return history;
+    }
+
     /** Removes the messages of the history up to a number. */
     List<QueuedMessage> takeThrough(long number) {
         List<QueuedMessage> taken = new ArrayList<>();

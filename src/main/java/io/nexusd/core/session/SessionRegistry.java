@@ -304,6 +304,18 @@ final class SessionRegistry {
         return round.end(deliver.elsewhere());
     }
 
+    /** The journal of a subscription, which may have ended. */
+    Journal journal(long handle) {
+        Session session = byHandle.get(handle);
+        return session == null ? Journal.NONE : session.mailbox().journal();
+    }
+
+    /** Counts a message as dropped for this many subscriptions, which cannot store it. */
+    void refuse(Delivery delivery, int subscriptions) {
+        meters.dropped(Meters.Dropped.QUEUE_FULL, delivery.envelope().topic(), subscriptions);
+        settlements.add(delivery.receipt(), subscriptions, false);
+    }
+
     /** Delivers a message, and those after it that have the same subscribers; returns their number. */
     private int deliverRun(List<Delivery> deliveries, int first, DeliveryRound round) {
         Delivery delivery = deliveries.get(first);

@@ -48,6 +48,7 @@ public final class Sessions {
     private final Bookmarks bookmarks;
     private final SessionKeys keys;
     private final NamedSubscriptions names;
+    private final SessionStore store;
     private final NodeId self;
     private boolean isDraining;
     /** Streams that the node has ended because it is stopping, so the list does not grow for long. */
@@ -80,8 +81,13 @@ public final class Sessions {
         this.bookmarks = bookmarks;
         resumptions = new Resumptions(bus, registry, lifecycle, bookmarks);
         keys = new SessionKeys(registry, bookmarks);
+        store = new SessionStore(bus);
         names = new NamedSubscriptions(
-                new NamedSubscription.Services(vertx, bus, self, this::hold), registry, settings, meters);
+                new NamedSubscription.Services(vertx, bus, self, store, this::hold), registry, settings, meters);
+    }
+
+    public SessionStore store() {
+        return store;
     }
 
     public boolean isDraining() {
@@ -95,7 +101,8 @@ public final class Sessions {
 
     /** Receives deliveries, and answers queries of operators, on the event loop of the calling verticle. */
     public void start() {
-        bus.answer(Routing.DELIVER, registry::deliver);
+        StoredDeliveries stored = new StoredDeliveries(registry, store);
+        bus.answer(Routing.DELIVER, deliver -> store.isEmpty() ? registry.deliver(deliver) : stored.deliver(deliver));
         names.listen();
         bus.on(Lifecycle.SEALED, names::seal);
         bus.on(Jobs.LEASED, registry::onLeased);
@@ -139,16 +146,29 @@ public final class Sessions {
      * Opens a subscription that its frontend keeps across the connections of its application. The frontend has checked the filters, of which
      * there may be none, and the rights. It also limits their number; they take nothing of {@code app.max-subscriptions}.
      *
-     * @param moved what the subscription brings from another node
+     * @param brought what the subscription brings from another node
+     * @param journal stores its messages, and has those from before a restart; {@link Journal#NONE} for a member of a group
      */
     public HeldSubscription hold(
-            Caller caller, SubscribeOptions options, SubscriberSink sink, HeldSubscription.Remainder moved) {
+            Caller caller,
+            SubscribeOptions options,
+            SubscriberSink sink,
+            HeldSubscription.Remainder brought,
+            Journal journal) {
+        HeldSubscription.Remainder moved = journal.takeLoaded()
+                .map(loaded -> new HeldSubscription.Remainder(loaded.messages(), loaded.position()))
+                .orElse(brought);
         String id = ids.next(settings.get().cluster().id(), options.clientId(), options.filters(), options.group());
         Session session = lifecycle.createHeld(caller, id, options);
         session.mailbox().discardFirst(sink::mayDiscard);
-        moved.messages()
-                .forEach(message ->
-                        session.mailbox().addToBacklog(message.envelope(), message.kind(), message.sequence()));
+        HeldSubscription held = new HeldSubscription(session, moved.position(), registry, bus, meters);
+        if (journal.isOn()) {
+            held.keepIn(journal, sink, moved.messages());
+        } else {
+            moved.messages()
+                    .forEach(message ->
+                            session.mailbox().addToBacklog(message.envelope(), message.kind(), message.sequence()));
+        }
         if (moved.position().isEmpty()) {
             lifecycle.open(session, sink);
         } else {
@@ -166,7 +186,7 @@ public final class Sessions {
                             0),
                     sink);
         }
-        return new HeldSubscription(session, moved.position(), registry, bus, meters);
+        return held;
     }
 
     /**

@@ -59,7 +59,9 @@ final class ClientFilters {
             }
         }
         setAbsent(true);
-        if (!own.all().isEmpty() || !moved.messages().isEmpty()) {
+        if (!own.all().isEmpty()
+                || !moved.messages().isEmpty()
+                || session.journal().hasLoadedMessages()) {
             openFeed(moved);
         }
     }
@@ -154,6 +156,7 @@ final class ClientFilters {
 
     /** Passes the changes to the router, and adds the retained messages of some filters. */
     Future<?> apply(List<Filter> retainedOf) {
+        session.journal().onHeadChanged();
         if (feed == null) {
             return Future.succeededFuture();
         }
@@ -168,6 +171,7 @@ final class ClientFilters {
                             own.put(filter.since(clock));
                         }
                     }
+                    session.journal().onHeadChanged();
                 });
     }
 

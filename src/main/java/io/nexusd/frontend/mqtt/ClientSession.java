@@ -2,6 +2,7 @@ package io.nexusd.frontend.mqtt;
 
 import io.nexusd.bus.Roaming;
 import io.nexusd.core.publish.PlainPublication;
+import io.nexusd.core.session.Journal;
 import io.nexusd.model.MqttClients;
 import io.nexusd.model.note.RoamingNote.Parcel;
 import io.nexusd.model.note.RoamingNote.Testament;
@@ -22,6 +23,7 @@ final class ClientSession {
     private final String clientId;
     private final String sender;
     private final SessionServices services;
+    private final Journal journal;
     private final ClientFilters filters = new ClientFilters(this);
     private final PacketIds packets = new PacketIds();
     /** The ids of the client's QoS 2 packets that it has not released. */
@@ -54,13 +56,18 @@ final class ClientSession {
     private boolean hasEnded;
 
     /** Creates a session whose client is away. */
-    ClientSession(SessionServices services, Title title, String clientId, Caller caller) {
+    ClientSession(SessionServices services, Title title, String clientId, Caller caller, Journal journal) {
         this.services = services;
         node = services.node();
         this.title = title;
         this.clientId = SafeText.excerpt(clientId);
         this.caller = caller;
         sender = title.key().substring(0, Math.min(SENDER_LENGTH, title.key().length()));
+        this.journal = journal;
+        if (journal.isOn()) {
+            journal.attach(new SessionSource(this));
+            packets.watch(journal::onPartChanged);
+        }
     }
 
     /** Whether the rules allow every subscription to a caller, whose roles may differ from those of the last one. */
@@ -113,6 +120,7 @@ final class ClientSession {
         endsNs = newEndsNs;
         will = newWill;
         willNs = newWillNs;
+        journal.onHeadChanged();
     }
 
     /** Gives another node a copy of the will, or withdraws it for null. */
@@ -123,6 +131,7 @@ final class ClientSession {
             services.wills().withdraw(insured);
         }
         insured = message == null ? null : title;
+        journal.onHeadChanged();
     }
 
     boolean isInsuredAs(Title other) {
@@ -206,6 +215,7 @@ final class ClientSession {
     Parcel leave() {
         hasEnded = true;
         insureWill(null, 0);
+        journal.freeze();
         return SessionCodec.pack(this, filters.leave(), System.nanoTime());
     }
 
@@ -238,6 +248,15 @@ final class ClientSession {
                 connection == null ? 0 : connection.published(),
                 (nowNs - sinceNs) / 1_000_000,
                 connection == null ? Math.max(0, endsNs() - nowNs) / 1_000_000 : 0);
+    }
+
+    Journal journal() {
+        return journal;
+    }
+
+    /** Has the present state of a QoS 2 packet of the client stored. */
+    void storeReceived(int packetId) {
+        journal.onPartChanged(SessionSource.slotOfReceived(packetId));
     }
 
     SessionServices services() {
@@ -277,6 +296,7 @@ final class ClientSession {
 
     void setTitle(Title granted) {
         title = granted;
+        journal.onHeadChanged();
         // The router takes a new title for a protected one.
         isProtected = true;
         judged = null;

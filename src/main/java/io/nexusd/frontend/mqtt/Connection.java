@@ -129,13 +129,21 @@ final class Connection extends ChannelInboundHandlerAdapter {
         caller = admitted;
     }
 
-    /** Sends the CONNACK, and what the session has for the client. */
-    void accept(ClientSession granted, boolean isPresent) {
+    /**
+     * Sends the CONNACK, and what the session has for the client.
+     *
+     * @param replacesStored whether a stored session has ended for this one
+     */
+    void accept(ClientSession granted, boolean isPresent, boolean replacesStored) {
         session = granted;
         publishes = new Publishes(this, granted);
         subscribes = new Subscribes(this, granted);
         node.meters().accepted.increment();
         node.meters().connections.incrementAndGet();
+        granted.journal().onHeadChanged();
+        if (replacesStored || granted.journal().isOn()) {
+            wire.holdUntil(node.sessions().store().committed());
+        }
         writer.connAck(isPresent);
         granted.onConnected(this, caller);
         proceed();
@@ -144,6 +152,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 read(early.remove());
             }
             close(Reason.UNSPECIFIED, "");
+        }
+    }
+
+    /** Holds back later packets until the changes of a stored session are committed. */
+    void awaitCommit() {
+        if (session.journal().isOn()) {
+            wire.holdUntil(node.sessions().store().committed());
         }
     }
 
@@ -194,10 +209,17 @@ final class Connection extends ChannelInboundHandlerAdapter {
         hasAcknowledgements = true;
         if (type == MqttMessageType.PUBREC && !isFailure) {
             packet.state = PacketIds.State.RELEASED;
-            writer.release(packet);
+            session.journal().onPartChanged(packetId);
+            release(packet);
         } else {
             session.packets().end(packet);
         }
+    }
+
+    /** Sends PUBREL. The client would take a later repetition of the message for a new one. */
+    void release(PacketIds.Packet packet) {
+        awaitCommit();
+        writer.release(packet);
     }
 
     private void onDisconnect(MqttReasonCodeAndPropertiesVariableHeader farewell) {
@@ -315,7 +337,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Ends the connection, with the reason where the protocol can state it. */
     void close(Reason reason, String text) {
         if (!wire.isClosed()) {
-            wire.close(session == null ? writer.refusal(reason, text) : writer.disconnect(reason, text));
+            wire.close(
+                    session == null || wire.holdsFirstPacket()
+                            ? writer.refusal(reason, text)
+                            : writer.disconnect(reason, text));
         }
         end();
     }
@@ -331,13 +356,18 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (session != null) {
             node.meters().connections.decrementAndGet();
             publishes.flush();
-            session.onDisconnected(expiryS * NS_PER_S, will(), willDelayNs(), timedOutAfterNs);
+            session.onDisconnected(expiryNs(), will(), willDelayNs(), timedOutAfterNs);
         }
     }
 
     /** Null for none. */
     PlainPublication will() {
         return hasWill ? request.will() : null;
+    }
+
+    /** The time for which the session outlasts this connection. */
+    long expiryNs() {
+        return expiryS * NS_PER_S;
     }
 
     /** A will is due when its session ends, at the latest. */
@@ -367,7 +397,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     boolean acceptsMessages() {
-        return wire.isWritable() && !subscribes.isPending() && !isDraining();
+        return wire.isWritable() && !wire.holdsMessages() && !subscribes.isPending() && !isDraining();
     }
 
     boolean isDraining() {

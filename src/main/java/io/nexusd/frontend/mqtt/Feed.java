@@ -3,6 +3,7 @@ package io.nexusd.frontend.mqtt;
 import io.netty.channel.Channel;
 import io.nexusd.core.session.EndReason;
 import io.nexusd.core.session.HeldSubscription;
+import io.nexusd.core.session.Journal;
 import io.nexusd.core.session.Notice;
 import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.core.session.SubscribeOptions;
@@ -32,7 +33,9 @@ final class Feed implements SubscriberSink {
         this.session = session;
         this.filters = filters;
         isShared = !options.group().isEmpty();
-        subscription = session.node().sessions().hold(session.caller(), options, this, moved);
+        subscription = session.node()
+                .sessions()
+                .hold(session.caller(), options, this, moved, isShared ? Journal.NONE : session.journal());
     }
 
     HeldSubscription subscription() {
@@ -127,7 +130,7 @@ final class Feed implements SubscriberSink {
         if (problem != null) {
             session.warn("a message on '" + message.envelope().topic() + "' is not sent to it: " + problem);
             if (!isShared) {
-                session.packets().abandon(message.envelope().messageId(), writer::release);
+                session.packets().abandon(message.envelope().messageId(), session.connection()::release);
             }
         }
         return problem != null;
@@ -200,7 +203,7 @@ final class Feed implements SubscriberSink {
             }
             return;
         }
-        PacketIds.Packet packet = isShared ? null : packets.resume(envelope.messageId(), writer::release);
+        PacketIds.Packet packet = isShared ? null : packets.resume(envelope.messageId(), session.connection()::release);
         boolean isRepeated = packet != null;
         // Two copies of a retained message in one write have both passed for the repetition of one exchange.
         match = match == null ? new FilterSet.Match(1, true, List.of()) : match;
@@ -208,6 +211,10 @@ final class Feed implements SubscriberSink {
         packet.feed = this;
         packet.deliveryId = message.deliveryId();
         packet.match = match;
+        if (packet.qos == 2 && !isRepeated) {
+            // After a restart, the client recognizes the message only by this id.
+            session.connection().awaitCommit();
+        }
         writer.publish(envelope, match, packet, isRepeated, nowNs);
     }
 

@@ -73,9 +73,13 @@ public final class MqttFrontend {
         listener = RebindableListener.ofChannels(vertx, bus, ListenerRole.MQTT, this::onConnection);
     }
 
-    /** Opens the port, if one is configured. A node without one still takes over the sessions of a draining node. */
-    public Future<Void> start() {
+    /** Takes sessions from the disk and from draining nodes, even without a port. */
+    public void listen() {
         sessions.listen();
+    }
+
+    /** Opens the port, if one is configured. */
+    public Future<Void> start() {
         Settings.Mqtt settings = node.settings().mqtt();
         return settings.port() == 0 ? Future.succeededFuture() : listener.open(settings.bind(), settings.port());
     }

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -55,6 +56,12 @@ final class PacketIds {
     private final Map<String, Integer> interruptedByMessage = new HashMap<>(2);
 
     private int lastId;
+    private IntConsumer watcher = id -> {};
+
+    /** Sets who is told the id of an exchange that begins, ends or changes here. */
+    void watch(IntConsumer newWatcher) {
+        watcher = newWatcher;
+    }
 
     /** The number of exchanges that count against the Receive Maximum of the client. */
     int open() {
@@ -80,6 +87,7 @@ final class PacketIds {
     /** Adds an exchange that has begun on another node. */
     Packet add(Packet packet) {
         byId.put(packet.id, packet);
+        watcher.accept(packet.id);
         if (packet.state == State.INTERRUPTED) {
             interrupted.add(packet);
             interruptedByMessage.merge(packet.messageId, 1, Integer::sum);
@@ -88,6 +96,7 @@ final class PacketIds {
     }
 
     void end(Packet packet) {
+        watcher.accept(packet.id);
         byId.remove(packet.id);
     }
 
@@ -99,6 +108,7 @@ final class PacketIds {
     void reassign(Packet packet, Feed feed, long deliveryId) {
         packet.feed = feed;
         packet.deliveryId = deliveryId;
+        watcher.accept(packet.id);
         byId.put(packet.id, byId.remove(packet.id));
     }
 
@@ -170,6 +180,7 @@ final class PacketIds {
 
     /** Gives up a message; returns whether its id stays in use until the client has confirmed its release. */
     private boolean abandon(Packet packet) {
+        watcher.accept(packet.id);
         packet.state = State.RELEASED;
         if (packet.qos == 1) {
             end(packet);

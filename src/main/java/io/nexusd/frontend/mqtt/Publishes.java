@@ -118,6 +118,11 @@ final class Publishes {
             unreleased++;
         }
         node.publisher().accept(publication, System.currentTimeMillis(), System.nanoTime(), this::onAccepted);
+        // A retained message is committed apart from the sessions, and its packet id must not precede it.
+        if (qos == 2 && session.journal().isOn() && !publication.retain()) {
+            String messageId = burst.messages.get(burst.messages.size() - 1).messageId();
+            node.sessions().store().accompany(messageId, () -> session.storeReceived(id));
+        }
     }
 
     /** Stops reading while the principal is above its rate. A refusal would close most connections, so it is the last resort. */
@@ -207,6 +212,8 @@ final class Publishes {
     void onRelease(int packetId) {
         boolean isKnown = session.unreleased().remove(packetId);
         unreleased = Math.max(0, unreleased - 1);
+        session.storeReceived(packetId);
+        connection.awaitCommit();
         connection
                 .writer()
                 .reply(MqttMessageType.PUBCOMP, packetId, isKnown ? Reason.SUCCESS : Reason.UNKNOWN_PACKET_ID, "");
@@ -237,7 +244,10 @@ final class Publishes {
                         // The client repeats these packets, which must not count as duplicates.
                         sent.answers.stream()
                                 .filter(answer -> answer.qos() == 2 && answer.index() >= 0)
-                                .forEach(answer -> session.unreleased().remove(answer.packetId()));
+                                .forEach(answer -> {
+                                    session.unreleased().remove(answer.packetId());
+                                    store(sent, answer, false);
+                                });
                         connection.fail(Reason.BUSY, "the node is starting or stopping; connect again");
                     }
                 });
@@ -260,6 +270,9 @@ final class Publishes {
                 session.unreleased().remove(answer.packetId());
                 unreleased = Math.max(0, unreleased - 1);
             }
+            if (answer.qos() == 2) {
+                store(sent, answer, problem == null);
+            }
             unacknowledged -= answer.qos() == 1 ? 1 : 0;
             reply(
                     answer,
@@ -273,6 +286,21 @@ final class Publishes {
         }
         if (unroutedBytes <= MAX_UNROUTED_BYTES / 2 && !connection.wire().isReading()) {
             node.later(() -> connection.wire().resume(Wire.Pause.PUBLISHES));
+        }
+    }
+
+    /** Makes the answer to a QoS 2 packet wait until its id is stored, unless that was committed with its message. */
+    private void store(Burst sent, Answer answer, boolean isAccepted) {
+        if (node.sessions().store().isOn() && answer.reason() == Reason.SUCCESS) {
+            Envelope message = answer.index() < 0 ? null : sent.messages.get(answer.index());
+            boolean isCommitted =
+                    message != null && !node.sessions().store().withdraw(message.messageId()) && !message.retain();
+            if (!isCommitted || !isAccepted) {
+                session.storeReceived(answer.packetId());
+            }
+            if (!isCommitted && isAccepted) {
+                connection.awaitCommit();
+            }
         }
     }
 

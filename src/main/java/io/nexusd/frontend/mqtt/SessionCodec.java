@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.nexusd.codec.StoredCallers;
 import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.core.session.HeldSubscription;
+import io.nexusd.core.session.Journal;
 import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
@@ -19,21 +20,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** The form in which a session moves to another node. */
+/** The form in which a session moves to another node, and is stored. */
 final class SessionCodec {
     private static final long NS_PER_MS = 1_000_000;
 
     private SessionCodec() {}
 
-    static Parcel pack(ClientSession session, HeldSubscription.Remainder rest, long nowNs) {
+    /** The session without its messages and exchanges. A client that is connected counts as one that loses its connection now. */
+    private static Stored.Session.Builder toStored(ClientSession session, long nowNs) {
+        Connection connection = session.connection();
         Stored.Session.Builder out = Stored.Session.newBuilder()
                 .setClientId(session.name())
                 .setShownId(session.clientId())
-                .setAwayMs((nowNs - session.sinceNs()) / NS_PER_MS)
+                .setAwayMs(connection == null ? (nowNs - session.sinceNs()) / NS_PER_MS : 0)
                 .setCaller(StoredCallers.toStored(session.caller()))
-                .setExpiresInMs((session.endsNs() - nowNs) / NS_PER_MS)
-                .setPosition(rest.position().map(Position::text).orElse(""))
-                .addAllUnreleased(session.unreleased());
+                .setExpiresInMs((connection == null ? session.endsNs() - nowNs : connection.expiryNs()) / NS_PER_MS);
         for (Filter filter : session.filters().all()) {
             out.addFiltersBuilder()
                     .setText(filter.text())
@@ -45,22 +46,53 @@ final class SessionCodec {
                     .setSince(filter.since())
                     .setRequest(filter.request());
         }
+        PlainPublication will = connection == null ? session.will() : connection.will();
+        if (will != null) {
+            long dueInNs = connection == null ? session.willNs() - nowNs : connection.willDelayNs();
+            out.setWill(toStored(will).setDueInMs(dueInNs / NS_PER_MS));
+        }
+        return out;
+    }
+
+    static Bytes head(ClientSession session, long nowNs) {
+        return bytes(toStored(session, nowNs));
+    }
+
+    /** The fields that add an exchange to a session, like the next method. */
+    static Bytes packet(PacketIds.Packet packet, boolean isReleased) {
+        return bytes(Stored.Session.newBuilder().addPackets(toStored(packet, isReleased)));
+    }
+
+    static Bytes unreleased(int packetId) {
+        return bytes(Stored.Session.newBuilder().addUnreleased(packetId));
+    }
+
+    private static Bytes bytes(Stored.Session.Builder session) {
+        return Bytes.wrap(session.build().toByteArray());
+    }
+
+    private static Stored.Packet.Builder toStored(PacketIds.Packet packet, boolean isReleased) {
+        return Stored.Packet.newBuilder()
+                .setId(packet.id)
+                .setQos(packet.qos)
+                .setMessageId(isReleased ? "" : packet.messageId);
+    }
+
+    static Parcel pack(ClientSession session, HeldSubscription.Remainder rest, long nowNs) {
+        Stored.Session.Builder out = toStored(session, nowNs)
+                .setPosition(rest.position().map(Position::text).orElse(""))
+                .addAllUnreleased(session.unreleased());
         for (PacketIds.Packet packet : session.packets().all()) {
-            out.addPacketsBuilder()
-                    .setId(packet.id)
-                    .setQos(packet.qos)
-                    .setMessageId(packet.state == PacketIds.State.RELEASED ? "" : packet.messageId);
+            out.addPackets(toStored(packet, packet.state == PacketIds.State.RELEASED));
         }
         IntStream.range(0, rest.messages().size())
                 .filter(i -> rest.messages().get(i).kind() == QueuedMessage.Kind.RETAINED)
                 .forEach(i -> out.addRetained(i)
                         .addRetainedRequests((int) rest.messages().get(i).sequence()));
-        if (session.will() != null) {
-            out.setWill(toStored(session.will()).setDueInMs((session.willNs() - nowNs) / NS_PER_MS));
-        }
+
         return new Parcel(
                 session.title(),
-                Bytes.wrap(out.build().toByteArray()),
+                bytes(out),
                 rest.messages().stream()
                         .map(QueuedMessage::envelope)
                         .map(message ->
@@ -90,7 +122,7 @@ final class SessionCodec {
      *
      * @throws InvalidProtocolBufferException for bytes that no valid node sends
      */
-    static ClientSession unpack(Parcel parcel, SessionServices services, long nowNs)
+    static ClientSession unpack(Parcel parcel, SessionServices services, long nowNs, Journal journal)
             throws InvalidProtocolBufferException {
         Bytes state = parcel.state();
         Stored.Session in = Stored.Session.parser().parseFrom(state.array(), state.offset(), state.size());
@@ -98,13 +130,15 @@ final class SessionCodec {
                 services,
                 parcel.title(),
                 in.getShownId().isEmpty() ? in.getClientId() : in.getShownId(),
-                StoredCallers.fromStored(in.getCaller()));
+                StoredCallers.fromStored(in.getCaller()),
+                journal);
         session.await(
                 nowNs - in.getAwayMs() * NS_PER_MS,
                 nowNs + in.getExpiresInMs() * NS_PER_MS,
                 in.hasWill() ? fromStored(in.getWill()) : null,
                 nowNs + in.getWill().getDueInMs() * NS_PER_MS);
         session.unreleased().addAll(in.getUnreleasedList());
+        in.getUnreleasedList().forEach(session::storeReceived);
         for (Stored.Packet packet : in.getPacketsList()) {
             PacketIds.State step =
                     packet.getMessageId().isEmpty() ? PacketIds.State.RELEASED : PacketIds.State.INTERRUPTED;

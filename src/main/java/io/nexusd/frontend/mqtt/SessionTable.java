@@ -5,6 +5,8 @@ import io.nexusd.bus.Roaming;
 import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.session.HeldSessions;
+import io.nexusd.core.session.Journal;
+import io.nexusd.core.session.SessionStore;
 import io.nexusd.model.ClientIdPattern;
 import io.nexusd.model.MqttClients;
 import io.nexusd.model.note.RoamingNote.Parcel;
@@ -39,7 +41,8 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
     SessionTable(MqttNode node, Wills wills, Runnable onUsed) {
         this.node = node;
         this.onUsed = onUsed;
-        held = new HeldSessions<>(node.vertx(), node.bus(), node.meters().node, this);
+        held = new HeldSessions<>(
+                node.vertx(), node.bus(), node.meters().node, node.sessions().store(), this);
         memory = node.bus().memory().open(Holder.SUBSCRIPTIONS);
         RetainedOrder order = new RetainedOrder(node.bus().memory().limit() / ORDER_MEMORY_DIVISOR);
         services = new SessionServices(node, wills, order, new AbsentMembers(node), this::onEnded);
@@ -128,6 +131,13 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
     private void grant(Connection connection, Title title) {
         ConnectRequest request = connection.request();
         ClientSession known = held.get(title.key());
+        SessionStore store = node.sessions().store();
+        boolean wasStored = known != null && known.journal().isOn();
+        boolean outlasts = request.expiryS() > 0;
+        // The client of a stored session is needed to make room on a full disk.
+        if (wasStored ? store.committed().failed() : outlasts) {
+            store.refusal().ifPresent(problem -> connection.fail(Reason.BUSY, problem));
+        }
         boolean isOfAnother = known != null && !known.title().owner().equals(title.owner());
         if (known != null && (isOfAnother || !connection.isClosed())) {
             services.wills().takeOver(() -> {
@@ -151,10 +161,11 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
         } else if (connection.isClosed()) {
             release(title, Optional.empty());
         } else {
-            held.add(title, new ClientSession(services, title, request.clientId(), connection.caller()));
+            Journal journal = outlasts ? store.open(title.key()) : Journal.NONE;
+            held.add(title, new ClientSession(services, title, request.clientId(), connection.caller(), journal));
         }
         if (!connection.isClosed()) {
-            connection.accept(held.get(title.key()), isPresent);
+            connection.accept(held.get(title.key()), isPresent, wasStored);
         }
     }
 
@@ -217,9 +228,14 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
     }
 
     @Override
-    public ClientSession open(Parcel parcel, long arrivedNs) {
+    public ClientSession open(Parcel parcel, long arrivedNs, Journal journal) {
+        boolean isLoaded = journal.isLoaded();
         try {
-            return SessionCodec.unpack(parcel, services, arrivedNs);
+            ClientSession session = SessionCodec.unpack(parcel, services, arrivedNs, journal);
+            if (isLoaded && session.will() != null) {
+                services.wills().onLoaded();
+            }
+            return session;
         } catch (InvalidProtocolBufferException | Violation e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

@@ -72,6 +72,7 @@ final class Subscribes {
                         node.bus().request(Membership.AWAIT_INTEREST, new Membership.AwaitInterest(AWAIT_INTEREST_MS)))
                 .onFailure(e -> connection.fail(Reason.BUSY, "the node is starting or stopping; connect again"))
                 .onSuccess(informed -> {
+                    connection.awaitCommit();
                     connection.writer().subAck(packetId, codes, problem);
                     reportRetained(retainedOf);
                     if (--pending == 0) {
@@ -158,6 +159,7 @@ final class Subscribes {
         session.filters()
                 .apply(List.of())
                 .onComplete(applied -> node.later(() -> {
+                    connection.awaitCommit();
                     connection.writer().unsubAck(packetId, reasons);
                     connection.proceed();
                 }));

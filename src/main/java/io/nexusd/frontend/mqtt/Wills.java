@@ -48,6 +48,11 @@ final class Wills {
         tickedNs = nowNs;
     }
 
+    /** A session was loaded, whose client may have connected elsewhere since. */
+    void onLoaded() {
+        doubtEndsNs = System.nanoTime() + DOUBT_NS;
+    }
+
     void drain() {
         isDraining = true;
     }

@@ -13,8 +13,10 @@ import io.netty.util.ReferenceCountUtil;
 import io.nexusd.telemetry.Meters.Closed;
 import io.nexusd.telemetry.SafeText;
 import io.nexusd.transport.tls.PeerCertificates;
+import io.vertx.core.Future;
 import java.net.InetSocketAddress;
 import java.util.EnumSet;
+import java.util.Optional;
 import java.util.Set;
 
 /** The bytes of one connection: when they are read, how much memory they hold, and how the connection ends. */
@@ -44,6 +46,10 @@ final class Wire extends ChannelInboundHandlerAdapter {
     private final Set<Pause> pauses = EnumSet.noneOf(Pause.class);
     private final long openedNs = System.nanoTime();
     private WebSocketTunnel tunnel;
+    /** Null unless packets wait for the disk. */
+    private HeldPackets held;
+
+    private boolean hasWritten;
     private long heardNs = openedNs;
     private long packets;
     private long heldBytes;
@@ -188,8 +194,54 @@ final class Wire extends ChannelInboundHandlerAdapter {
 
     /** Writes a packet that the caller has checked {@link #isWritable} for, without a flush. */
     void write(Object packet) {
+        if (held == null) {
+            send(packet);
+        } else {
+            held.add(packet);
+        }
+    }
+
+    private void send(Object packet) {
+        hasWritten = true;
         node.meters().packetsSent++;
         largePayloads.write(channel, packet);
+    }
+
+    /** Holds back what is written from now on until a commit has succeeded. If it fails, the connection ends without these packets. */
+    void holdUntil(Future<Void> commit) {
+        if (!commit.succeeded() && !isClosed) {
+            held = held == null ? new HeldPackets() : held;
+            if (held.await(commit)) {
+                commit.onComplete(result -> node.later(this::release));
+            }
+        }
+    }
+
+    private void release() {
+        if (held == null || isGone) {
+            return;
+        }
+        Optional<Throwable> failure = held.release(this::send);
+        held = held.size() == 0 ? null : held;
+        flush();
+        if (failure.isPresent()) {
+            channel.pipeline()
+                    .fireExceptionCaught(new Violation(
+                            Reason.BUSY, String.valueOf(failure.get().getMessage())));
+        } else {
+            // Delivery and reading continue as after a full socket.
+            channel.pipeline().fireChannelWritabilityChanged();
+        }
+    }
+
+    /** Whether messages wait for the disk, which is the limit for further ones. */
+    boolean holdsMessages() {
+        return held != null && held.hasMessages();
+    }
+
+    /** Whether the first packet for the client still waits for the disk. */
+    boolean holdsFirstPacket() {
+        return held != null && !hasWritten;
     }
 
     /** Writes a packet that the client has caused, without a flush. */
@@ -204,7 +256,7 @@ final class Wire extends ChannelInboundHandlerAdapter {
             return;
         }
         write(packet);
-        unreadAnswers += channel.isWritable() ? 0 : answers;
+        unreadAnswers += channel.isWritable() && held == null ? 0 : answers;
         if (unreadAnswers > MAX_UNREAD_ANSWERS) {
             pause(Pause.UNREAD_ANSWERS);
         }
@@ -226,6 +278,10 @@ final class Wire extends ChannelInboundHandlerAdapter {
         }
         isClosed = true;
         hold(0);
+        if (held != null) {
+            held.discard();
+            held = null;
+        }
         if (isGone) {
             ReferenceCountUtil.release(last);
             return;

@@ -7,6 +7,7 @@ import io.nexusd.bus.Lifecycle.Flushed;
 import io.nexusd.bus.Lifecycle.ListenerRole;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
 import io.nexusd.core.compat.SessionBookmarks;
+import io.nexusd.core.disk.Disk;
 import io.nexusd.core.flow.DrainWait;
 import io.nexusd.core.publish.Publisher;
 import io.nexusd.core.session.EndReason;
@@ -119,7 +120,11 @@ public final class SidecarVerticle extends VerticleBase {
                 ListenerRole.APP,
                 workers.stream().map(ConnectionWorker::serverLoop).toList());
         socket = new UnixListener(vertx, bus, workers.get(0).serverLoop());
-        return listener.open(settings.app().bind(), settings.app().port())
+        mqtt.listen();
+        return sessions.store()
+                .load(vertx, new Disk(vertx, bus, settings))
+                .compose(
+                        v -> listener.open(settings.app().bind(), settings.app().port()))
                 .compose(v ->
                         socket.listen(settings.app().socket(), settings.app().socketMode()))
                 .compose(v -> mqtt.start());

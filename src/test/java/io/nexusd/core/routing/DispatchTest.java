@@ -64,6 +64,11 @@ class DispatchTest {
             new StartupReplay(0, () -> true, 10, 1_000_000),
             new RetainedPublishes() {
                 @Override
+                public Optional<String> refusal(Envelope envelope) {
+                    return Optional.empty();
+                }
+
+                @Override
                 public Envelope onPublish(Envelope envelope) {
                     return envelope.publishedAt(77);
                 }

@@ -8,6 +8,7 @@ import io.nexusd.bus.Interests;
 import io.nexusd.core.routing.RouterVerticle;
 import io.nexusd.core.session.EndReason;
 import io.nexusd.core.session.HeldSubscription;
+import io.nexusd.core.session.Journal;
 import io.nexusd.core.session.MemorySink;
 import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.model.NodeId;
@@ -42,8 +43,8 @@ class HeldSubscriptionTest {
         MemoryRun.await(vertx.deployVerticle(frontend));
         SubscribeOptions options = new SubscribeOptions(
                 "client", List.of("secret/#"), "", 0, false, true, Optional.empty(), Optional.empty(), 0);
-        held = MemoryRun.await(frontend.call(
-                sessions -> sessions.hold(Caller.anonymous("", true), options, sink, HeldSubscription.Remainder.NONE)));
+        held = MemoryRun.await(frontend.call(sessions -> sessions.hold(
+                Caller.anonymous("", true), options, sink, HeldSubscription.Remainder.NONE, Journal.NONE)));
         assertThat(routedFilters()).containsExactly("secret/#");
     }
 

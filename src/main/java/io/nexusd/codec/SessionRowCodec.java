@@ -1,0 +1,94 @@
+package io.nexusd.codec;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
+import io.nexusd.model.Bytes;
+import io.nexusd.model.Position;
+import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.proto.disk.SessionRows;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** The states of the rows of sessions on disk; see {@code session_rows.proto}. Decoding throws an {@link IllegalArgumentException}. */
+public final class SessionRowCodec {
+    /** What all sessions of a node share. */
+    public record Node(Optional<Position> floor, int members, long writtenAtMs) {}
+
+    /** A session without its messages and parts. */
+    public record Head(Title title, long writtenAtMs, boolean isConnected, Bytes state) {}
+
+    /** The position of a session, and whether it may lack messages from before the floor of its node. */
+    public record Progress(Position position, boolean isBehind) {}
+
+    private SessionRowCodec() {}
+
+    public static Bytes encode(Node node) {
+        return bytes(SessionRows.NodeRow.newBuilder()
+                .setFloor(node.floor().map(Position::text).orElse(""))
+                .setMembers(node.members())
+                .setWrittenAtMs(node.writtenAtMs()));
+    }
+
+    public static Bytes encode(Head head) {
+        Bytes state = head.state();
+        return bytes(SessionRows.HeadRow.newBuilder()
+                .setOwner(head.title().owner())
+                .setStamp(head.title().stamp())
+                .setWrittenAtMs(head.writtenAtMs())
+                .setConnected(head.isConnected())
+                .setState(UnsafeByteOperations.unsafeWrap(state.array(), state.offset(), state.size())));
+    }
+
+    public static Bytes encode(Progress progress) {
+        return bytes(SessionRows.PositionRow.newBuilder()
+                .setPosition(progress.position().text())
+                .setBehind(progress.isBehind()));
+    }
+
+    /** The state of a message that is sent as a retained one. That of any other is empty. */
+    public static Bytes retained(long request) {
+        return bytes(SessionRows.MessageRow.newBuilder().setRetained(true).setRequest(request));
+    }
+
+    public static Node node(Bytes state) {
+        SessionRows.NodeRow row = parse(SessionRows.NodeRow.parser(), state);
+        return new Node(
+                Optional.of(row.getFloor()).filter(text -> !text.isEmpty()).map(Position::parse),
+                row.getMembers(),
+                row.getWrittenAtMs());
+    }
+
+    public static Head head(String key, Bytes state) {
+        SessionRows.HeadRow row = parse(SessionRows.HeadRow.parser(), state);
+        return new Head(
+                new Title(key, row.getOwner(), row.getStamp()),
+                row.getWrittenAtMs(),
+                row.getConnected(),
+                Bytes.wrap(row.getState().toByteArray()));
+    }
+
+    public static Progress progress(Bytes state) {
+        SessionRows.PositionRow row = parse(SessionRows.PositionRow.parser(), state);
+        return new Progress(Position.parse(row.getPosition()), row.getBehind());
+    }
+
+    /** The request of a message that is sent as a retained one; empty for any other. */
+    public static OptionalLong retainedRequest(Bytes state) {
+        SessionRows.MessageRow row = parse(SessionRows.MessageRow.parser(), state);
+        return row.getRetained() ? OptionalLong.of(row.getRequest()) : OptionalLong.empty();
+    }
+
+    private static Bytes bytes(MessageLite.Builder row) {
+        return Bytes.wrap(row.build().toByteArray());
+    }
+
+    private static <T> T parse(Parser<T> parser, Bytes state) {
+        try {
+            return parser.parseFrom(state.array(), state.offset(), state.size());
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+}

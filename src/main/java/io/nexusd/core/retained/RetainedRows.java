@@ -1,0 +1,74 @@
+package io.nexusd.core.retained;
+
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.disk.Disk;
+import io.nexusd.model.Bytes;
+import io.nexusd.model.Envelope;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The copy of the {@link RetainedStore} on disk. Each topic has one row with its message, which has no payload for a tombstone. Lives on the
+ * event loop of the router.
+ */
+final class RetainedRows {
+    private final Disk disk;
+    private final RetainedStore store;
+    /** The topic whose row is being loaded; otherwise null. */
+    private String loading;
+
+    RetainedRows(Disk disk, RetainedStore store) {
+        this.disk = disk;
+        this.store = store;
+    }
+
+    /** Passes the stored messages to {@code offer}, which puts them into the store, and follows the store from now on. */
+    Future<Void> load(Consumer<Envelope> offer) {
+        store.watch(topic -> {
+            if (!topic.equals(loading)) {
+                write(topic);
+            }
+        });
+        List<Envelope> cleared = new ArrayList<>();
+        return disk.load(Table.RETAINED, row -> {
+                    Envelope message = row.message().orElseThrow();
+                    if (message.payload().isEmpty()) {
+                        cleared.add(message);
+                        return;
+                    }
+                    loading = message.topic();
+                    offer.accept(message);
+                    loading = null;
+                    if (!store.has(message.topic())) {
+                        write(message.topic());
+                    }
+                })
+                .onSuccess(v -> restore(cleared));
+    }
+
+    private void restore(List<Envelope> cleared) {
+        cleared.sort(Comparator.comparingLong(Envelope::timestampMs));
+        long nowMs = System.currentTimeMillis();
+        long nowNs = System.nanoTime();
+        for (Envelope clearing : cleared) {
+            loading = clearing.topic();
+            store.offer(clearing, Envelope.published(nowMs - clearing.timestampMs(), nowNs));
+        }
+        loading = null;
+    }
+
+    private void write(String topic) {
+        Envelope message = store.held(topic);
+        if (message == null && store.tombstones().get(topic) != null) {
+            message = RetainedSync.clearing(store.tombstones().get(topic));
+        }
+        if (message == null) {
+            disk.delete(Table.RETAINED, topic, 0, 0);
+        } else {
+            disk.put(Table.RETAINED, topic, 0, Bytes.EMPTY, message);
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package io.nexusd.sim;
+
+import static java.time.Duration.ofDays;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.proto.sidecar.PublishRequest;
+import io.nexusd.sim.load.Simulated;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Retained messages in data directories, on disks that lose what was not committed. */
+@Simulated
+class StoredRetainedSimulationTest {
+    private static Simulation mesh(long seed, int size) {
+        return new Simulation(seed, size).set("data.dir", "data").set("mqtt.port", 1883);
+    }
+
+    private static PublishRequest.Builder retained(String topic, String text) {
+        return GrpcClient.message(topic, text).setRetain(true);
+    }
+
+    /** Everything that a new subscriber gets, so that a value that is corrected later shows too. */
+    private static List<String> state(Simulation sim, int node) {
+        MqttDevice device = sim.mqtt(node);
+        device.connect(MqttDevice.session("", ofSeconds(0)).cleanSession(true));
+        device.subscribe("s/#");
+        sim.run(ofSeconds(3));
+        device.disconnect();
+        return device.texts();
+    }
+
+    @ParameterizedTest(name = "{0} nodes")
+    @ValueSource(ints = {1, 3})
+    void shouldKeepWhatWasConfirmedThroughThePowerLossOfAllNodes(int size) {
+        Simulation sim = mesh(1, size).up();
+        sim.nodes().forEach(node -> node.disk().setLatency(ofMillis(50)));
+        GrpcClient client = sim.node(0).client();
+        client.publish(retained("s/kept", "old"));
+        client.publish(retained("s/cleared", "cleared"));
+        client.publish(retained("s/brief", "brief").setTtlMs(10_000));
+        client.publish(retained("s/lasting", "lasting").setTtlMs(3_600_000));
+        client.publish(retained("s/kept", "new"));
+        client.publish(retained("s/cleared", ""));
+        sim.nodes().forEach(SimNode::vanish);
+        sim.run(ofSeconds(11));
+
+        assertThat(state(sim.up(), size - 1)).containsExactlyInAnyOrder("new", "lasting");
+    }
+
+    @Test
+    void shouldCommitManyPublishesAtOnce() {
+        Simulation sim = mesh(2, 1).up();
+        sim.node(0).disk().setLatency(ofMillis(20));
+        MqttDevice device = sim.mqtt(0);
+        device.connect(MqttDevice.session("d", ofSeconds(0)));
+        long commits = sim.node(0).disk().commits();
+
+        for (int i = 1; i <= 200; i++) {
+            device.send(
+                    MqttDevice.message("s/" + i, "m" + i, 1, i).retained(true).build());
+        }
+        sim.awaitClosely(
+                "all answers", () -> device.packets(MqttMessageType.PUBACK).size() == 200);
+        sim.node(0).vanish();
+
+        assertThat(sim.node(0).disk().commits() - commits).isBetween(1L, 3L);
+        assertThat(state(sim.up(), 0)).hasSize(200);
+    }
+
+    /** Nodes without a disk forget a cleared topic after an hour. */
+    @Test
+    void shouldNotDeliverWhatWasClearedOrReplacedWhileANodeWasAway() {
+        Simulation sim = mesh(3, 2).up();
+        List.of("kept", "cleared", "replaced")
+                .forEach(name -> sim.node(0).client().publish(retained("s/" + name, name)));
+        sim.node(0).kill();
+        sim.node(1).client().publish(retained("s/cleared", ""));
+        sim.node(1).client().publish(retained("s/replaced", "new"));
+        sim.node(1).kill();
+        sim.run(ofDays(3));
+        sim.up(1).run(ofSeconds(10));
+
+        sim.node(0).start();
+        sim.awaitClosely("the start", sim.node(0)::isStarted);
+
+        assertThat(state(sim, 0)).containsExactlyInAnyOrder("kept", "new");
+        assertThat(state(sim, 1)).containsExactlyInAnyOrder("kept", "new");
+    }
+
+    @Test
+    void shouldDeleteTheRowsOfEvictedMessagesAndOldTombstones() {
+        Simulation sim = mesh(4, 1).set("retained.max-messages", 3).up();
+        for (int i = 0; i < 6; i++) {
+            sim.node(0).client().publish(retained("s/" + i, "m" + i));
+        }
+        sim.node(0).client().publish(retained("s/5", ""));
+        assertThat(sim.node(0).disk().rows(Table.RETAINED)).isEqualTo(3);
+        sim.node(0).kill().set("retained.max-messages", 1);
+        sim.run(ofDays(31));
+
+        assertThat(state(sim.up(), 0)).containsExactly("m4");
+        sim.await("one row", () -> sim.node(0).disk().rows(Table.RETAINED) == 1);
+    }
+
+    @Test
+    void shouldRefuseRetainedPublishesWhileTheDiskFails() {
+        Simulation sim = mesh(5, 1).up();
+        GrpcClient client = sim.node(0).client();
+        GrpcSubscription plain = client.subscribe("plain");
+        sim.node(0).disk().setFailing(true);
+
+        assertThatThrownBy(() -> client.publish(retained("s/a", "unconfirmed"))).hasMessageContaining("disk I/O error");
+        assertThatThrownBy(() -> client.publish(retained("s/b", "refused"))).hasMessageContaining("disk I/O error");
+        client.publish("plain", "flows");
+        sim.node(0).disk().setFailing(false);
+        sim.run(ofSeconds(3));
+        client.publish(retained("s/a", "later"));
+        sim.node(0).kill();
+
+        assertThat(plain.payloads()).containsExactly("flows");
+        assertThat(state(sim.up(), 0)).containsExactly("later");
+    }
+
+    @Test
+    void shouldClearTopicsInAFullDirectory() {
+        Simulation sim = mesh(6, 1).set("data.max-bytes", 100_000).up();
+        GrpcClient client = sim.node(0).client();
+        client.publish(retained("s/large", "x".repeat(200_000)));
+        sim.await("the refusal", () -> sim.node(0).metric("nexusd_data_refusing") == 1);
+
+        assertThatThrownBy(() -> client.publish(retained("s/a", "refused"))).hasMessageContaining("data.max-bytes");
+        client.publish(retained("s/large", ""));
+        sim.await("room", () -> sim.node(0).metric("nexusd_data_refusing") == 0);
+        client.publish(retained("s/b", "taken"));
+
+        assertThat(state(sim, 0)).containsExactly("taken");
+    }
+}
