@@ -14,6 +14,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.handler.codec.mqtt.MqttConnAckMessage;
 import io.netty.handler.codec.mqtt.MqttConnectReturnCode;
 import io.netty.handler.codec.mqtt.MqttFixedHeader;
 import io.netty.handler.codec.mqtt.MqttMessage;
@@ -25,15 +26,18 @@ import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.proto.sidecar.PublishRequest;
+import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.proto.sidecar.WaitFor;
 import io.nexusd.sim.load.Simulated;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** MQTT sessions in data directories, on disks that lose what was not committed. */
@@ -155,6 +159,21 @@ class StoredSessionsSimulationTest {
         awaitNoSessions(sim, 0);
     }
 
+    @Test
+    void shouldRefuseAConnectionThatEndsBeforeItsCommit() {
+        Simulation sim = mesh(15, 1);
+        sim.node(0).disk().setLatency(ofMillis(300));
+        MqttDevice first = sim.up().mqtt(0);
+        first.send(MqttDevice.session("d", ofHours(1)).build());
+        sim.run(ofMillis(50));
+
+        resumed(sim, 0, "d");
+
+        assertThat(first.packets(CONNACK))
+                .map(packet -> ((MqttConnAckMessage) packet).variableHeader().connectReturnCode())
+                .containsExactly(MqttConnectReturnCode.CONNECTION_REFUSED_SERVER_BUSY);
+    }
+
     private static void killAt(Simulation sim, MqttDevice device, MqttMessageType packet) {
         sim.awaitClosely(packet.name(), () -> !device.packets(packet).isEmpty());
         sim.node(0).vanish();
@@ -246,6 +265,53 @@ class StoredSessionsSimulationTest {
         }
 
         assertThat(received).isEqualTo(GrpcClient.numbers(0, count));
+    }
+
+    /** Some kills come while the session is still catching up after the last one, or is moving. */
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void shouldLoseNoConfirmedMessageThroughRandomRestarts(long seed) {
+        Random random = Seeds.random(seed);
+        Simulation sim = mesh(seed, 2);
+        sim.nodes().forEach(node -> node.disk().setLatency(ofMillis(1 + random.nextInt(20))));
+        sleep(sim.up(), 0, "d");
+        List<String> confirmed = new ArrayList<>();
+        List<MqttDevice> devices = new ArrayList<>();
+        for (int round = 0; round < 8; round++) {
+            for (int i = random.nextInt(6); i > 0; i--) {
+                String text = round + "." + i;
+                PublishResponse response = sim.node(random.nextInt(2))
+                        .client()
+                        .publish(delivered(text).setWaitTimeoutMs(100));
+                if (response.getReceiptsList().stream().anyMatch(receipt -> receipt.getSubscribers() > 0)
+                        || response.getSubscribersWaiting() > 0) {
+                    confirmed.add(text);
+                }
+            }
+            if (random.nextBoolean()) {
+                MqttDevice device = sim.mqtt(random.nextInt(2));
+                if (random.nextBoolean()) {
+                    device.stopAcknowledging();
+                }
+                device.send(MqttDevice.session("d", ofHours(1)).build());
+                devices.add(device);
+                sim.run(ofMillis(random.nextInt(60)));
+            }
+            if (random.nextInt(3) == 0) {
+                sim.nodes().forEach(SimNode::drain);
+                sim.run(ofMillis(random.nextInt(500)));
+            }
+            sim.nodes().stream().filter(SimNode::isUp).forEach(SimNode::vanish);
+            sim.up().run(ofMillis(random.nextInt(3) * 1500L));
+        }
+        devices.add(resumed(sim, 1, "d"));
+
+        assertThat(confirmed).isNotEmpty();
+        sim.untilAsserted(() -> assertThat(devices).flatMap(MqttDevice::texts).containsAll(confirmed));
+    }
+
+    static LongStream seeds() {
+        return Seeds.of(2);
     }
 
     @Test

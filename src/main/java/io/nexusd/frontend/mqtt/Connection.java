@@ -336,11 +336,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Ends the connection, with the reason where the protocol can state it. */
     void close(Reason reason, String text) {
-        if (!wire.isClosed()) {
-            wire.close(
-                    session == null || wire.holdsFirstPacket()
-                            ? writer.refusal(reason, text)
-                            : writer.disconnect(reason, text));
+        if (wire.holdsFirstPacket()) {
+            // The client has no CONNACK yet, which cannot state the reasons that end an accepted connection.
+            wire.close(writer.refusal(Reason.BUSY, text));
+        } else if (!wire.isClosed()) {
+            wire.close(session == null ? writer.refusal(reason, text) : writer.disconnect(reason, text));
         }
         end();
     }
