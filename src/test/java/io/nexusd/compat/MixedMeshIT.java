@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.nexusd.compat.ReleasedApplication.Library;
 import io.nexusd.testkit.Baseline;
+import io.nexusd.testkit.CliRun;
 import io.nexusd.testkit.LiveFile;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
@@ -64,6 +65,24 @@ class MixedMeshIT {
             atCurrent.assertNews("local");
             atReleased.assertNews("down");
         }
+    }
+
+    @Test
+    void shouldServeANameBesideAReleasedNodeAndSayThatThisOneCannot() {
+        String[] subscribe = {"SUBSCRIBE", "named", "--durable", "mixed", "--ready", "--raw", "--count", "1"};
+        assertThat(cli(RELEASED, subscribe).ends(6).err()).contains("does not support subscriptions with a name");
+
+        CliRun first = cli(CURRENT, subscribe).awaitReady();
+        cli(RELEASED, "PUBLISH", "named", "first").ends(0);
+        first.ends(0);
+        cli(RELEASED, "PUBLISH", "named", "away").ends(0);
+
+        assertThat(cli(CURRENT, subscribe).ends(0).lines()).containsExactly("away");
+        cli(CURRENT, "DURABLES", "DELETE", "mixed").ends(0);
+    }
+
+    private static CliRun cli(int node, String... arguments) {
+        return CliRun.start("127.0.0.1", mesh.node(node).appPort(), "", arguments);
     }
 
     @Test

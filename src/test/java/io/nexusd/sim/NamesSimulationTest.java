@@ -12,10 +12,14 @@ import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Subscriptions with a name while their processes and nodes are replaced. */
@@ -342,6 +346,55 @@ class NamesSimulationTest {
             GrpcSubscription one = successor.subscribe(plain().setDurable("n" + i));
             assertThat(one.awaitMessages(3).payloads()).isEqualTo(numbers(0, 3));
             one.cancel();
+        }
+    }
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Long.getLong("nexusd.names.seeds", 2));
+    }
+
+    /** Each successor comes at a random moment of the end of its predecessor's node, while another node may drain too. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void shouldMissNothingThroughRandomReplacements(long seed) {
+        Random random = new Random(seed);
+        Simulation sim = new Simulation(seed, 5).up();
+        int at = 1;
+        GrpcClient process = client(sim, at);
+        GrpcSubscription stream = process.subscribe(acknowledged());
+        client(sim, 0).flood("t", Integer.MAX_VALUE, 200);
+        int first = 0;
+        for (int round = 0; round < 6; round++) {
+            int count = 1 + random.nextInt(100);
+            acknowledge(process, stream.awaitMessages(count), count);
+            assertThat(stream.payloads())
+                    .isEqualTo(numbers(first, first + stream.payloads().size()));
+            int processed = first + count;
+            process.kill();
+            List<Integer> others = new ArrayList<>(List.of(1, 2, 3, 4));
+            others.remove(Integer.valueOf(at));
+            String end = List.of("drain", "kill", "vanish").get(random.nextInt(3));
+            if (end.equals("drain")) {
+                sim.node(at).drain();
+            } else {
+                end(sim.node(at), end);
+            }
+            List<SimNode> ended = new ArrayList<>(List.of(sim.node(at)));
+            sim.run(ofMillis(random.nextInt(random.nextBoolean() ? 300 : 7000)));
+            if (random.nextBoolean()) {
+                ended.add(sim.node(others.remove(random.nextInt(others.size()))).drain());
+                sim.run(ofMillis(random.nextInt(500)));
+            }
+            at = others.get(random.nextInt(others.size()));
+            process = client(sim, at);
+            stream = process.subscribe(acknowledged()).awaitMessages(1);
+            first = Integer.parseInt(stream.payloads().get(0));
+            assertThat(first)
+                    .as("the first message after %s in round %s", end, round)
+                    .isBetween(end.equals("drain") ? processed : 0, processed);
+            sim.await("the end of the nodes", () -> ended.stream().noneMatch(SimNode::isUp));
+            ended.forEach(node -> startAndAwait(sim, node));
+            sim.awaitMesh();
         }
     }
 

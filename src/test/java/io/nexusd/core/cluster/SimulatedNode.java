@@ -59,7 +59,11 @@ public abstract class SimulatedNode {
                 2,
                 "",
                 1_000_000_000L + startedNs / 1_000_000,
-                Capability.ALL);
+                capabilities());
+    }
+
+    protected long capabilities() {
+        return Capability.ALL;
     }
 
     protected abstract void onUp(NodeIdentity peer);

@@ -6,6 +6,7 @@ import io.nexusd.bus.Roaming;
 import io.nexusd.core.cluster.SimulatedMesh;
 import io.nexusd.core.cluster.SimulatedNode;
 import io.nexusd.model.Bytes;
+import io.nexusd.model.Capability;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
@@ -32,6 +33,7 @@ class RoamingSimulationTest {
     private static final long SECOND = SimulatedMesh.SECOND;
     private static final List<String> KEYS = List.of("a", "b", "c");
     private static final int MESSAGES = 300;
+    private static final long NAMES_FLAG = 4096;
 
     /** A node whose frontend keeps only the number of messages of each session. */
     private static final class Node extends SimulatedNode implements RoamingNode.Frontend {
@@ -43,6 +45,7 @@ class RoamingSimulationTest {
         final List<String> spent = new ArrayList<>();
         int claims;
         boolean retries;
+        boolean isReleased;
 
         Node(SimulatedMesh mesh) {
             super(mesh);
@@ -56,6 +59,11 @@ class RoamingSimulationTest {
         void connect(String key, boolean isClean) {
             mesh.log("connect " + key + (isClean ? " clean" : "") + " at " + this);
             roaming.onClaim(new Roaming.Claim(++claims, key, "owner", isClean, false));
+        }
+
+        @Override
+        protected long capabilities() {
+            return isReleased ? Capability.ALL & ~NAMES_FLAG : Capability.ALL;
         }
 
         void insure(String key, long delayMs) {
@@ -151,6 +159,32 @@ class RoamingSimulationTest {
                 roaming.tick();
             }
         }
+    }
+
+    @Test
+    void shouldGiveNamesAndTheirCopiesOnlyToNodesThatKnowThem() {
+        SimulatedMesh mesh = new SimulatedMesh(1);
+        Node holder = new Node(mesh);
+        Node released = new Node(mesh);
+        released.isReleased = true;
+        mesh.start(holder);
+        mesh.start(released);
+        mesh.run(3 * SECOND, () -> {});
+        String name = RoamingNote.Title.NAME_PREFIX + "a";
+        holder.connect("a", "owner");
+        holder.connect(name, "owner");
+        mesh.run(2 * SECOND, () -> {});
+        holder.roaming.onNameChanged(new Testament(holder.sessions.get(name).title(), Bytes.utf8("state"), 0));
+
+        holder.drain();
+        mesh.run(3 * SECOND, () -> {});
+        assertThat(released.sessions).containsOnlyKeys("a");
+        assertThat(released.roaming.willBytes()).isZero();
+
+        Node current = new Node(mesh);
+        mesh.start(current);
+        mesh.run(3 * SECOND, () -> {});
+        assertThat(current.sessions).containsOnlyKeys(name);
     }
 
     static LongStream seeds() {
