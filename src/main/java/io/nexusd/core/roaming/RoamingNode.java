@@ -364,13 +364,15 @@ public final class RoamingNode {
     private void inherit(Parcel copy) {
         String key = copy.title().key();
         if (holdings.get(key) == null && !holdings.isLeaving(key)) {
-            holdings.adopt(copy);
+            // This node continues it, or passes it on if it drains.
+            holdings.onReturned(copy);
+            isMoving = true;
         }
     }
 
-    /** Whether sessions are on their way to other nodes. */
+    /** Whether a drain has to wait: sessions are on their way to other nodes, or a node that may be dead has not taken back its copies. */
     public boolean isMoving() {
-        return isMoving;
+        return isMoving || names.heldBytes() > 0;
     }
 
     /** The number of sessions that have left the frontend and have reached no other node. */
