@@ -53,7 +53,7 @@ public final class Evaluation {
         layers.add(CrossRules.check(values));
         List<Problem> warnings = new ArrayList<>(layers.warnings());
         MemoryPlan.warning(values).ifPresent(warnings::add);
-        CrossRules.warning(values).ifPresent(warnings::add);
+        warnings.addAll(CrossRules.warnings(values));
         if (values.isComplete()) {
             SecurityLoader.Result security = SecurityLoader.load(values, snapshot.named(), inForce);
             layers.add(security.problems());

@@ -8,6 +8,7 @@ import io.nexusd.config.source.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Rules that involve several keys. A rule is skipped if one of its keys has no valid value. */
 public final class CrossRules {
@@ -48,8 +49,25 @@ public final class CrossRules {
         return problems;
     }
 
-    /** The warning for keys of which one overrules the other. */
-    public static Optional<Problem> warning(Values values) {
+    /** The warnings for keys that others leave without effect. */
+    public static List<Problem> warnings(Values values) {
+        return Stream.concat(overruledStandby(values).stream(), missingDirectory(values).stream())
+                .toList();
+    }
+
+    private static Optional<Problem> missingDirectory(Values values) {
+        boolean hasNone =
+                values.find(DataKeys.DIR).filter(dir -> dir.value().isEmpty()).isPresent();
+        return values.find(DataKeys.OUTLIVES_HOST)
+                .filter(outlives -> outlives.value() && hasNone)
+                .map(outlives -> new Problem(
+                        DataKeys.OUTLIVES_HOST.path(),
+                        outlives.text(),
+                        outlives.source(),
+                        "has no effect, so remove it or set data.dir"));
+    }
+
+    private static Optional<Problem> overruledStandby(Values values) {
         return values.find(JobKeys.MIN_COPIES)
                 .filter(copies -> copies.value() > 1)
                 .flatMap(copies -> values.find(JobKeys.STANDBY)
