@@ -35,6 +35,7 @@ class OtherJdkIT {
             try (TestDaemon daemon = TestDaemon.onLoopback("jdk-" + jdk.getFileName())
                     .command(List.of("sh", starter("nexusd")))
                     .environment("PATH", path(jdk))
+                    .environment("NEXUSD_DATA_DIR", directory.resolve("data").toString())
                     .environment("NEXUSD_JAR", TestDaemon.jar().toString())
                     .start()
                     .awaitReady()) {

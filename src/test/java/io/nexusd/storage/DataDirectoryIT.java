@@ -1,0 +1,155 @@
+package io.nexusd.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.nexusd.client.Message;
+import io.nexusd.client.NexusdClient;
+import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LoopbackMesh;
+import io.nexusd.testkit.Needs;
+import io.nexusd.testkit.ShowLogs;
+import io.nexusd.testkit.TestDaemon;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real daemons on real disks. */
+@ExtendWith(ShowLogs.class)
+class DataDirectoryIT {
+    private static final int KILLS = Integer.getInteger("nexusd.kills", 3);
+
+    private final int mqttPort = FreePort.tcp();
+    private final MixedLoad load = new MixedLoad(mqttPort);
+
+    @TempDir
+    Path parent;
+
+    @AfterEach
+    void disconnect() {
+        load.disconnect();
+    }
+
+    private TestDaemon.Builder daemon(Path directory) {
+        return TestDaemon.onLoopback("data")
+                .environment("NEXUSD_DATA_DIR", directory.toString())
+                .environment("NEXUSD_MQTT_BIND", "127.0.0.1")
+                .environment("NEXUSD_MQTT_PORT", String.valueOf(mqttPort));
+    }
+
+    @Test
+    @Timeout(3600)
+    void shouldMissNothingThatWasConfirmedBeforeAKill() throws Exception {
+        long seed = Long.getLong("nexusd.seed", System.nanoTime());
+        System.out.println("seed " + seed);
+        Random random = new Random(seed);
+        // Jobs spill within a round.
+        TestDaemon.Builder builder = daemon(parent.resolve("data")).environment("NEXUSD_JOBS_BACKLOG_BYTES", "8K");
+        for (int round = 0; round < KILLS; round++) {
+            try (TestDaemon daemon = builder.start().awaitReady()) {
+                for (String kind : List.of("job", "session", "name")) {
+                    if (round == 0 || random.nextBoolean()) {
+                        load.receive(kind, daemon);
+                    }
+                }
+                load.publish(daemon, 100 + random.nextInt(300));
+                daemon.kill();
+                load.disconnect();
+            }
+        }
+
+        try (TestDaemon daemon = builder.start().awaitReady()) {
+            System.out.println(KILLS + " kills, " + load.awaitAll(daemon) + " confirmed messages");
+        }
+    }
+
+    @Test
+    void shouldBackUpARunningNodeAndRefuseASecondDaemon() throws Exception {
+        Path data = parent.resolve("data");
+        Path copy = parent.resolve("copy");
+        try (TestDaemon daemon = daemon(data).start().awaitReady()) {
+            MixedLoad.KINDS.forEach(kind -> load.receive(kind, daemon));
+            load.disconnect();
+            load.publish(daemon, 40);
+            load.disconnect();
+
+            try (TestDaemon backup = TestDaemon.builder("backup")
+                            .arguments("backup", data.toString(), copy.toString())
+                            .start();
+                    TestDaemon second = daemon(data).start()) {
+                assertThat(backup.exitCode(LoopbackMesh.LIMIT)).isZero();
+                assertThat(second.exitCode(LoopbackMesh.LIMIT)).isOne();
+                assertThat(second.logLines()).anyMatch(line -> line.contains("another daemon uses the data directory"));
+            }
+        }
+
+        try (TestDaemon restored = daemon(copy).start().awaitReady()) {
+            assertThat(load.awaitAll(restored)).isGreaterThanOrEqualTo(40);
+        }
+    }
+
+    /** Release 0.3.0 has written the directory, with the longest lifetimes. It also has spilled jobs and a cleared topic. */
+    @Test
+    void shouldOpenFormat1() throws IOException {
+        Files.copy(Path.of("src/test/resources/data/format-1/nexusd.db"), parent.resolve("nexusd.db"));
+
+        try (TestDaemon daemon = daemon(parent)
+                .environment("NEXUSD_MQTT_MAX_SESSION_EXPIRY_S", "2147483647")
+                .environment("NEXUSD_HISTORY_PAUSED_SUBSCRIPTION_TTL_MS", "315360000000")
+                .start()
+                .awaitReady()) {
+            for (String kind : MixedLoad.KINDS) {
+                load.receive(kind, daemon);
+                await().atMost(LoopbackMesh.LIMIT)
+                        .pollDelay(Duration.ZERO)
+                        .untilAsserted(() -> assertThat(load.received(kind))
+                                .containsExactlyInAnyOrderElementsOf(IntStream.range(0, 10)
+                                        .mapToObj(i -> kind + " " + i)
+                                        .toList()));
+            }
+        }
+    }
+
+    @Test
+    void shouldRefuseOnAFullDiskAndRecoverInAHardenedContainer() throws Exception {
+        Needs.NETWORK_NAMESPACES.require();
+        Path data = Files.createDirectory(parent.resolve("data"));
+        Path temporary = Files.createDirectory(parent.resolve("tmp"));
+        String mounts = "mount -t tmpfs -o size=16m none " + data + " && mount -t tmpfs -o ro,noexec none " + temporary
+                + " && exec \"$@\"";
+        try (TestDaemon daemon = daemon(data)
+                        .prefix(List.of("unshare", "--mount", "sh", "-c", mounts, "sh"))
+                        .environment("JDK_JAVA_OPTIONS", "-Djava.io.tmpdir=" + temporary)
+                        .environment("NEXUSD_JOBS_GROUPS", "workers/job/#")
+                        .start()
+                        .awaitReady();
+                NexusdClient client = NexusdClient.connect("127.0.0.1:" + daemon.appPort())) {
+            client.publish("job/1", "before");
+            Path filler = Path.of("/proc/" + daemon.pid() + "/root" + data + "/filler");
+            assertThatThrownBy(() -> Files.write(filler, new byte[16 << 20])).hasMessageContaining("No space");
+            await().atMost(LoopbackMesh.LIMIT).until(() -> daemon.metric("nexusd_data_refusing") == 1);
+
+            assertThatThrownBy(() -> client.publish("job/2", "refused")).hasMessageContaining("data.dir");
+            assertThatThrownBy(() ->
+                            client.publish(Message.of("retained/1", "refused").retained()))
+                    .hasMessageContaining("data.dir");
+            client.publish("plain", "flows");
+
+            Files.delete(filler);
+            await().atMost(LoopbackMesh.LIMIT).ignoreExceptions().until(() -> client.publish("job/3", "after") != null);
+            load.receive("job", daemon);
+            await().atMost(LoopbackMesh.LIMIT)
+                    .untilAsserted(() -> assertThat(load.received("job")).containsExactlyInAnyOrder("before", "after"));
+        }
+    }
+}
