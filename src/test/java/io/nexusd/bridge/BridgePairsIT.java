@@ -10,7 +10,9 @@ import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.NatsServer;
 import io.nexusd.testkit.TestBridge;
 import io.nexusd.testkit.TestDaemon;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -85,6 +87,30 @@ class BridgePairsIT {
                             IntStream.range(0, MESSAGES).boxed().toList());
             await().atMost(PATIENCE).until(() -> ledger(second, "out").getLong("in_flight") == 0);
             assertThat(ledger(second, "out").getLong("unaccounted")).isZero();
+        }
+    }
+
+    @Test
+    void shouldLetTwoBridgesWithOneNameAndNoGroupEachWriteEveryMessage() throws IOException {
+        String routes = """
+                routes:
+                  out:
+                    topics: [{from: "load/+", to: "all.{1}"}]
+                """;
+        Path other = Files.createDirectory(directory.resolve("other"));
+        try (TestDaemon daemon = TestBridge.startDaemon();
+                NexusdClient client = connect(daemon);
+                TestDaemon first =
+                        bridge("twin", daemon, "default", routes).start().awaitReady();
+                TestDaemon second = new TestBridge(other, "twin", daemon, "default")
+                        .configure("engines.nats.servers: " + nats.address() + "\n" + routes)
+                        .start()
+                        .awaitReady()) {
+            await().atMost(PATIENCE).until(() -> client.publish("load/0", "x").receivers() == 2);
+            for (TestDaemon process : List.of(first, second)) {
+                await().atMost(PATIENCE).until(() -> ledger(process, "out").getLong("confirmed") > 0);
+            }
+            first.awaitLogged("another bridge has the same name");
         }
     }
 

@@ -87,7 +87,7 @@ final class Departure {
                     "jobs stay in the data directory until this node starts again jobs={}",
                     jobs.node().open());
         }
-        report(Unplaced.SESSIONS, roaming.undelivered(), "these MQTT sessions end");
+        report(Unplaced.SESSIONS, roaming.undelivered(), "these MQTT sessions and named subscriptions end");
         long messages = replay.node().unplacedMessages();
         if (replay.node().mayBeMissed()) {
             report(Unplaced.MESSAGES, messages, "subscribers and workers that are out of reach miss them");
