@@ -345,6 +345,31 @@ class StoredSessionsSimulationTest {
         assertThat(sim.mqtt(0).connect("dying").isSessionPresent()).isFalse();
     }
 
+    @ParameterizedTest(name = "cut off at first: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldNotPublishTheStoredWillOfAClientThatHasReconnected(boolean isCutOff) {
+        Simulation sim = mesh(16, 2).up();
+        MqttDevice watcher = connected(sim, 1, "watcher");
+        watcher.subscribe("t/#");
+        sim.mqtt(0)
+                .connect(MqttDevice.session("d", ofHours(1))
+                        .willFlag(true)
+                        .willTopic("t/will")
+                        .willMessage("will".getBytes(UTF_8)));
+        sim.node(0).kill();
+        sim.mqtt(1).connect(MqttDevice.session("d", ofHours(1)).cleanSession(true));
+        sim.run(ofSeconds(30));
+        if (isCutOff) {
+            sim.isolate(0).endAfter(ofSeconds(7));
+        }
+
+        sim.node(0).start();
+        sim.run(ofSeconds(40));
+
+        assertThat(watcher.texts()).isEmpty();
+        awaitNoSessions(sim, 0);
+    }
+
     @Test
     void shouldCatchUpWhenItsNodeReturns() {
         Simulation sim = mesh(7, 2).up();
