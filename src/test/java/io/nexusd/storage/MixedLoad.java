@@ -110,7 +110,7 @@ final class MixedLoad {
         clients.forEach(NexusdClient::close);
         clients.clear();
         if (device != null) {
-            device.toAsync().disconnect().handle((done, connectionLost) -> done).join();
+            device.toAsync().disconnect().handle((done, connectionLost) -> null).join();
             device = null;
         }
     }
