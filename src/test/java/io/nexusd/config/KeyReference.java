@@ -42,10 +42,15 @@ final class KeyReference {
                         code(key.path()),
                         key.defaultNote().isEmpty() ? code(key.defaultText()) : key.defaultNote(),
                         plain((key.effect() + " " + key.detail()).strip()),
-                        plain(key.type().rule()),
+                        plain(brief(key.type().rule())),
                         names)
                 .collect(Collectors.joining(" | ", "| ", " |\n"))
                 .replace("|  |", "| |");
+    }
+
+    /** The page explains sizes once. */
+    private static String brief(String rule) {
+        return rule.replaceFirst("^an integer from ", "").replaceFirst(" or a size such as .*", " bytes");
     }
 
     private static String plain(String text) {
