@@ -165,7 +165,7 @@ func (c *Client) subscribe(ctx context.Context, filter string, handler Handler, 
 	if err != nil {
 		return nil, err
 	}
-	if options.concurrency > 1 && handler == nil && !options.isAcknowledged() {
+	if options.concurrency > 1 && handler == nil && (options.isImplicit || !options.isAcknowledged()) {
 		return nil, invalid("Concurrency has no effect on Next without acknowledgements; use Handle")
 	}
 	c.mu.Lock()

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
 	pb "nexusd.io/nexusd/internal/generated"
@@ -25,7 +26,11 @@ const (
 	batchField    = 8
 )
 
-var errReportsBroken = errors.New("the stream of acknowledgements has ended")
+var (
+	errReportsBroken = errors.New("the stream of acknowledgements has ended")
+	errNoNames       = status.Error(codes.Unimplemented,
+		"the daemon does not support subscriptions with a name (durable); upgrade it to 0.3.0 or later")
+)
 
 // feed reads one stream after the other into the inbox: when one breaks, the subscription is resumed where it was.
 type feed struct {
@@ -74,6 +79,7 @@ func (f *feed) subscriptionID() string {
 }
 
 // close ends the subscription in the daemon, which would keep it for a while after a cancellation alone.
+// Its name stays for a successor.
 func (f *feed) close(ctx context.Context) {
 	defer f.cancel()
 	f.mu.Lock()
@@ -83,7 +89,8 @@ func (f *feed) close(ctx context.Context) {
 		defer l.acquire().release()
 	}
 	f.mu.Unlock()
-	if l != nil && id != "" && l.call(ctx, service+"Unsubscribe", &pb.UnsubscribeRequest{SubscriptionId: id}) == nil {
+	request := &pb.UnsubscribeRequest{SubscriptionId: id, Pause: f.request.Durable != ""}
+	if l != nil && id != "" && l.call(ctx, service+"Unsubscribe", request) == nil {
 		awaitClosed(ctx, f.ended)
 	}
 }
@@ -238,6 +245,13 @@ func (f *feed) onEvent(ctx context.Context, l *link, abort context.CancelCauseFu
 		return errMalformed
 	}
 	if info := event.GetSubscriptionInfo(); info != nil {
+		if f.request.Durable != "" && info.Durable == "" {
+			call, cancel := context.WithTimeout(ctx, unsubscribeTime)
+			defer cancel()
+			// If this fails, the subscription lingers for a while.
+			_ = l.call(call, service+"Unsubscribe", &pb.UnsubscribeRequest{SubscriptionId: info.SubscriptionId})
+			return errNoNames
+		}
 		f.onInfo(ctx, l, abort, info)
 	} else if token := event.GetHeartbeat().GetPosition(); token != "" {
 		f.position.moveTo(token)

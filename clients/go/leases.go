@@ -43,6 +43,7 @@ type leases struct {
 	inbox       *inbox
 	concurrency int32
 	isInGroup   bool
+	isImplicit  bool
 
 	prefetch          prefetch
 	running           map[*lease]bool
@@ -57,11 +58,12 @@ type leases struct {
 	isWatching bool
 }
 
-func newLeases(b *inbox, request *pb.SubscribeRequest) *leases {
+func newLeases(b *inbox, options *subscribeOptions) *leases {
 	return &leases{
 		inbox:             b,
-		concurrency:       request.Concurrency,
-		isInGroup:         request.Group != "",
+		concurrency:       options.concurrency,
+		isInGroup:         options.request.Group != "",
+		isImplicit:        options.isImplicit,
 		running:           map[*lease]bool{},
 		acknowledged:      map[string]bool{},
 		acknowledgedOrder: ring{limit: rememberedIDs},
@@ -132,7 +134,7 @@ func (s *leases) report(l *lease, outcome Outcome, delay time.Duration) {
 		return
 	}
 	l.isReported = true
-	if outcome == Acked {
+	if outcome == Acked || s.isImplicit {
 		l.reports.acknowledge(l.deliveryID)
 		delete(s.acknowledged, s.acknowledgedOrder.add(l.messageID))
 		s.acknowledged[l.messageID] = true

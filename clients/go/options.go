@@ -23,6 +23,8 @@ type subscribeOptions struct {
 	autoExtend  time.Duration
 	// The name of an option that has no effect without acknowledgements.
 	needsAck string
+	// A name without Acknowledged: each outcome is an acknowledgement, and nothing is delivered again.
+	isImplicit bool
 }
 
 // Policy says what the daemon does with a message for a full queue.
@@ -48,6 +50,18 @@ func Also(filters ...string) Option {
 func Group(name string) Option {
 	return func(o *subscribeOptions) error {
 		o.request.Group = name
+		return nil
+	}
+}
+
+// Durable gives the subscription a name by which a later process continues, on any node, after the last message that
+// this one has processed.
+func Durable(name string) Option {
+	return func(o *subscribeOptions) error {
+		if name == "" {
+			return invalid("the name of Durable is empty; pass one, or leave the option out")
+		}
+		o.request.Durable = name
 		return nil
 	}
 }
@@ -167,15 +181,19 @@ func applyOptions(filter, clientID string, options []Option) (*subscribeOptions,
 			return nil, err
 		}
 	}
-	for _, text := range slices.Concat(request.Topics, []string{request.Group, request.DeadLetterTopic}) {
+	for _, text := range slices.Concat(request.Topics, []string{request.Group, request.Durable, request.DeadLetterTopic}) {
 		if !utf8.ValidString(text) {
-			return nil, invalid("%q is not UTF-8, which filters, groups and topics must be", text)
+			return nil, invalid("%q is not UTF-8, which filters, groups, names and topics must be", text)
 		}
 	}
 	if o.isAcknowledged() {
 		request.Concurrency = o.concurrency
 	} else if o.needsAck != "" {
 		return nil, invalid("%s has no effect without acknowledgements; add Acknowledged()", o.needsAck)
+	} else if request.Durable != "" {
+		// The client acknowledges what the application has processed, however long that takes.
+		o.isImplicit = true
+		request.AckMode, request.Concurrency, request.AckTimeoutMs = pb.AckMode_ACK_EXPLICIT, o.concurrency, proto.Int64(0)
 	}
 	return o, nil
 }

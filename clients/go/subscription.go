@@ -43,6 +43,8 @@ type Subscription struct {
 	workers sync.Map
 	// Whether discarded messages are no loss.
 	isQuiet atomic.Bool
+	// With implicit acknowledgements, what Next has returned last.
+	taken atomic.Pointer[taken]
 
 	closing sync.Once
 	closed  chan struct{}
@@ -50,11 +52,17 @@ type Subscription struct {
 	isOverdue atomic.Bool
 }
 
+// taken is a message that counts as processed when the application asks for the next one, or its reader closes.
+type taken struct {
+	message *Delivery
+	reader  string
+}
+
 func newSubscription(c *Client, options *subscribeOptions, handler Handler, drains bool) *Subscription {
 	logger := c.config.Logger.With("filters", options.request.Topics)
 	b := &inbox{logger: logger, onEvent: options.onEvent, available: newNudge()}
 	if options.isAcknowledged() {
-		b.leases = newLeases(b, options.request)
+		b.leases = newLeases(b, options)
 	}
 	s := &Subscription{client: c, inbox: b, drains: drains && b.leases == nil, closed: make(chan struct{})}
 	work, cancel := context.WithCancel(c.connector.life)
@@ -87,11 +95,22 @@ func (s *Subscription) Next(ctx context.Context) (*Delivery, error) {
 	if s.idle != nil {
 		return nil, invalid("the handler gets the messages of this subscription; use Subscribe to read them")
 	}
+	if previous := s.taken.Swap(nil); previous != nil {
+		previous.message.Ack()
+	}
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	return s.inbox.take(ctx, false)
+	message, err := s.inbox.take(ctx, false)
+	if err == nil && s.isImplicit() {
+		if other := s.taken.Swap(&taken{message, goroutineID()}); other != nil {
+			other.message.Ack()
+		}
+	}
+	return message, err
 }
+
+func (s *Subscription) isImplicit() bool { return s.inbox.leases != nil && s.inbox.leases.isImplicit }
 
 // Wait returns nil when the subscription is closed, the reason if the daemon has ended it, or the error of the context.
 func (s *Subscription) Wait(ctx context.Context) error {
@@ -172,6 +191,9 @@ func (s *Subscription) beginClosing(mode closeMode) {
 		if mode == discarding && !s.drains {
 			s.inbox.close(ErrClosed, true)
 		}
+		if last := s.taken.Load(); last != nil && last.reader == goroutineID() {
+			last.message.Ack()
+		}
 		go s.close(mode)
 	})
 }
@@ -187,7 +209,12 @@ func (s *Subscription) close(mode closeMode) {
 	if leases == nil {
 		s.unsubscribe()
 	}
-	if (s.idle != nil && !awaitClosed(s.work, s.idle)) || (leases != nil && !leases.awaitIdle(s.work)) {
+	if s.idle == nil && s.isImplicit() {
+		// The reader may never call Next again. The successor then gets its last message once more.
+		ctx, cancel := context.WithTimeout(s.work, unsubscribeTime)
+		leases.awaitIdle(ctx)
+		cancel()
+	} else if (s.idle != nil && !awaitClosed(s.work, s.idle)) || (leases != nil && !leases.awaitIdle(s.work)) {
 		s.isOverdue.Store(true)
 	}
 	s.inbox.close(ErrClosed, mode != keeping)
@@ -260,6 +287,8 @@ func (s *Subscription) handle(handler Handler, message *Delivery) {
 		switch {
 		case err == nil:
 			message.Ack()
+		case s.isImplicit() && s.work.Err() != nil:
+			// Closing has interrupted it, so the successor gets the message.
 		case errors.Is(err, ErrUnreadable):
 			message.GiveUp()
 		default:

@@ -9,6 +9,8 @@ type AcknowledgeStream = Exchange<sidecar.IAckRequest, sidecar.AckResponse>;
 
 /** Is notified of what becomes of the messages of a subscription. */
 export interface SettlementListener {
+  /** A name without `acknowledge`: each outcome is an acknowledgement, and nothing is delivered again. */
+  readonly isImplicit: boolean;
   onProcessed(message: Message): void;
   /** Deliveries that were acknowledged too late; their messages are delivered again. */
   onTooLate(count: number): void;
@@ -55,7 +57,7 @@ export class Acknowledgements implements Acknowledger {
 
   settle(message: Message, outcome: Outcome, delayMs: number, isExplicit: boolean): void {
     this.#schedule();
-    if (outcome === 'acknowledged') {
+    if (outcome === 'acknowledged' || this.listener.isImplicit) {
       this.#processed.push(message.deliveryId);
       this.listener.onProcessed(message);
       if (isExplicit) {

@@ -60,10 +60,10 @@ export class Deliveries {
   }
 
   /** Starts no further delivery. */
-  stop(): void {
+  stop(error?: Error): void {
     this.#isStopped = true;
     this.#release(0);
-    this.inbox.end();
+    this.inbox.end(error);
   }
 
   arrived(message: Message): void {

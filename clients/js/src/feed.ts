@@ -43,6 +43,11 @@ const REMEMBERED_ACKNOWLEDGED = 16_384;
 
 const CLOSED = { code: status.OK, details: '' };
 
+const NO_NAMES = {
+  code: status.UNIMPLEMENTED,
+  details: 'the daemon does not support subscriptions with a name (durable); upgrade it to 0.3.0 or later',
+};
+
 type EventStream = ClientReadableStream<StreamEvent>;
 
 /** The streams of one subscription, one after the other: when one breaks, the subscription is resumed where it was. */
@@ -65,6 +70,8 @@ export class Feed implements SettlementListener {
   #reports: Acknowledgements[] = [];
   #isPaused = false;
   #isClosed = false;
+  /** Whether the daemon has ignored the name. */
+  #isNameIgnored = false;
   /** Whether the rest of the stream is read although the application is behind. */
   #isFinishing = false;
   #streamEnded: Promise<unknown> = Promise.resolve();
@@ -73,6 +80,7 @@ export class Feed implements SettlementListener {
     private readonly connector: Connector,
     private readonly canCredentialsChange: boolean,
     private readonly request: sidecar.ISubscribeRequest,
+    readonly isImplicit: boolean,
     private readonly deliveries: Deliveries,
     private readonly listener: FeedListener,
   ) {
@@ -90,7 +98,9 @@ export class Feed implements SettlementListener {
       while (!this.#isClosed) {
         const link = await this.connector.link(() => !this.#isClosed);
         const ended = this.#isClosed ? CLOSED : await this.#read(link);
-        if (this.#isClosed || ended.code === status.OK) {
+        if (this.#isNameIgnored) {
+          throw NexusdError.ofStatus(NO_NAMES);
+        } else if (this.#isClosed || ended.code === status.OK) {
           this.#isClosed = true;
         } else if (isPositionRefused(ended) && this.#inMesh.token !== '') {
           // It belongs to another mesh. Without it, the daemon reports a gap.
@@ -153,8 +163,10 @@ export class Feed implements SettlementListener {
     }
   }
 
+  /** A name stays for a successor. */
   #askToEnd(link: Link, drain: boolean): Promise<boolean> {
-    return link.ask(unsubscribe({ subscriptionId: this.#id, drain }, UNSUBSCRIBE_TIMEOUT_MS)).then(
+    const pause = Boolean(this.request.durable) && !this.#isNameIgnored;
+    return link.ask(unsubscribe({ subscriptionId: this.#id, drain, pause }, UNSUBSCRIBE_TIMEOUT_MS)).then(
       () => true,
       () => false,
     );
@@ -274,6 +286,12 @@ export class Feed implements SettlementListener {
   #onInfo(link: Link, info: sidecar.ISubscriptionInfo): void {
     this.connector.confirm(link);
     this.#id = info.subscriptionId as string;
+    if (this.request.durable && !info.durable) {
+      this.#isNameIgnored = true;
+      this.deliveries.stop(NexusdError.ofStatus(NO_NAMES));
+      void this.#askToEnd(link, false).then(() => this.#stream?.cancel());
+      return;
+    }
     this.#position.continueAt(link.address, (info.missedMessageCount ?? 0) >= 0 && info.nodeId === this.#nodeId);
     this.#nodeId = info.nodeId ?? '';
     this.#inMesh.moveTo(info.position ?? '');

@@ -32,6 +32,8 @@ export interface SubscribeOptions extends HandlerOptions {
   readonly clientId?: string;
   /** Each message goes to one of the subscriptions with the same group and filter. */
   readonly group?: string;
+  /** A name by which a later process continues, on any node, after the last message that this one has processed. */
+  readonly durable?: string;
   /** Whether the kept message of each topic is delivered first. */
   readonly retained?: boolean;
   /** Whether messages are delivered again until the application has acknowledged them, and the rules for it. */
@@ -69,6 +71,12 @@ const checkOptions = checks.options<SubscribeOptions>({
   ...HANDLER_RULES,
   clientId: checks.text,
   group: checks.text,
+  durable: (name, value) => {
+    checks.text(name, value);
+    if (value === '') {
+      throw new RangeError(`${name} is empty; pass a name, or leave it out`);
+    }
+  },
   retained: checks.flag,
   acknowledge: (name, value) => (typeof value === 'object' ? checkAcknowledge : checks.flag)(name, value),
   maxQueued: checks.integer(0),
@@ -86,12 +94,15 @@ export function toSubscribeRequest(filters: readonly string[], options: Subscrib
     receiveRetained: options.retained ?? false,
     maxBufferSize: options.maxQueued ?? 0,
     group: options.group ?? '',
+    durable: options.durable ?? '',
     acceptBatches: true,
     acceptPositions: true,
     awaitInterestMs: options.awaitInterestMs ?? 0,
     backpressure: options.whenFull ? POLICIES[options.whenFull] : sidecar.Backpressure.BACKPRESSURE_DEFAULT,
   };
-  const rules = options.acknowledge === true ? {} : options.acknowledge;
+  // For a name, the client acknowledges what the application has processed, however long that takes.
+  const implicitRules: AcknowledgeOptions | undefined = options.durable === undefined ? undefined : { timeoutMs: 0 };
+  const rules = options.acknowledge === true ? {} : options.acknowledge || implicitRules;
   if (rules) {
     request.ackMode = sidecar.AckMode.ACK_EXPLICIT;
     request.concurrency = options.concurrency ?? 1;

@@ -162,7 +162,8 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
     this.#defaults = { ...options };
     const rules = typeof options.acknowledge === 'object' ? { ...options.acknowledge } : {};
     this.#deliveries = new Deliveries(this.#inbox, Boolean(options.group), options.concurrency ?? 1, rules);
-    this.#feed = new Feed(connector, canCredentialsChange, request, this.#deliveries, this.#listener(lifecycle));
+    const isImplicit = options.durable !== undefined && !options.acknowledge;
+    this.#feed = new Feed(connector, canCredentialsChange, request, isImplicit, this.#deliveries, this.#listener(lifecycle));
     void this.#feed.run();
   }
 
@@ -208,7 +209,7 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
   async forEach(handler: Handler, options: HandlerOptions = {}): Promise<void> {
     checks.callable('the handler', handler);
     checkHandlerOptions('the options of forEach', options);
-    await this.#run(handler, options, this.#feed.isAcknowledged, this.#feed.isAcknowledged);
+    await this.#run(handler, options, this.#feed.isAcknowledged, this.#feed.isAcknowledged && !this.#feed.isImplicit);
   }
 
   /** Runs a handler whose end nobody awaits, so that errors become events. @internal */
@@ -400,8 +401,11 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
         if (this.#interest === undefined) {
           this.#interest = { nodes: info.membersTotal ?? 0, informed: info.membersInformed ?? 0 };
           lifecycle.onOpened();
+          // The application has no listener yet.
+          setImmediate(() => this.#reportGapOf(info));
         } else {
-          this.#onResumed(info, address);
+          emit(this, 'resume', address);
+          this.#reportGapOf(info);
         }
       },
       onMessage: (message) => (this.#isDiscarding ? this.#discarded++ : this.#inbox.add(message)),
@@ -417,8 +421,7 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
     };
   }
 
-  #onResumed(info: sidecar.ISubscriptionInfo, address: string): void {
-    emit(this, 'resume', address);
+  #reportGapOf(info: sidecar.ISubscriptionInfo): void {
     if (info.gapDetected) {
       const count = info.missedMessageCount ?? 0;
       this.#onGap(count < 0 ? undefined : count, info.gaps ?? []);

@@ -77,10 +77,10 @@ class Role {
   }
 
   async #subscribe(handler) {
-    const { topic, group, ack, window, limit, deliveries, dead, concurrency } = this.options;
+    const { topic, group, durable, ack, window, limit, deliveries, dead, concurrency } = this.options;
     const rules = { maxInFlight: window, timeoutMs: limit, maxDeliveries: deliveries, deadLetterTopic: dead };
     rules.autoExtendMs = this.options.extends && 600_000;
-    const subscription = await this.client.subscribe(topic, { group, acknowledge: ack && rules, awaitInterestMs: 60_000 });
+    const subscription = await this.client.subscribe(topic, { group, durable, acknowledge: ack && rules, awaitInterestMs: 60_000 });
     for (const event of ['gap', 'drop']) {
       subscription.on(event, (details) => this.#print('problem', `${event} ${JSON.stringify(details)}`));
     }

@@ -24,6 +24,7 @@ class BaseRole:
         limit_ms = self._number("limit")
         return {
             "group": self.options.get("group"),
+            "durable": self.options.get("durable"),
             "acknowledge": "ack" in self.options,
             "concurrency": self._number("concurrency"),
             "max_in_flight": self._number("window"),

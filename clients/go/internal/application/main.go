@@ -90,6 +90,8 @@ func (r *role) subscribeOptions() []nexusd.Option {
 		switch number, _ := strconv.Atoi(value); key {
 		case "ack":
 			options = append(options, nexusd.Acknowledged())
+		case "durable":
+			options = append(options, nexusd.Durable(value))
 		case "concurrency":
 			options = append(options, nexusd.Concurrency(number))
 		case "window":

@@ -631,7 +631,13 @@ type SubscribeRequest struct {
 	// Extension, with ACK_EXPLICIT: the application starts its deliveries in order, and runs this many at a time. It gets only these and
 	// its prefetch (see AckRequest), within max_in_flight. The time limit and the delivery count then apply only to started deliveries: the
 	// oldest ones, as many as this number, that it has not reported yet. 0: not stated; every delivery counts as started.
-	Concurrency   int32 `protobuf:"varint,15,opt,name=concurrency,proto3" json:"concurrency,omitempty"`
+	Concurrency int32 `protobuf:"varint,15,opt,name=concurrency,proto3" json:"concurrency,omitempty"`
+	// Extension, without group: a name of at most 1024 characters, which belongs to the principal. A later subscription with this name, on
+	// any node, continues after the last acknowledged message, or with ACK_NONE the last written one. Its topics and options replace the
+	// earlier ones. The stream that has the name ends with FAILED_PRECONDITION. Without a stream the name is kept for
+	// history.paused-subscription-ttl-ms. Unsubscribe deletes it, unless it pauses. A name that the mesh does not know begins with gap_detected.
+	// ResumeSubscribe with the name in its options is refused with FAILED_PRECONDITION while a later subscription has a stream.
+	Durable       string `protobuf:"bytes,16,opt,name=durable,proto3" json:"durable,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -769,6 +775,13 @@ func (x *SubscribeRequest) GetConcurrency() int32 {
 		return x.Concurrency
 	}
 	return 0
+}
+
+func (x *SubscribeRequest) GetDurable() string {
+	if x != nil {
+		return x.Durable
+	}
+	return ""
 }
 
 type ResumeSubscribeRequest struct {
@@ -1112,7 +1125,9 @@ type SubscriptionInfo struct {
 	// Extension: the daemon supports concurrency, and the fields prefetch, released and extended of AckRequest.
 	Leases bool `protobuf:"varint,11,opt,name=leases,proto3" json:"leases,omitempty"`
 	// Extension, with gap_detected: what is known about the missed messages. No gap events follow for these.
-	Gaps          []*Gap `protobuf:"bytes,12,rep,name=gaps,proto3" json:"gaps,omitempty"`
+	Gaps []*Gap `protobuf:"bytes,12,rep,name=gaps,proto3" json:"gaps,omitempty"`
+	// Extension: the name of the subscription. Empty if it has none, and from a daemon that does not support names and has ignored it.
+	Durable       string `protobuf:"bytes,13,opt,name=durable,proto3" json:"durable,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1229,6 +1244,13 @@ func (x *SubscriptionInfo) GetGaps() []*Gap {
 		return x.Gaps
 	}
 	return nil
+}
+
+func (x *SubscriptionInfo) GetDurable() string {
+	if x != nil {
+		return x.Durable
+	}
+	return ""
 }
 
 type Message struct {
@@ -2605,7 +2627,7 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\n" +
 	"error_code\x18\t \x01(\x05R\terrorCode\x12\x16\n" +
 	"\x06copies\x18\n" +
-	" \x01(\x05R\x06copies\"\xf9\x04\n" +
+	" \x01(\x05R\x06copies\"\x93\x05\n" +
 	"\x10SubscribeRequest\x12\x16\n" +
 	"\x06topics\x18\x01 \x03(\tR\x06topics\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12)\n" +
@@ -2622,7 +2644,8 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\x11await_interest_ms\x18\f \x01(\x05R\x0fawaitInterestMs\x12?\n" +
 	"\fbackpressure\x18\r \x01(\x0e2\x1b.nexusd.client.BackpressureR\fbackpressure\x12)\n" +
 	"\x10accept_positions\x18\x0e \x01(\bR\x0facceptPositions\x12 \n" +
-	"\vconcurrency\x18\x0f \x01(\x05R\vconcurrencyB\x11\n" +
+	"\vconcurrency\x18\x0f \x01(\x05R\vconcurrency\x12\x18\n" +
+	"\adurable\x18\x10 \x01(\tR\adurableB\x11\n" +
 	"\x0f_ack_timeout_ms\"\xd5\x05\n" +
 	"\x16ResumeSubscribeRequest\x12'\n" +
 	"\x0fsubscription_id\x18\x01 \x01(\tR\x0esubscriptionId\x12\x16\n" +
@@ -2650,7 +2673,7 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\x14backpressure_warning\x18\a \x01(\v2\".nexusd.client.BackpressureWarningH\x00R\x13backpressureWarning\x12B\n" +
 	"\rmessage_batch\x18\b \x01(\v2\x1b.nexusd.client.MessageBatchH\x00R\fmessageBatch\x12&\n" +
 	"\x03gap\x18\t \x01(\v2\x12.nexusd.client.GapH\x00R\x03gapB\a\n" +
-	"\x05event\"\xb7\x03\n" +
+	"\x05event\"\xd1\x03\n" +
 	"\x10SubscriptionInfo\x12'\n" +
 	"\x0fsubscription_id\x18\x01 \x01(\tR\x0esubscriptionId\x12\x16\n" +
 	"\x06topics\x18\x02 \x03(\tR\x06topics\x12!\n" +
@@ -2664,7 +2687,8 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\anode_id\x18\n" +
 	" \x01(\tR\x06nodeId\x12\x16\n" +
 	"\x06leases\x18\v \x01(\bR\x06leases\x12&\n" +
-	"\x04gaps\x18\f \x03(\v2\x12.nexusd.client.GapR\x04gaps\"\xb3\x04\n" +
+	"\x04gaps\x18\f \x03(\v2\x12.nexusd.client.GapR\x04gaps\x12\x18\n" +
+	"\adurable\x18\r \x01(\tR\adurable\"\xb3\x04\n" +
 	"\aMessage\x12\x1d\n" +
 	"\n" +
 	"message_id\x18\x01 \x01(\tR\tmessageId\x12\x14\n" +

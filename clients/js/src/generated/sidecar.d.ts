@@ -107,6 +107,7 @@ export namespace nexusd {
             backpressure?: (nexusd.sidecar.Backpressure|null);
             acceptPositions?: (boolean|null);
             concurrency?: (number|null);
+            durable?: (string|null);
         }
 
         class SubscribeRequest implements ISubscribeRequest {
@@ -126,6 +127,7 @@ export namespace nexusd {
             public backpressure: nexusd.sidecar.Backpressure;
             public acceptPositions: boolean;
             public concurrency: number;
+            public durable: string;
             public static encode(message: nexusd.sidecar.ISubscribeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.SubscribeRequest;
         }
@@ -216,6 +218,7 @@ export namespace nexusd {
             nodeId?: (string|null);
             leases?: (boolean|null);
             gaps?: (nexusd.sidecar.IGap[]|null);
+            durable?: (string|null);
         }
 
         class SubscriptionInfo implements ISubscriptionInfo {
@@ -232,6 +235,7 @@ export namespace nexusd {
             public nodeId: string;
             public leases: boolean;
             public gaps: nexusd.sidecar.IGap[];
+            public durable: string;
             public static encode(message: nexusd.sidecar.ISubscriptionInfo, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.SubscriptionInfo;
         }

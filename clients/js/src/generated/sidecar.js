@@ -434,6 +434,7 @@ $root.nexusd = (function() {
             SubscribeRequest.prototype.backpressure = 0;
             SubscribeRequest.prototype.acceptPositions = false;
             SubscribeRequest.prototype.concurrency = 0;
+            SubscribeRequest.prototype.durable = "";
 
             var $oneOfFields;
 
@@ -481,6 +482,8 @@ $root.nexusd = (function() {
                     writer.uint32(112).bool(message.acceptPositions);
                 if (message.concurrency != null && Object.hasOwnProperty.call(message, "concurrency"))
                     writer.uint32(120).int32(message.concurrency);
+                if (message.durable != null && Object.hasOwnProperty.call(message, "durable"))
+                    writer.uint32(130).string(message.durable);
                 return writer;
             };
 
@@ -567,6 +570,10 @@ $root.nexusd = (function() {
                         }
                     case 15: {
                             message.concurrency = reader.int32();
+                            break;
+                        }
+                    case 16: {
+                            message.durable = reader.string();
                             break;
                         }
                     default:
@@ -945,6 +952,7 @@ $root.nexusd = (function() {
             SubscriptionInfo.prototype.nodeId = "";
             SubscriptionInfo.prototype.leases = false;
             SubscriptionInfo.prototype.gaps = $util.emptyArray;
+            SubscriptionInfo.prototype.durable = "";
 
             SubscriptionInfo.encode = function encode(message, writer, q) {
                 if (!writer)
@@ -979,6 +987,8 @@ $root.nexusd = (function() {
                 if (message.gaps != null && message.gaps.length)
                     for (var i = 0; i < message.gaps.length; ++i)
                         $root.nexusd.sidecar.Gap.encode(message.gaps[i], writer.uint32(98).fork(), q + 1).ldelim();
+                if (message.durable != null && Object.hasOwnProperty.call(message, "durable"))
+                    writer.uint32(106).string(message.durable);
                 return writer;
             };
 
@@ -1055,6 +1065,10 @@ $root.nexusd = (function() {
                             if (!(message.gaps && message.gaps.length))
                                 message.gaps = [];
                             message.gaps.push($root.nexusd.sidecar.Gap.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 13: {
+                            message.durable = reader.string();
                             break;
                         }
                     default:

@@ -165,7 +165,7 @@ class AsyncSubscription:
         message = await run_async(self._consumer.inbox.take(math.inf if timeout is None else monotonic() + timeout))
         if message is None:
             raise TimeoutError(f"no message for {self._consumer.inbox.name} within {timeout} s")
-        return message
+        return self._consumer.taken(message)
 
     async def wait(self) -> None:
         """Returns when the subscription is closed. Raises the reason if the daemon has ended it."""
@@ -222,7 +222,7 @@ async def _work(consumer: Consumer, handler: Callable[[Message], object], traces
                 consumer.fail(message, error)
             except BaseException as error:
                 if not isinstance(error, asyncio.CancelledError) or _is_cancelled():
-                    consumer.finish(message, "rejected")
+                    consumer.finish(message, None)
                     raise
                 # The handler has awaited something else that was cancelled.
                 consumer.fail(message, error)

@@ -166,7 +166,7 @@ class Subscription:
         message = run(self._consumer.inbox.take(math.inf if timeout is None else monotonic() + timeout))
         if message is None:
             raise TimeoutError(f"no message for {self._consumer.inbox.name} within {timeout} s")
-        return message
+        return self._consumer.taken(message)
 
     def wait(self) -> None:
         """Returns when the subscription is closed. Raises the reason if the daemon has ended it."""

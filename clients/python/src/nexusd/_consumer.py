@@ -2,6 +2,7 @@
 
 import asyncio
 import logging
+import sys
 import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -46,12 +47,13 @@ class Consumer:
     ) -> None:
         self.filters = tuple(request.topics)
         self.concurrency = options.get("concurrency") or 1
-        name, on_event = ", ".join(self.filters), options.get("on_event")
-        self._deliveries = (
-            Deliveries(name, on_event, request, options.get("auto_extend") or 0) if options.get("acknowledge") else None
-        )
+        name = ", ".join(self.filters)
+        self._deliveries = Deliveries(name, request, options) if request.ack_mode == pb.ACK_EXPLICIT else None
+        self._is_implicit = self._deliveries is not None and self._deliveries.is_implicit
+        # With implicit acknowledgements, the message that a loop or `receive` has returned last.
+        self._taken: Message | None = None
         self.is_acknowledged = self._deliveries is not None
-        self.inbox = self._deliveries or Inbox(name, on_event)
+        self.inbox = self._deliveries or Inbox(name, options.get("on_event"))
         # Whether messages that were received are still handled when it closes. Nobody else would answer requests.
         self.drains = False
         self.has_handler = False
@@ -88,6 +90,18 @@ class Consumer:
         if self.has_handler:
             raise RuntimeError("the handler gets the messages of this subscription; subscribe without one to read them")
         self._reader = _caller()
+        self._acknowledge_taken()
+
+    def taken(self, message: Message) -> Message:
+        """Notes a message that counts as processed when the application asks for the next one."""
+        if self._is_implicit:
+            self._taken = message
+        return message
+
+    def _acknowledge_taken(self) -> None:
+        message, self._taken = self._taken, None
+        if message is not None and self._deliveries is not None:
+            self._deliveries.acknowledge(message)
 
     def expect_workers(self) -> None:
         self.has_handler = True
@@ -109,15 +123,16 @@ class Consumer:
             self._deliveries.hold(message)
             _stepping.set(message)
 
-    def finish(self, message: Message, outcome: Outcome) -> None:
+    def finish(self, message: Message, outcome: Outcome | None) -> None:
+        """Ends the work on a message. Without an outcome it was interrupted, and the message has to come again."""
         if self._deliveries is not None:
-            self._deliveries.finish(message, outcome)
+            self._deliveries.finish(message, outcome if self._is_implicit else outcome or "rejected")
 
     @contextmanager
     def step(self, message: Message) -> Iterator[None]:
-        """One step of a loop over deliveries. Its normal end acknowledges the message, and any other end rejects it."""
-        outcome: Outcome = "rejected"
-        self.hold(message)
+        """One step of a loop over deliveries. Only its normal end acknowledges the message."""
+        outcome: Outcome | None = None
+        self.hold(self.taken(message))
         try:
             yield
             outcome = "acknowledged"
@@ -161,9 +176,10 @@ class Consumer:
             self._is_draining = drains and not self.is_acknowledged
             if self.is_acknowledged or not (self.drains or drains):
                 self.inbox.stop(self.feed.failure or ClosedError("the subscription is closed"))
-            start_closing(lambda: self._close(deadline))
+            is_reader_done = self._reader == _caller() and sys.exc_info()[1] is None
+            start_closing(lambda: self._close(deadline, is_reader_done))
 
-    def _close(self, deadline: float) -> None:
+    def _close(self, deadline: float, is_reader_done: bool) -> None:
         deliveries = self._deliveries
         if deliveries is None:
             if self._is_draining:
@@ -178,6 +194,8 @@ class Consumer:
         if not is_idle or not (deliveries is None or deliveries.await_held(deadline)):
             _log.warn("a handler for %s was still running at the time limit of close", self.inbox.name)
             self.on_overdue()
+        elif is_reader_done:
+            self._acknowledge_taken()
         self.inbox.stop(ClosedError("the subscription is closed"))
         if deliveries is not None:
             # The daemon gives what is not acknowledged at the end of the subscription to others.

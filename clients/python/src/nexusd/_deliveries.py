@@ -3,15 +3,15 @@
 import random
 import time
 from collections import OrderedDict
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from time import monotonic
 from typing import cast
 
 from . import _checks as checks
 from ._errors import NexusdError
-from ._events import Event
 from ._inbox import Inbox
 from ._message import Message, Outcome, Received
+from ._options import SubscribeOptions
 from ._prefetch import Prefetch
 from ._reports import Reports
 from ._waiting import Latch, Signal, start_thread
@@ -74,9 +74,11 @@ class Deliveries(Inbox):
     """Decides which deliveries start, which go back to the daemon, and how many it may send."""
 
     def __init__(
-        self, name: str, on_event: Callable[[Event], object] | None, request: pb.SubscribeRequest, auto_extend_s: float
+        self, name: str, request: pb.SubscribeRequest, options: SubscribeOptions
     ) -> None:
-        super().__init__(name, on_event)
+        super().__init__(name, options.get("on_event"))
+        # A name without `acknowledge`: each outcome is an acknowledgement, and nothing is delivered again.
+        self.is_implicit = not options.get("acknowledge")
         self._concurrency = request.concurrency
         self._is_in_group = bool(request.group)
         self._prefetch = Prefetch()
@@ -94,7 +96,7 @@ class Deliveries(Inbox):
         self._over = Latch()
         start_thread("leases", self._watch)
         limit_s = request.ack_timeout_ms / 1000 if request.HasField("ack_timeout_ms") else _DEFAULT_ACK_TIMEOUT_S
-        if auto_extend_s and limit_s:
+        if (auto_extend_s := options.get("auto_extend")) and limit_s:
             start_thread("extend", lambda: self._keep_extending(limit_s / _EXTENSIONS_PER_TIMEOUT, auto_extend_s))
 
     def attach(self, info: pb.SubscriptionInfo) -> Reports:
@@ -153,15 +155,20 @@ class Deliveries(Inbox):
     def is_held(self, message: Message) -> bool:
         return message._lease in self._running and _delivery(message).is_held
 
-    def finish(self, message: Message, outcome: Outcome) -> None:
-        """Reports the outcome, unless the application has done so."""
+    def finish(self, message: Message, outcome: Outcome | None) -> None:
+        """Reports the outcome, if there is one, unless the application has done so."""
         delivery = _delivery(message)
         with self.lock:
             delivery.is_held = False
             if delivery.is_reported:
                 self._on_finished(delivery)
+            elif outcome is None:
+                self._finished.wake_all()
             else:
                 self.report(delivery, outcome, None)
+
+    def acknowledge(self, message: Message) -> None:
+        self.report(_delivery(message), "acknowledged", None)
 
     def await_written(self, delivery: Delivery) -> None:
         """The application may keep the interpreter's lock, or end the process, once its call has returned."""
@@ -178,7 +185,7 @@ class Deliveries(Inbox):
             delivery.is_reported = True
             delivery.outcome = outcome
             raw = delivery.raw
-            if outcome == "acknowledged":
+            if outcome == "acknowledged" or self.is_implicit:
                 delivery.reports.acknowledge(raw.delivery_id)
                 self._acknowledged[raw.message_id] = None
                 if len(self._acknowledged) > _REMEMBERED_IDS:

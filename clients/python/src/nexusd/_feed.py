@@ -67,15 +67,18 @@ class Feed:
         start_thread("subscription", self._run)
 
     def close(self, deadline: float) -> None:
-        """Ends the subscription in the daemon, which would keep it for a while after a cancellation alone."""
+        """Ends the subscription in the daemon, which would keep it for a while after a cancellation alone.
+
+        Its name stays for a successor.
+        """
         self._closing.set()
         if (current := self._current) is None:
             return
         link, stream = current
         if self.id:
             with contextlib.suppress(*CALL_ERRORS):
-                request = pb.UnsubscribeRequest(subscription_id=self.id).SerializeToString()
-                link.call("Unsubscribe", request, max(0.001, deadline - monotonic()))
+                request = pb.UnsubscribeRequest(subscription_id=self.id, pause=bool(self._request.durable))
+                link.call("Unsubscribe", request.SerializeToString(), max(0.001, deadline - monotonic()))
                 self.ended.sleep(deadline - monotonic())
         stream.cancel()
 
@@ -211,6 +214,13 @@ class Feed:
 
     def _on_info(self, link: Link, stream: Stream, info: pb.SubscriptionInfo) -> None:
         self._connector.confirm(link)
+        if self._request.durable and not info.durable:
+            with contextlib.suppress(*CALL_ERRORS):
+                request = pb.UnsubscribeRequest(subscription_id=info.subscription_id)
+                link.call("Unsubscribe", request.SerializeToString(), _RETRY_S)
+            raise RefusedError(
+                "the daemon does not support subscriptions with a name (durable); upgrade it to 0.3.0 or later"
+            )
         self.id = info.subscription_id
         self._position.begin(info, link.address)
         if self._deliveries is not None:

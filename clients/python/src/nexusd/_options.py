@@ -72,6 +72,8 @@ class PublishOptions(RequestOptions, total=False):
 class SubscribeOptions(TypedDict, total=False):
     group: str | None
     """Each message goes to one of the subscriptions with the same group and filter."""
+    durable: str | None
+    """A name by which a later process continues, on any node, after the last message that this one has processed."""
     retained: bool | None
     """The retained message of each topic comes first."""
     concurrency: int | None
@@ -103,6 +105,12 @@ def _tls(name: str, value: object) -> None:
             raise ValueError("only one of cert_file and key_file is set; set both, or neither")
     elif not isinstance(value, bool):
         raise checks.wrong_type(name, value, "a nexusd.Tls, or True")
+
+
+def _name(name: str, value: object) -> None:
+    checks.text(name, value)
+    if not value:
+        raise ValueError(f"{name} is empty; pass a name, or None")
 
 
 CLIENT_RULES: dict[str, checks.Rule] = {
@@ -150,6 +158,7 @@ _ACKNOWLEDGE_RULES: dict[str, checks.Rule] = {
 
 _SUBSCRIBE_RULES: dict[str, checks.Rule] = {
     "group": checks.text,
+    "durable": _name,
     "retained": checks.flag,
     "concurrency": checks.integer(1, 10_000),
     "await_interest": checks.seconds(0, 60),
@@ -167,6 +176,7 @@ def subscribe_request(filters: object, options: SubscribeOptions, client_id: str
         topics=checks.texts("filters", filters),
         client_id=client_id,
         group=options.get("group"),
+        durable=options.get("durable"),
         receive_retained=bool(options.get("retained")),
         max_buffer_size=options.get("max_queued"),
         backpressure=_POLICIES.get(options.get("when_full") or ""),
@@ -178,7 +188,10 @@ def subscribe_request(filters: object, options: SubscribeOptions, client_id: str
         for name in _ACKNOWLEDGE_RULES:
             if options.get(name) is not None:
                 raise ValueError(f"{name} has no effect without acknowledgements; add acknowledge=True")
-        return request
+        if not request.durable:
+            return request
+        # The client acknowledges what the application has processed, however long that takes.
+        request.ack_timeout_ms = 0
     request.ack_mode = pb.ACK_EXPLICIT
     request.concurrency = options.get("concurrency") or 1
     request.max_in_flight = options.get("max_in_flight") or 0

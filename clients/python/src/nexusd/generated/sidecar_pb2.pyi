@@ -361,7 +361,7 @@ class RetainedVersion(_message.Message):
     def __init__(self, timestamp_ms: _Optional[int] = ..., source_node_id: _Optional[str] = ..., message_id: _Optional[str] = ..., cleared: bool = ...) -> None: ...
 
 class SubscribeRequest(_message.Message):
-    __slots__ = ["accept_batches", "accept_positions", "ack_mode", "ack_timeout_ms", "await_interest_ms", "backpressure", "client_id", "concurrency", "dead_letter_topic", "group", "max_buffer_size", "max_deliveries", "max_in_flight", "receive_retained", "topics"]
+    __slots__ = ["accept_batches", "accept_positions", "ack_mode", "ack_timeout_ms", "await_interest_ms", "backpressure", "client_id", "concurrency", "dead_letter_topic", "durable", "group", "max_buffer_size", "max_deliveries", "max_in_flight", "receive_retained", "topics"]
     ACCEPT_BATCHES_FIELD_NUMBER: _ClassVar[int]
     ACCEPT_POSITIONS_FIELD_NUMBER: _ClassVar[int]
     ACK_MODE_FIELD_NUMBER: _ClassVar[int]
@@ -371,6 +371,7 @@ class SubscribeRequest(_message.Message):
     CLIENT_ID_FIELD_NUMBER: _ClassVar[int]
     CONCURRENCY_FIELD_NUMBER: _ClassVar[int]
     DEAD_LETTER_TOPIC_FIELD_NUMBER: _ClassVar[int]
+    DURABLE_FIELD_NUMBER: _ClassVar[int]
     GROUP_FIELD_NUMBER: _ClassVar[int]
     MAX_BUFFER_SIZE_FIELD_NUMBER: _ClassVar[int]
     MAX_DELIVERIES_FIELD_NUMBER: _ClassVar[int]
@@ -386,16 +387,18 @@ class SubscribeRequest(_message.Message):
     client_id: str
     concurrency: int
     dead_letter_topic: str
+    durable: str
     group: str
     max_buffer_size: int
     max_deliveries: int
     max_in_flight: int
     receive_retained: bool
     topics: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, topics: _Optional[_Iterable[str]] = ..., client_id: _Optional[str] = ..., receive_retained: bool = ..., max_buffer_size: _Optional[int] = ..., group: _Optional[str] = ..., accept_batches: bool = ..., ack_mode: _Optional[_Union[AckMode, str]] = ..., max_in_flight: _Optional[int] = ..., ack_timeout_ms: _Optional[int] = ..., max_deliveries: _Optional[int] = ..., dead_letter_topic: _Optional[str] = ..., await_interest_ms: _Optional[int] = ..., backpressure: _Optional[_Union[Backpressure, str]] = ..., accept_positions: bool = ..., concurrency: _Optional[int] = ...) -> None: ...
+    def __init__(self, topics: _Optional[_Iterable[str]] = ..., client_id: _Optional[str] = ..., receive_retained: bool = ..., max_buffer_size: _Optional[int] = ..., group: _Optional[str] = ..., accept_batches: bool = ..., ack_mode: _Optional[_Union[AckMode, str]] = ..., max_in_flight: _Optional[int] = ..., ack_timeout_ms: _Optional[int] = ..., max_deliveries: _Optional[int] = ..., dead_letter_topic: _Optional[str] = ..., await_interest_ms: _Optional[int] = ..., backpressure: _Optional[_Union[Backpressure, str]] = ..., accept_positions: bool = ..., concurrency: _Optional[int] = ..., durable: _Optional[str] = ...) -> None: ...
 
 class SubscriptionInfo(_message.Message):
-    __slots__ = ["gap_detected", "gaps", "leases", "members_informed", "members_total", "missed_message_count", "node_id", "position", "replay_started", "subscription_id", "timestamp_ms", "topics"]
+    __slots__ = ["durable", "gap_detected", "gaps", "leases", "members_informed", "members_total", "missed_message_count", "node_id", "position", "replay_started", "subscription_id", "timestamp_ms", "topics"]
+    DURABLE_FIELD_NUMBER: _ClassVar[int]
     GAPS_FIELD_NUMBER: _ClassVar[int]
     GAP_DETECTED_FIELD_NUMBER: _ClassVar[int]
     LEASES_FIELD_NUMBER: _ClassVar[int]
@@ -408,6 +411,7 @@ class SubscriptionInfo(_message.Message):
     SUBSCRIPTION_ID_FIELD_NUMBER: _ClassVar[int]
     TIMESTAMP_MS_FIELD_NUMBER: _ClassVar[int]
     TOPICS_FIELD_NUMBER: _ClassVar[int]
+    durable: str
     gap_detected: bool
     gaps: _containers.RepeatedCompositeFieldContainer[Gap]
     leases: bool
@@ -420,7 +424,7 @@ class SubscriptionInfo(_message.Message):
     subscription_id: str
     timestamp_ms: int
     topics: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, subscription_id: _Optional[str] = ..., topics: _Optional[_Iterable[str]] = ..., timestamp_ms: _Optional[int] = ..., gap_detected: bool = ..., missed_message_count: _Optional[int] = ..., replay_started: bool = ..., members_total: _Optional[int] = ..., members_informed: _Optional[int] = ..., position: _Optional[str] = ..., node_id: _Optional[str] = ..., leases: bool = ..., gaps: _Optional[_Iterable[_Union[Gap, _Mapping]]] = ...) -> None: ...
+    def __init__(self, subscription_id: _Optional[str] = ..., topics: _Optional[_Iterable[str]] = ..., timestamp_ms: _Optional[int] = ..., gap_detected: bool = ..., missed_message_count: _Optional[int] = ..., replay_started: bool = ..., members_total: _Optional[int] = ..., members_informed: _Optional[int] = ..., position: _Optional[str] = ..., node_id: _Optional[str] = ..., leases: bool = ..., gaps: _Optional[_Iterable[_Union[Gap, _Mapping]]] = ..., durable: _Optional[str] = ...) -> None: ...
 
 class UnsubscribeRequest(_message.Message):
     __slots__ = ["drain", "pause", "subscription_id"]

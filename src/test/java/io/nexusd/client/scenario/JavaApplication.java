@@ -109,6 +109,9 @@ final class JavaApplication {
         if (options.containsKey("concurrency")) {
             subscribe = subscribe.concurrency(number("concurrency", 0));
         }
+        if (options.containsKey("durable")) {
+            subscribe = subscribe.durable(options.get("durable"));
+        }
         if (options.containsKey("extends")) {
             subscribe = subscribe.autoExtend(Duration.ofMinutes(10));
         }
