@@ -35,6 +35,8 @@ COPY --from=build /app /app
 COPY --from=build /lib-tls /usr/lib
 # The AOT cache, or the class archive of an older JVM, is valid only for this jar and JVM, so it is created in the final image.
 RUN PATH=/opt/java/bin:$PATH /app/nexusd-archive
+# For data.dir. A new volume gets the owner and the mode of its mount point.
+RUN install -d -o 65532 -g 65532 -m 700 /var/lib/nexusd
 # Keeps the JVM below the memory limit of the container; the StatefulSet has the same options.
 ENV PATH=/opt/java/bin:/usr/local/bin:/usr/bin:/bin \
     LANG=C.UTF-8 \

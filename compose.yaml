@@ -2,6 +2,7 @@
 #   docker compose up --build --wait
 # Grafana: http://127.0.0.1:3000, Prometheus: http://127.0.0.1:9090. See docs/docker.md.
 # For MQTT, add: -f compose.yaml -f deploy/compose/mqtt.yaml
+# For data that survives a restart of all nodes, add: -f compose.yaml -f deploy/compose/data.yaml
 x-node: &node
   image: nexusd:0.3.0
   build: .

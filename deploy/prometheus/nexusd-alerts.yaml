@@ -94,6 +94,22 @@ groups:
         annotations:
           summary: "The jobs of {{ $labels.instance }} use {{ $value | humanizePercentage }} of their limit"
           description: "At the limit, jobs are refused or dropped. nexusd-cli GROUPS shows which group needs more workers."
+      - alert: NexusdDataRefusing
+        # A full directory takes and refuses in turns, so one sample suffices.
+        expr: max_over_time(nexusd_data_refusing[2m]) == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "The data directory of {{ $labels.instance }} is full or fails"
+          description: "Publishes that need the disk are refused. The log has the cause; the node recovers without a restart."
+      - alert: NexusdDataNearLimit
+        expr: nexusd_data_bytes / (nexusd_data_max_bytes > 0) > 0.8
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The data of {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its limit"
+          description: "At data.max-bytes, publishes that need the disk are refused. nexusd-cli GROUPS shows the backlogs."
       - alert: NexusdJobsWithoutCopy
         expr: nexusd_jobs_copies == 1 and nexusd_jobs_bytes > 0
         for: 5m

@@ -114,6 +114,14 @@ tolerations: []
 # Priority class of the pods. Empty: the default of the cluster.
 priorityClassName: ""
 
+persistence:
+  # Whether each pod has a claim for its data directory. Kubernetes cannot change the claims of an existing StatefulSet.
+  enabled: false
+  # Size of each claim; twice config.data.max-bytes.
+  size: 2Gi
+  # Storage class of the claims. Empty: the default of the cluster. If its volumes outlive their machine, set config.data.outlives-host.
+  storageClass: ""
+
 serviceAccount:
   # Whether to create the ServiceAccount. The pods have no token in either case.
   create: true

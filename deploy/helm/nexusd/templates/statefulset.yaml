@@ -1,6 +1,11 @@
 {{- include "nexusd.validate" . }}
 {{- include "nexusd.rules" . }}
 {{- $hostNetwork := eq .Values.discovery "multicast" }}
+{{- /* `helm upgrade --reuse-values` of an earlier release has no persistence. */}}
+{{- $persistence := default dict .Values.persistence }}
+{{- if and $persistence.enabled (dig "data" "dir" "" .Values.config) }}
+{{- fail (printf "config.data.dir (%s) has no effect with persistence.enabled, which uses the claim; remove it" .Values.config.data.dir) }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -71,7 +76,12 @@ spec:
         - {{ toYaml $constraint | nindent 10 | trim }}
         {{- end }}
       {{- end }}
-      {{- with .Values.podSecurityContext }}
+      {{- $podSecurity := deepCopy (default dict .Values.podSecurityContext) }}
+      {{- if $persistence.enabled }}
+      {{- /* Otherwise each start would give the group access to all files. */}}
+      {{- include "nexusd.addMissing" (list $podSecurity (dict "fsGroupChangePolicy" "OnRootMismatch")) }}
+      {{- end }}
+      {{- with $podSecurity }}
       securityContext:
         {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -110,6 +120,11 @@ spec:
               value: ""
             - name: NEXUSD_JAVA_OPTS
               value: {{ .Values.javaOpts | quote }}
+            {{- if $persistence.enabled }}
+            # The root of a volume belongs to root, so the daemon creates a directory of its own.
+            - name: NEXUSD_DATA_DIR
+              value: /var/lib/nexusd/data
+            {{- end }}
             {{- with .Values.env }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -172,6 +187,10 @@ spec:
             - name: config
               mountPath: /etc/nexusd
               readOnly: true
+            {{- if $persistence.enabled }}
+            - name: data
+              mountPath: /var/lib/nexusd
+            {{- end }}
             {{- range $index, $secret := .Values.secrets }}
             - name: secret-{{ $index }}
               mountPath: {{ $secret.mountPath | quote }}
@@ -187,3 +206,16 @@ spec:
             secretName: {{ $secret.name | quote }}
             defaultMode: 0440
         {{- end }}
+  {{- if $persistence.enabled }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with $persistence.storageClass }}
+        storageClassName: {{ . | quote }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ $persistence.size | default "2Gi" }}
+  {{- end }}

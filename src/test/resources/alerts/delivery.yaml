@@ -13,6 +13,9 @@ tests:
       - {series: 'nexusd_jobs_bytes', values: 50x8}
       - {series: 'nexusd_jobs_limit_bytes', values: 100x8}
       - {series: 'nexusd_jobs_copies', values: 2x8}
+      - {series: 'nexusd_data_bytes', values: 80x8}
+      - {series: 'nexusd_data_max_bytes', values: 100x8}
+      - {series: 'nexusd_data_refusing', values: 1x3 0x4}
       - {series: 'nexusd_memory_committed_ratio', values: 0.8x8}
       - {series: 'nexusd_memory_pressure_total{action="dropped"}', values: 7x8}
     promql_expr_test:
@@ -23,6 +26,8 @@ tests:
     interval: 1m
     input_series:
       - {series: 'nexusd_jobs_bytes', values: 0x8}
+      - {series: 'nexusd_data_bytes', values: 0x8}
+      - {series: 'nexusd_data_max_bytes', values: 0x8}
       - {series: 'nexusd_jobs_copies', values: 1x8}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
@@ -47,6 +52,9 @@ tests:
       - {series: 'nexusd_memory_committed_ratio', values: 0.81x8}
       - {series: 'nexusd_memory_pressure_total{action="dropped"}', values: 0x4 1x3}
       - {series: 'nexusd_jobs_bytes', values: 51x8}
+      - {series: 'nexusd_data_bytes', values: 81x8}
+      - {series: 'nexusd_data_max_bytes', values: 100x8}
+      - {series: 'nexusd_data_refusing', values: 0x6 1 0}
       - {series: 'nexusd_jobs_limit_bytes', values: 100x8}
       - {series: 'nexusd_jobs_copies', values: 1x8}
     promql_expr_test:
@@ -58,5 +66,7 @@ tests:
           - {labels: '{alertname="NexusdMemoryNearlyCommitted"}', value: 1}
           - {labels: '{alertname="NexusdMemoryPressure"}', value: 1}
           - {labels: '{alertname="NexusdJobBacklogHigh"}', value: 1}
+          - {labels: '{alertname="NexusdDataRefusing"}', value: 1}
+          - {labels: '{alertname="NexusdDataNearLimit"}', value: 1}
           - {labels: '{alertname="NexusdJobsWithoutCopy"}', value: 1}
           - {labels: '{alertname="NexusdDeadLettersLost"}', value: 1}

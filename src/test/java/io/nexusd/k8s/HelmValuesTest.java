@@ -82,6 +82,11 @@ class HelmValuesTest {
             Map.entry("affinity", new Example("affinity: {nodeAffinity: {}}", "nodeAffinity:")),
             Map.entry("nodeSelector", new Example("nodeSelector: {disk: ssd}", "disk: ssd")),
             Map.entry("tolerations", new Example("tolerations: [{operator: Exists}]", "operator: Exists")),
+            Map.entry("persistence.enabled", new Example("persistence: {enabled: true}", "volumeClaimTemplates")),
+            Map.entry("persistence.size", new Example("persistence: {enabled: true, size: 9Gi}", "storage: 9Gi")),
+            Map.entry(
+                    "persistence.storageClass",
+                    new Example("persistence: {enabled: true, storageClass: ssd}", "storageClassName: \"ssd\"")),
             Map.entry("priorityClassName", new Example("priorityClassName: high", "priorityClassName: high")),
             Map.entry(
                     "serviceAccount.create",
