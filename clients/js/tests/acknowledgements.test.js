@@ -101,3 +101,32 @@ test('should process every message once when connections break', async () => {
   await reading;
   relay.close();
 });
+
+test('should continue a name after what was processed', async () => {
+  const subscribe = (handler) => client.subscribe('named', { durable: 'name' }, handler);
+  const seen = [];
+  const fail = (message) => {
+    seen.push(message.text());
+    throw new Error('a fault');
+  };
+  const first = await subscribe();
+  const gaps = [];
+  first.on('gap', ({ reason }) => gaps.push(reason));
+  for (const text of 'abc') await client.publish('named', text);
+  for await (const message of first) {
+    if (seen.push(message.text()) === 2) break;
+  }
+  await assert.rejects((await subscribe()).forEach(fail), /a fault/);
+  const third = (await subscribe(fail)).on('failure', () => {});
+  await until('the last message', () => seen.includes('c'));
+  await third.close();
+  await client.publish('named', 'd');
+  for await (const message of await subscribe()) {
+    seen.push(message.text());
+    break;
+  }
+  // Leaving the loop and the end of forEach leave b to the successor. A failure event does not.
+  assert.equal(seen.join(''), 'abbbcd');
+  assert.deepEqual(gaps, ['unknown_position']);
+  await assert.rejects(client.subscribe('named', { durable: '' }), /durable is empty/);
+});

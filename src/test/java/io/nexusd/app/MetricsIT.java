@@ -111,6 +111,7 @@ class MetricsIT {
         publishing = TestDaemon.onLoopback("metrics-a")
                 .environment("NEXUSD_NODE_NAME", "a")
                 .environment("NEXUSD_JOBS_GROUPS", "workers/jobs/#")
+                .environment("NEXUSD_DATA_DIR", dir.resolve("data").toString())
                 .environment("NEXUSD_MESH_PORT", String.valueOf(mesh))
                 .environment("NEXUSD_MESH_TLS_MODE", "optional")
                 .environment("NEXUSD_TLS_CA", certificates.authorities().toString())
