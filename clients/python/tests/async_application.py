@@ -19,7 +19,12 @@ class Role(BaseRole):
         self._publishing: list[asyncio.Task[None]] = []
 
     async def run(self, command: str) -> None:
-        await getattr(self, command)()
+        try:
+            await getattr(self, command)()
+        except nexusd.NexusdError as error:
+            # Nobody awaits this task.
+            self.print("problem", repr(error))
+            raise
         self.print("did", command)
 
     async def listen(self) -> None:

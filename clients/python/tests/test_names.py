@@ -1,4 +1,4 @@
-"""When a message of a subscription with a name counts as processed. The shared scenarios cover kills and other nodes."""
+"""When a message of a subscription with a name counts as processed."""
 
 import contextlib
 import unittest

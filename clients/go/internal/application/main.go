@@ -113,6 +113,8 @@ func (r *role) onEvent(event nexusd.Event) {
 	}
 	if resumed, ok := event.(nexusd.Resumed); ok {
 		r.print("resumed", resumed.Address)
+	} else if ended, ok := event.(nexusd.Ended); ok {
+		r.print("problem", ended.Err)
 	} else {
 		r.print("problem", fmt.Sprintf("%#v", event))
 	}

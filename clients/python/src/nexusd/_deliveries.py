@@ -73,9 +73,7 @@ def _delivery(message: Message) -> Delivery:
 class Deliveries(Inbox):
     """Decides which deliveries start, which go back to the daemon, and how many it may send."""
 
-    def __init__(
-        self, name: str, request: pb.SubscribeRequest, options: SubscribeOptions
-    ) -> None:
+    def __init__(self, name: str, request: pb.SubscribeRequest, options: SubscribeOptions) -> None:
         super().__init__(name, options.get("on_event"))
         # A name without `acknowledge`: each outcome is an acknowledgement, and nothing is delivered again.
         self.is_implicit = not options.get("acknowledge")

@@ -126,9 +126,12 @@ final class Application implements AutoCloseable {
                 * 1024;
     }
 
-    /** Kills the process. */
     @Override
     public void close() {
+        kill();
+    }
+
+    void kill() {
         // Unlike that of the process, the method of its handle leaves the output to be read.
         process.toHandle().destroyForcibly();
     }

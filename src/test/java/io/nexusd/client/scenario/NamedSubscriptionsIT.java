@@ -67,7 +67,7 @@ class NamedSubscriptionsIT {
 
             String interrupted = publish(1, "sleep 600000");
             application.expect("the long job", () -> third.events("started").contains(interrupted));
-            application.close();
+            application.kill();
             String last = publish(1, "sleep 0");
             Role fourth = next.start("listen" + options(1));
             next.expect("the last job", () -> jobsOf(fourth).contains(last));
@@ -100,7 +100,9 @@ class NamedSubscriptionsIT {
     }
 
     private static List<String> jobsOf(Role listener) {
-        return listener.events("got").stream().map(line -> line.substring(0, line.indexOf(' '))).toList();
+        return listener.events("got").stream()
+                .map(line -> line.substring(0, line.indexOf(' ')))
+                .toList();
     }
 
     /** Returns the id of the last job. */
