@@ -12,7 +12,12 @@ final class Workloads {
 
     /** Applies the manifests, and stores the classes of the programs in the ConfigMap {@code programs}. */
     static void installMesh(Kube kube) throws IOException {
-        apply(kube, "resources: [../../k8s]");
+        installMesh(kube, "");
+    }
+
+    /** As {@link #installMesh(Kube)}, with further lines of the kustomization. */
+    static void installMesh(Kube kube, String overlay) throws IOException {
+        apply(kube, "resources: [../../k8s]\n" + overlay);
         kube.run("kubectl create configmap programs --from-file=target/test-classes/io/nexusd/k8s/cluster/app");
     }
 

@@ -9,7 +9,7 @@ public final class JobWorker {
 
     public static void main(String[] args) throws InterruptedException {
         long jobMs = "slow".equals(System.getenv("PACE")) ? 1000 : 10;
-        NexusdClient client = NexusdClient.connect("localhost:5672");
+        NexusdClient client = NexusdClient.connect(args.length > 0 ? args[0] : "localhost:5672");
         Runtime.getRuntime().addShutdownHook(new Thread(client::close));
         client.subscribe(Subscribe.to("jobs").group("workers").acknowledged(), job -> {
             Thread.sleep(jobMs);
