@@ -28,8 +28,8 @@ final class Format {
 
     private static final int BUSY_MS = 5000;
 
-    /** 32 MiB. */
-    private static final int THOROUGH_PAGES = 8192;
+    /** 64 MiB. Reading all of a larger file would take most of the start of a pod. */
+    private static final int THOROUGH_PAGES = 16_384;
 
     /** What a sound file holds. */
     record Content(String cluster, long aliveAtMs, long rows, List<Storage.Extent> jobs) {}
@@ -90,7 +90,7 @@ final class Format {
     /**
      * Fails if a file is damaged or of a later release.
      *
-     * @param isThorough whether the rows of a large file are checked too; otherwise each is checked when it is read
+     * @param isThorough whether a large file is read whole too; otherwise only its index is, and each row is checked when it is used
      */
     static Content check(Connection connection, boolean isThorough) throws SQLException {
         if (number(connection, "PRAGMA application_id") != APPLICATION_ID) {
@@ -101,12 +101,8 @@ final class Format {
             throw new NewerException(version);
         }
         try (Statement sql = connection.createStatement()) {
-            try (ResultSet verdict = sql.executeQuery("PRAGMA quick_check(1)")) {
-                if (verdict.next() && !verdict.getString(1).equals("ok")) {
-                    throw new SQLException(verdict.getString(1).replace('\n', ' '));
-                }
-            }
             if (isThorough || number(connection, "PRAGMA page_count") <= THOROUGH_PAGES) {
+                checkPages(sql);
                 checkRows(sql);
             }
             List<Storage.Extent> jobs = countJobs(sql);
@@ -116,6 +112,14 @@ final class Format {
                 }
                 return new Content(
                         node.getString(1), node.getLong(2), number(connection, "SELECT count(*) FROM entries"), jobs);
+            }
+        }
+    }
+
+    private static void checkPages(Statement sql) throws SQLException {
+        try (ResultSet verdict = sql.executeQuery("PRAGMA quick_check(1)")) {
+            if (verdict.next() && !verdict.getString(1).equals("ok")) {
+                throw new SQLException(verdict.getString(1).replace('\n', ' '));
             }
         }
     }

@@ -163,7 +163,7 @@ class DataDirectoryTest {
     @Test
     void shouldReadPastADamagedJobOfALargeFile() throws Exception {
         Database database = Database.open(dir, "shop");
-        database.commit(List.of(), entries("large", 33, 1 << 20));
+        database.commit(List.of(), entries("large", 65, 1 << 20));
         database.close();
         byte[] bytes = Files.readAllBytes(file);
         bytes[new String(bytes, ISO_8859_1).lastIndexOf("message 150;")] ^= 1;
