@@ -276,7 +276,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     }
 
     private Future<Intake.Confirmation> copied() {
-        return notes.ask(reply -> node.intake().whenConfirmed(reply::accept));
+        return notes.ask(reply -> node.intake().whenConfirmed(reply));
     }
 
     /** Whether members are about to state their groups. */
