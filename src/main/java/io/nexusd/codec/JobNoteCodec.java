@@ -29,7 +29,6 @@ import io.nexusd.model.note.JobNote.TakeOver;
 import io.nexusd.model.note.JobNote.TookOver;
 import io.nexusd.proto.notes.Wire;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -297,9 +296,7 @@ final class JobNoteCodec {
     }
 
     private static GroupState fromWire(Wire.GroupState in) {
-        Optional<Settings.BacklogPolicy> whenFull = Arrays.stream(Settings.BacklogPolicy.values())
-                .filter(policy -> policy.text().equals(in.getWhenFull()))
-                .findFirst();
+        Optional<Settings.BacklogPolicy> whenFull = Settings.BacklogPolicy.named(in.getWhenFull());
         return new GroupState(
                 group(in.getGroup()),
                 in.getWorkers(),

@@ -1,7 +1,9 @@
 package io.nexusd.model;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** The effective configuration as a tree of values, one record per section. Key `a.b-c` is `a().bC()`. */
 public record Settings(
@@ -342,6 +344,13 @@ public record Settings(
         /** The policy that treats a backlog as another one treats a queue. */
         public static BacklogPolicy of(BackpressurePolicy policy) {
             return valueOf(policy.name());
+        }
+
+        /** The policy with this {@link #text}; empty for any other text. */
+        public static Optional<BacklogPolicy> named(String text) {
+            return Arrays.stream(values())
+                    .filter(policy -> policy.text().equals(text))
+                    .findFirst();
         }
 
         /** The name in the configuration. */

@@ -98,6 +98,11 @@ public final class Joining {
         return !hasJoined() && (hasMet || prospect != Prospect.ALONE);
     }
 
+    /** Whether this node has had a member, or may be about to get its first. */
+    public boolean mayMeetPeers() {
+        return hasMet || isMissingItsMesh() || !isSettled(false);
+    }
+
     /** Whether this node may be ignorant of groups that existed before it started. */
     public boolean mayLackGroups() {
         return mayHaveMesh() && !isFounder;

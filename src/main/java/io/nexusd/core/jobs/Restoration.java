@@ -12,7 +12,6 @@ import io.nexusd.model.Settings.BacklogPolicy;
 import io.nexusd.model.note.JobNote.Returned;
 import io.nexusd.model.note.JobNote.Succeeded;
 import io.nexusd.telemetry.Meters;
-import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -81,9 +80,7 @@ public final class Restoration {
     public void addGroup(Row row) {
         GroupTable.Group group = groups.obtain(row.key(), peers.clock().next(), 0);
         if (group != null && group.whenFull.isEmpty()) {
-            group.whenFull = Arrays.stream(BacklogPolicy.values())
-                    .filter(policy -> policy.text().equals(row.state().toUtf8String()))
-                    .findFirst();
+            group.whenFull = BacklogPolicy.named(row.state().toUtf8String());
             groups.store(group);
         }
     }

@@ -141,9 +141,7 @@ final class InheritedWills {
 
     /** Keeps a will of this node, or one that came too late for its takeover, until later connections would be known. */
     void postpone(Testament will) {
-        if (peers.joining().hasMet()
-                || peers.joining().isMissingItsMesh()
-                || !peers.joining().isSettled(false)) {
+        if (peers.joining().mayMeetPeers()) {
             await(will, peers.self(), DOUBT_NS);
         } else {
             frontend.onWillDue(new DueWill(will, peers.self(), 0));

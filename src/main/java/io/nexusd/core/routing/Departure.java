@@ -1,6 +1,5 @@
 package io.nexusd.core.routing;
 
-import io.nexusd.core.cluster.Joining;
 import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.disk.Disk;
@@ -69,9 +68,7 @@ final class Departure {
     }
 
     private boolean lasts(boolean looksUpPeers) {
-        Joining joining = peers.joining();
-        boolean mayGetHeir =
-                looksUpPeers || joining.hasMet() || joining.isMissingItsMesh() || !joining.isSettled(false);
+        boolean mayGetHeir = looksUpPeers || peers.joining().mayMeetPeers();
         // The copies for other owners stay until these have another standby, or no longer need one.
         return replay.isHandingOver()
                 || roaming.isMoving()
