@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param awayMs the time since its stream has ended
  * @param position after the messages
  * @param retained the indexes of the messages that are sent as retained ones
- * @param dropped the number of lost messages that its next stream is told
+ * @param dropped the number of lost messages to report to its next stream
  */
 public record NameState(
         String name,
@@ -30,7 +30,7 @@ public record NameState(
         long dropped,
         List<Gap> gaps,
         Written written) {
-    /** A loss of unknown size that its next stream is told. */
+    /** A loss of unknown size to report to its next stream. */
     public record Gap(Loss reason, String origin, long fromMs, long untilMs) {}
 
     /** The last message that counts as processed because it was written. */

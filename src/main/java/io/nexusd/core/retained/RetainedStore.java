@@ -59,7 +59,7 @@ public final class RetainedStore {
         this.maxBytes = maxBytes;
     }
 
-    /** Sets who is told after a topic has got or lost its message or its tombstone. */
+    /** Sets the listener that is called after a topic has gained or lost its message or its tombstone. */
     void watch(Consumer<String> newWatcher) {
         watcher = newWatcher;
         tombstones.watch(newWatcher);

@@ -58,7 +58,7 @@ final class PacketIds {
     private int lastId;
     private IntConsumer watcher = id -> {};
 
-    /** Sets who is told the id of an exchange that begins, ends or changes here. */
+    /** Sets the listener for the id of each exchange that begins, ends or changes here. */
     void watch(IntConsumer newWatcher) {
         watcher = newWatcher;
     }
