@@ -16,11 +16,11 @@ import io.nexusd.bus.Routing.Published;
 import io.nexusd.bus.Routing.Received;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.codec.EventSize;
+import io.nexusd.core.cluster.Latecomers;
 import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.compat.BookmarkService;
 import io.nexusd.core.compat.Bookmarks;
 import io.nexusd.core.compat.ReplayQuery;
-import io.nexusd.core.compat.StartupReplay;
 import io.nexusd.core.compat.V1Messages;
 import io.nexusd.core.disk.Disk;
 import io.nexusd.core.flow.DrainWait;
@@ -58,7 +58,7 @@ public final class RouterVerticle extends VerticleBase {
     private final History history;
     private final Account startupMemory;
     private final RetainedStore retainedStore;
-    private final StartupReplay startupReplay;
+    private final Latecomers startupReplay;
     private final TopicMeters topicMeters;
     private final Forwarder forwarder;
     private Settings settings;
@@ -94,7 +94,7 @@ public final class RouterVerticle extends VerticleBase {
                 settings.retained().maxMessages(), settings.retained().maxBytes());
         forwarder = new Forwarder(bus, meters);
         topicMeters = new TopicMeters(meters.registry(), settings.metrics().topics());
-        startupReplay = new StartupReplay(
+        startupReplay = new Latecomers(
                 startedAtMs,
                 () -> notes.peers().joining().isSettled(false),
                 settings.mesh().outboundQueueLimit(),

@@ -15,6 +15,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.model.Settings;
 import io.nexusd.proto.mesh.MeshViewRequest;
+import io.nexusd.proto.mesh.NodeState;
 import io.nexusd.proto.mesh.NodeStateRequest;
 import io.nexusd.proto.mesh.RetainedDigestRequest;
 import io.nexusd.proto.mesh.RetainedMessagesRequest;
@@ -93,7 +94,7 @@ public final class MeshApiVerticle extends VerticleBase {
     public MeshApiVerticle(Bus bus, Settings settings, NodeId self, Meters meters) {
         this.bus = bus;
         this.settings = settings;
-        this.v1Calls = new V1Calls(bus, meters, this::clusterId, this::maxEventBytes);
+        this.v1Calls = new V1Calls(bus, meters, this::maxEventBytes);
         this.queryCalls = new MeshQueryCalls(bus);
         List<GrpcMethod> methods = methods();
         this.rpcs = new RpcMeters(
@@ -197,12 +198,18 @@ public final class MeshApiVerticle extends VerticleBase {
                 messages.call("Link", Shape.BIDI_STREAM, PEER, this::link),
                 messages.call("PushMessage", Shape.UNARY, PEER, v1Calls::pushMessage),
                 messages.call("PushMessageStream", Shape.BIDI_STREAM, PEER, v1Calls::pushMessageStream),
-                queries.unary("GetNodeState", PEER, NodeStateRequest.parser(), v1Calls::getNodeState),
+                queries.unary("GetNodeState", PEER, NodeStateRequest.parser(), this::nodeState),
                 queries.unary("RetainedDigest", PEER, RetainedDigestRequest.parser(), queryCalls::digest),
                 queries.unary("RetainedMessages", PEER, RetainedMessagesRequest.parser(), queryCalls::messages),
                 queries.unary("Survey", PEER, SurveyWire.Question.parser(), queryCalls::survey),
                 queries.unary("MeshView", PEER, MeshViewRequest.parser(), queryCalls::meshView),
                 queries.unary("SharedConfig", PEER, SharedConfigRequest.parser(), queryCalls::sharedConfig));
+    }
+
+    private Future<NodeState> nodeState(Caller caller, NodeStateRequest request) {
+        Future<NodeState> own = queryCalls.nodeState(clusterId(), request);
+        boolean isV2 = request.getIdentityOnly() || (request.getWithoutRetained() && request.getWithSharedFilters());
+        return isV2 ? own : own.compose(state -> v1Calls.adapt(state, request));
     }
 
     private long maxEventBytes() {

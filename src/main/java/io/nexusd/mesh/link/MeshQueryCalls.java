@@ -2,14 +2,18 @@ package io.nexusd.mesh.link;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Configuration;
+import io.nexusd.bus.Links;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Retention;
 import io.nexusd.bus.Surveys;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MeshProtoMapper;
 import io.nexusd.codec.SurveyCodec;
+import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.mesh.MeshViewRequest;
 import io.nexusd.proto.mesh.MeshViewResponse;
+import io.nexusd.proto.mesh.NodeState;
+import io.nexusd.proto.mesh.NodeStateRequest;
 import io.nexusd.proto.mesh.RetainedDigestRequest;
 import io.nexusd.proto.mesh.RetainedDigestResponse;
 import io.nexusd.proto.mesh.RetainedMessagesRequest;
@@ -20,9 +24,10 @@ import io.nexusd.proto.survey.SurveyWire;
 import io.nexusd.security.Caller;
 import io.vertx.core.Future;
 import io.vertx.grpc.common.GrpcStatus;
+import java.util.List;
 
 /**
- * The calls with which a peer synchronizes its retained messages, and fetches the membership table and the configuration of this node. Runs
+ * The calls with which a peer synchronizes its retained messages, and fetches the state, membership table and configuration of this node. Runs
  * on meshapi's event loop.
  */
 final class MeshQueryCalls {
@@ -30,6 +35,19 @@ final class MeshQueryCalls {
 
     MeshQueryCalls(Bus bus) {
         this.bus = bus;
+    }
+
+    /** Returns the identity of this node and, unless the request excludes it, its interest. */
+    Future<NodeState> nodeState(String clusterId, NodeStateRequest request) {
+        return bus.request(Links.INTEREST)
+                .map(own -> NodeState.newBuilder()
+                        .setInstanceUuid(own.id().value())
+                        .setTopicStateHash(own.topicHash())
+                        .setInterestRevision(own.revision())
+                        .setClusterId(clusterId)
+                        .setProtocolVersion(NodeIdentity.PROTOCOL_VERSION)
+                        .addAllTopics(request.getIdentityOnly() ? List.of() : own.filters())
+                        .build());
     }
 
     /** Returns a page of the versions in the buckets that differ. */

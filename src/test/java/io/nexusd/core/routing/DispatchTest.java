@@ -11,7 +11,7 @@ import io.nexusd.bus.Routing.OverflowCount;
 import io.nexusd.bus.Routing.PeerMessages;
 import io.nexusd.bus.Routing.Receiver;
 import io.nexusd.bus.Routing.Redelivery;
-import io.nexusd.core.compat.StartupReplay;
+import io.nexusd.core.cluster.Latecomers;
 import io.nexusd.core.compat.V1Messages;
 import io.nexusd.core.retained.RetainedPublishes;
 import io.nexusd.core.store.History;
@@ -61,7 +61,7 @@ class DispatchTest {
                     throw new AssertionError("no message is a job");
                 }
             },
-            new StartupReplay(0, () -> true, 10, 1_000_000),
+            new Latecomers(0, () -> true, 10, 1_000_000),
             new RetainedPublishes() {
                 @Override
                 public Optional<String> refusal(Envelope envelope) {

@@ -2,7 +2,6 @@ package io.nexusd.mesh.link.compat;
 
 import com.google.protobuf.CodedOutputStream;
 import io.nexusd.bus.Bus;
-import io.nexusd.bus.Links;
 import io.nexusd.bus.Retention;
 import io.nexusd.bus.Routing.Incoming;
 import io.nexusd.bus.Routing.PeerMessages;
@@ -13,7 +12,6 @@ import io.nexusd.codec.MeshProtoMapper;
 import io.nexusd.codec.MessageSlice;
 import io.nexusd.mesh.link.InboundFlowControl;
 import io.nexusd.model.Envelope;
-import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
 import io.nexusd.model.Utf8Order;
@@ -34,7 +32,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /** The calls of protocol version 1: the state of this node, and messages with an Ack for each. Runs on meshapi's event loop. */
 public final class V1Calls {
@@ -53,47 +50,33 @@ public final class V1Calls {
 
     private final Bus bus;
     private final Meters meters;
-    private final Supplier<String> clusterId;
-
     private final LongSupplier maxEventBytes;
 
-    public V1Calls(Bus bus, Meters meters, Supplier<String> clusterId, LongSupplier maxEventBytes) {
+    public V1Calls(Bus bus, Meters meters, LongSupplier maxEventBytes) {
         this.maxEventBytes = maxEventBytes;
         this.bus = bus;
         this.meters = meters;
-        this.clusterId = clusterId;
     }
 
-    /** Returns the interest of this node and, unless the request excludes them, its retained messages. */
-    public Future<NodeState> getNodeState(Caller caller, NodeStateRequest request) {
-        Future<Retention.Messages> retained = request.getWithoutRetained() || request.getIdentityOnly()
-                ? Future.succeededFuture(new Retention.Messages(List.of()))
-                : bus.request(Retention.ALL, new Retention.AllWanted(BoundedResponse.CLIENT_MESSAGE_BYTES));
-        return retained.compose(messages -> bus.request(Links.INTEREST).map(own -> state(own, request, messages)));
-    }
-
-    private NodeState state(Links.NodeInterest own, NodeStateRequest request, Retention.Messages retained) {
-        NodeState.Builder state = NodeState.newBuilder()
-                .setInstanceUuid(own.id().value())
-                .setTopicStateHash(own.topicHash())
-                .setInterestRevision(own.revision())
-                .setClusterId(clusterId.get())
-                .setProtocolVersion(NodeIdentity.PROTOCOL_VERSION);
-        if (request.getIdentityOnly()) {
-            return state.build();
-        }
-        if (request.getWithSharedFilters()) {
-            state.addAllTopics(own.filters());
-        } else {
+    /** Replaces the shared filters of a state with plain ones and adds the retained messages, unless the request says otherwise. */
+    public Future<NodeState> adapt(NodeState own, NodeStateRequest request) {
+        NodeState.Builder state = own.toBuilder();
+        if (!request.getWithSharedFilters()) {
             TreeSet<String> filters = new TreeSet<>(Utf8Order.INSTANCE);
-            own.filters()
+            own.getTopicsList()
                     .forEach(filter -> filters.add(
                             SharedFilter.of(filter).map(SharedFilter::filter).orElse(filter)));
             // A peer of protocol version 1 would reject a larger response and have no interest of this node at all.
-            state.addAllTopics(bytes(filters) <= MAX_FILTER_BYTES ? filters : List.of(ALL_TOPICS));
+            state.clearTopics().addAllTopics(bytes(filters) <= MAX_FILTER_BYTES ? filters : List.of(ALL_TOPICS));
         }
-        addRetained(state, retained.envelopes());
-        return state.build();
+        if (request.getWithoutRetained()) {
+            return Future.succeededFuture(state.build());
+        }
+        return bus.request(Retention.ALL, new Retention.AllWanted(BoundedResponse.CLIENT_MESSAGE_BYTES))
+                .map(retained -> {
+                    addRetained(state, retained.envelopes());
+                    return state.build();
+                });
     }
 
     private static long bytes(Collection<String> filters) {

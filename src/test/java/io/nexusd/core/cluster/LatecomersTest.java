@@ -1,4 +1,4 @@
-package io.nexusd.core.compat;
+package io.nexusd.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class StartupReplayTest {
+class LatecomersTest {
     private static final long START_MS = 1000;
-    private static final long UNTIL_NS = StartupReplay.KEEP_NS;
+    private static final long UNTIL_NS = Latecomers.KEEP_NS;
     private static final NodeId OLDER = new NodeId("older");
     private static final NodeId OTHER = new NodeId("other");
 
-    private final StartupReplay replay = new StartupReplay(START_MS, () -> true, 3, 1_000_000);
+    private final Latecomers replay = new Latecomers(START_MS, () -> true, 3, 1_000_000);
 
     @Test
     void shouldReplayMatchingPublishesOnceAndInOrder() {
