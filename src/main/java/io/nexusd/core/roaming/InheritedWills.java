@@ -11,7 +11,6 @@ import io.nexusd.model.note.RoamingNote.Testament;
 import io.nexusd.model.note.RoamingNote.Testaments;
 import io.nexusd.model.note.RoamingNote.Title;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +28,6 @@ final class InheritedWills {
     private static final long PAUSE_NS = 3_000_000_000L;
 
     private static final long MAX_DELAY_MS = Integer.MAX_VALUE * 1000L;
-    /** A node is the standby of about one other, and may still have the wills of a dead one. */
-    private static final long MAX_BYTES = 2 * TestamentCopies.MAX_BYTES;
 
     private static final int REMEMBERED_CLAIMS = 32_768;
     private static final int REMEMBERED_HOLDERS = 4;
@@ -40,15 +37,15 @@ final class InheritedWills {
 
     private final NotePeers peers;
     private final RoamingNode.Frontend frontend;
-    private final Map<NodeId, Map<String, Testament>> copies = new HashMap<>();
+    /** The waiting wills count against its limit too. */
+    private final InheritedCopies copies = new InheritedCopies();
+
     private final Map<String, Waiting> waiting = new LinkedHashMap<>();
     /** The stamps of the latest connections, by the hashes of their keys and owners. */
     private final Map<Long, Long> latest = BoundedMap.leastRecentlyUsed(REMEMBERED_CLAIMS);
     /** What was published for each holder, which learns of it if it returns. */
     private final Map<NodeId, List<Title>> executed = new BoundedMap<>(REMEMBERED_HOLDERS);
 
-    private long bytes;
-    private long uncopied;
     private long tickedNs;
     private long doubtEndsNs;
 
@@ -83,47 +80,27 @@ final class InheritedWills {
 
     private void forget(String key) {
         Waiting one = waiting.remove(key);
-        bytes -= one == null ? 0 : TestamentCopies.bytes(one.will());
+        if (one != null) {
+            copies.release(one.will());
+        }
     }
 
     void onCopies(NodeId from, Testaments note) {
-        if (note.isFirst()) {
-            remove(from);
+        if (peers.isMember(from)) {
+            copies.apply(from, note);
+        } else if (note.isFirst()) {
+            copies.take(from);
         }
-        if (!peers.isMember(from)) {
-            return;
-        }
-        Map<String, Testament> kept = copies.computeIfAbsent(from, node -> new HashMap<>());
-        for (Testament will : note.changes()) {
-            bytes -= TestamentCopies.bytes(kept.remove(will.title().key()));
-            if (!will.will().isEmpty() && hasRoom(will)) {
-                kept.put(will.title().key(), will);
-            }
-        }
-    }
-
-    private boolean hasRoom(Testament will) {
-        boolean hasRoom = bytes + TestamentCopies.bytes(will) <= MAX_BYTES;
-        bytes += hasRoom ? TestamentCopies.bytes(will) : 0;
-        uncopied += hasRoom ? 0 : 1;
-        return hasRoom;
     }
 
     /** The number of wills since the start for which there was no room. */
     long uncopied() {
-        return uncopied;
-    }
-
-    private List<Testament> remove(NodeId holder) {
-        Map<String, Testament> kept = copies.remove(holder);
-        List<Testament> wills = kept == null ? List.of() : List.copyOf(kept.values());
-        wills.forEach(will -> bytes -= TestamentCopies.bytes(will));
-        return wills;
+        return copies.uncopied();
     }
 
     /** A node that leaves has published its wills, and one that was dismissed still has its clients. */
     void onDown(NodeId holder, RemovalReason reason) {
-        List<Testament> wills = remove(holder);
+        List<Testament> wills = copies.take(holder);
         if (reason == RemovalReason.DEAD || reason == RemovalReason.REPLACED) {
             wills.forEach(will ->
                     await(will, holder, Math.max(GRACE_NS, Math.min(will.delayMs(), MAX_DELAY_MS) * 1_000_000)));
@@ -151,7 +128,7 @@ final class InheritedWills {
     private void await(Testament will, NodeId holder, long delayNs) {
         if (!isOutdated(will)) {
             forget(will.title().key());
-            if (hasRoom(will)) {
+            if (copies.reserve(will)) {
                 long nowNs = peers.clock().nowNs();
                 waiting.put(will.title().key(), new Waiting(will, holder, nowNs, nowNs + delayNs));
             }
@@ -204,6 +181,6 @@ final class InheritedWills {
     }
 
     long heldBytes() {
-        return bytes;
+        return copies.heldBytes();
     }
 }
