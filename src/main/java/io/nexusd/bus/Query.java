@@ -24,9 +24,4 @@ public record Query<Q, R>(String name, boolean isPatient) {
     static <Q, R> Query<Q, R> patient(String name) {
         return new Query<>(name, true);
     }
-
-    /** The time after which a request fails without an answer. */
-    long answeredWithinMs() {
-        return isPatient ? PATIENTLY_MS : AT_ONCE_MS;
-    }
 }

@@ -58,12 +58,6 @@ public record TlsSettings(
         peerLimits = Set.copyOf(peerLimits);
     }
 
-    /** Returns the same settings with other authorities and denied certificates. */
-    public TlsSettings withTrust(List<X509Certificate> ofNodes, List<X509Certificate> ofClients, Set<String> refused) {
-        return new TlsSettings(
-                mesh, app, admin, node, listener, ofNodes, ofClients, refused, peers, peerLimits, minVersion, engine);
-    }
-
     /** Whether no listener uses TLS. */
     public boolean isOff() {
         return mesh == TlsMode.OFF && app == TlsMode.OFF && admin == TlsMode.OFF;

@@ -57,15 +57,17 @@ class BusTest {
         long longestDrainMs = Duration.ofHours(1).toMillis();
         for (Query<?, ?> query : List.of(
                 Lifecycle.FLUSH_PUBLISHES, Lifecycle.FLUSH_ROUTES, Lifecycle.FLUSH_LINKS, Lifecycle.FLUSH_STREAMS)) {
-            assertThat(query.answeredWithinMs()).as(query.name()).isGreaterThan(longestDrainMs);
+            assertThat(query.isPatient()).as(query.name()).isTrue();
         }
+        assertThat(Query.PATIENTLY_MS).isGreaterThan(longestDrainMs);
     }
 
     @Test
     void shouldAllowMoreTimeThanAMessageMayWaitForAQueue() {
         for (Query<?, ?> query : List.of(Routing.PUBLISH, Routing.DELIVER, Routing.FORWARD, Routing.PEER_MESSAGES)) {
-            assertThat(query.answeredWithinMs()).as(query.name()).isGreaterThan(Settings.Delivery.MAX_BLOCK_TIMEOUT_MS);
+            assertThat(query.isPatient()).as(query.name()).isTrue();
         }
+        assertThat(Query.PATIENTLY_MS).isGreaterThan(Settings.Delivery.MAX_BLOCK_TIMEOUT_MS);
     }
 
     @Test

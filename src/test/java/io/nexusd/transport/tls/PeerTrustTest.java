@@ -43,13 +43,9 @@ class PeerTrustTest {
     void shouldRefuseADeniedLinkWhetherOrNotItIsSent(String denied) throws IOException {
         Set<String> fingerprints =
                 Set.of(CertificateNames.fingerprint(read(denied).get(0)));
-        assertThat(problem(
-                        PeerTrust.ofNodes(TlsSettings.OFF.withTrust(read("root.pem"), List.of(), fingerprints)),
-                        "deep.crt"))
+        assertThat(problem(PeerTrust.ofNodes(trusting(read("root.pem"), List.of(), fingerprints)), "deep.crt"))
                 .contains("tls.denied");
-        assertThat(problem(
-                        PeerTrust.ofApplications(TlsSettings.OFF.withTrust(List.of(), read("low.crt"), fingerprints)),
-                        "deep.pem"))
+        assertThat(problem(PeerTrust.ofApplications(trusting(List.of(), read("low.crt"), fingerprints)), "deep.pem"))
                 .contains("tls.denied");
     }
 
@@ -59,7 +55,25 @@ class PeerTrustTest {
     }
 
     private static String asNode(String sent, String nodes, String clients) throws IOException {
-        return problem(PeerTrust.ofNodes(TlsSettings.OFF.withTrust(read(nodes), read(clients), Set.of())), sent);
+        return problem(PeerTrust.ofNodes(trusting(read(nodes), read(clients), Set.of())), sent);
+    }
+
+    private static TlsSettings trusting(
+            List<X509Certificate> nodes, List<X509Certificate> clients, Set<String> denied) {
+        TlsSettings off = TlsSettings.OFF;
+        return new TlsSettings(
+                off.mesh(),
+                off.app(),
+                off.admin(),
+                off.node(),
+                off.listener(),
+                nodes,
+                clients,
+                denied,
+                off.peers(),
+                off.peerLimits(),
+                off.minVersion(),
+                off.engine());
     }
 
     private static String problem(PeerTrust trust, String sent) throws IOException {
