@@ -237,7 +237,7 @@ final class WebSocketSession implements OpenCall {
             awaitsPayload = message;
             refOfPayload = ref;
         } else {
-            publish(message, ref, bytes);
+            publish(message, message.getPayload().toByteArray(), ref, bytes);
         }
     }
 
@@ -247,21 +247,21 @@ final class WebSocketSession implements OpenCall {
         }
         PublishRequest.Builder message = awaitsPayload;
         awaitsPayload = null;
-        publish(message.setPayload(ByteString.copyFrom(payload.getBytes())), refOfPayload, payload.length());
+        publish(message, payload.getBytes(), refOfPayload, payload.length());
     }
 
-    private void publish(PublishRequest.Builder message, Object ref, int bytes) {
+    private void publish(PublishRequest.Builder message, byte[] payload, Object ref, int bytes) {
         if (draining) {
             throw new GrpcStatusException(GrpcStatus.UNAVAILABLE, StatusTexts.DRAINING);
         }
-        answer("published", ref, bytes, services.calls().publish(caller, request(message)));
+        answer("published", ref, bytes, services.calls().publish(caller, request(message, payload)));
     }
 
-    private static HttpPublish request(PublishRequest.Builder stated) {
+    private static HttpPublish request(PublishRequest.Builder stated, byte[] payload) {
         return new HttpPublish(
                 new PlainPublication(
                         stated.getTopic(),
-                        Bytes.wrap(stated.getPayload().toByteArray()),
+                        Bytes.wrap(payload),
                         stated.getContentType(),
                         stated.getRetain(),
                         stated.getCorrelationId(),
