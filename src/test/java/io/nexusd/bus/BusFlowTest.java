@@ -6,6 +6,10 @@ import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -25,7 +29,7 @@ class BusFlowTest {
             Each address is a constant in [`io.nexusd.bus`](../src/main/java/io/nexusd/bus), whose comment states order and possible loss.
             `BusFlowTest` holds its `@Flow` declaration to the byte code, and this page to the declarations.
 
-            | address | kind | from | to |
+            | from | to | one way | queries |
             |---|---|---|---|
             """;
 
@@ -43,14 +47,34 @@ class BusFlowTest {
 
     @Test
     void shouldHaveAPageWithEveryAddress() throws IOException {
-        String page =
-                INTRODUCTION + String.join("\n", check.rows().stream().sorted().toList()) + "\n";
+        String page = INTRODUCTION + table();
         if (Boolean.getBoolean("nexusd.bus.write")) {
             Files.writeString(PAGE, page);
         }
         assertThat(PAGE)
                 .as("run this test with -Dnexusd.bus.write=true to write it")
                 .hasContent(page);
+    }
+
+    /** One row for the addresses that have the same senders and receivers. */
+    private String table() {
+        Map<String, List<List<String>>> byEnds = check.rows().stream()
+                .sorted()
+                .map(row -> List.of(row.substring(2).split(" \\| ?", -1)))
+                .collect(Collectors.groupingBy(
+                        cells -> cells.get(2) + " | " + cells.get(3), TreeMap::new, Collectors.toList()));
+        StringBuilder table = new StringBuilder();
+        byEnds.forEach((ends, rows) -> table.append(
+                ("| " + ends + " | " + addresses(rows, "one way") + " | " + addresses(rows, "query") + " |\n")
+                        .replace("  ", " ")));
+        return table.toString();
+    }
+
+    private static String addresses(List<List<String>> rows, String kind) {
+        return rows.stream()
+                .filter(cells -> cells.get(1).equals(kind))
+                .map(cells -> cells.get(0))
+                .collect(Collectors.joining(", "));
     }
 
     /** The directory of compiled classes from which a class was loaded. */

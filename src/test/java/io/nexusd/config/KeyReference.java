@@ -26,7 +26,7 @@ final class KeyReference {
                 if (ConfFile.SECTIONS.containsKey(section)) {
                     text.append(ConfFile.SECTIONS.get(section)).append("\n\n");
                 }
-                text.append("| key | default | effect | values | flags and variables |\n|---|---|---|---|---|\n");
+                text.append("| key, other names | default | effect | values |\n|---|---|---|---|\n");
             }
             text.append(row(key));
         }
@@ -34,23 +34,25 @@ final class KeyReference {
     }
 
     private static String row(Key<?> key) {
-        String names = Stream.of(key.flags(), List.of(key.environmentName()), key.plainNames())
+        String names = Stream.of(List.of(key.path()), key.flags(), key.plainNames())
                 .flatMap(List::stream)
                 .map(KeyReference::code)
                 .collect(Collectors.joining(", "));
         return Stream.of(
-                        code(key.path()),
+                        names,
                         key.defaultNote().isEmpty() ? code(key.defaultText()) : key.defaultNote(),
                         plain((key.effect() + " " + key.detail()).strip()),
-                        plain(brief(key.type().rule())),
-                        names)
+                        plain(brief(key.type().rule())))
                 .collect(Collectors.joining(" | ", "| ", " |\n"))
                 .replace("|  |", "| |");
     }
 
-    /** The page explains sizes once. */
+    /** The page explains sizes and files once. */
     private static String brief(String rule) {
-        return rule.replaceFirst("^an integer from ", "").replaceFirst(" or a size such as .*", " bytes");
+        return rule.replaceFirst("^an integer from ", "")
+                .replaceFirst("^one of ", "")
+                .replace("the path of a file; empty for none", "file")
+                .replaceFirst(" or a size such as .*", " bytes");
     }
 
     private static String plain(String text) {
