@@ -46,6 +46,19 @@ func TestLetsAHandlerCloseItsClient(t *testing.T) {
 	}
 }
 
+func TestHasDeliveredAReportWhenItsCallReturns(t *testing.T) {
+	f := begin(t)
+	r := f.relay(false)
+	dead := must(f.client.Subscribe(f.ctx, "dead/"+f.topic))
+	worker := f.connect(nexusd.Config{Address: r.address})
+	jobs := must(worker.Subscribe(f.ctx, f.topic, nexusd.Acknowledged(), nexusd.DeadLetters("dead/"+f.topic)))
+	must(f.client.Publish(f.ctx, f.message("job")))
+	must(jobs.Next(f.ctx)).GiveUp()
+	// As the end of the process would.
+	r.cut(true)
+	f.receives(dead, "job", 0)
+}
+
 func TestDrainsForNext(t *testing.T) {
 	f := begin(t)
 	numbers, drained := must(f.client.Subscribe(f.ctx, f.topic)), make(chan error)

@@ -32,6 +32,8 @@ type lease struct {
 	bytes      int
 	// Its arrival, and later its start.
 	since time.Time
+	// The time for which its reports have waited, which is no work.
+	waited time.Duration
 	// Whether a handler has it. Otherwise its work ends with its report.
 	isHeld     bool
 	isReported bool
@@ -154,6 +156,22 @@ func (s *leases) extend(l *lease, limit time.Duration) {
 	}
 }
 
+// awaitTaken returns when the daemon has a report of the application, which may then end its process. Only an
+// acknowledgement within a burst does not wait, since that would take many times as long as its job.
+func (s *leases) awaitTaken(l *lease, isAcknowledgement bool) {
+	s.inbox.mu.Lock()
+	isInBurst := s.prefetch.messages > 0 && len(s.inbox.chunks) > 0
+	s.inbox.mu.Unlock()
+	if isAcknowledgement && isInBurst {
+		return
+	}
+	start := time.Now()
+	l.reports.awaitTaken()
+	s.inbox.mu.Lock()
+	defer s.inbox.mu.Unlock()
+	l.waited += time.Since(start)
+}
+
 // keepExtending extends each running delivery for the total time from its start, until the context ends.
 func (s *leases) keepExtending(ctx context.Context, interval, total time.Duration) {
 	for sleep(ctx, interval) {
@@ -200,7 +218,7 @@ func (s *leases) onFinished(l *lease) {
 		return
 	}
 	before, slots := s.prefetch.messages, s.stated
-	s.prefetch.measure(time.Since(l.since), l.bytes, s.concurrency)
+	s.prefetch.measure(max(0, time.Since(l.since)-l.waited), l.bytes, s.concurrency)
 	if slots != s.concurrency {
 		slots = s.slots()
 	}

@@ -92,17 +92,28 @@ func (d *Delivery) JSON(value any) error {
 func (d *Delivery) Time() time.Time { return time.UnixMilli(d.timestampMs) }
 
 // Ack acknowledges the message. Only the first outcome counts, and only in an [Acknowledged] subscription.
-func (d *Delivery) Ack() { d.report(Acked, 0) }
+//
+// Like the other reports, it waits for up to a second until the daemon has it, so the process may end afterwards.
+// Ack alone returns at once while jobs are short and the next one has arrived; closing waits for those.
+func (d *Delivery) Ack() { d.settle(Acked, 0) }
 
 // Reject has the message delivered again, after a random time that doubles with each delivery.
 func (d *Delivery) Reject() { d.RejectAfter(retryDelay(d.Count)) }
 
 // RejectAfter has the message delivered again after the delay.
-func (d *Delivery) RejectAfter(delay time.Duration) { d.report(Rejected, delay) }
+func (d *Delivery) RejectAfter(delay time.Duration) { d.settle(Rejected, delay) }
 
 // GiveUp makes the message a dead letter at once, because no further delivery could succeed.
-func (d *Delivery) GiveUp() { d.report(GivenUp, retryDelay(d.Count)) }
+func (d *Delivery) GiveUp() { d.settle(GivenUp, retryDelay(d.Count)) }
 
+func (d *Delivery) settle(outcome Outcome, delay time.Duration) {
+	d.report(outcome, delay)
+	if d.lease != nil {
+		d.lease.owner.awaitTaken(d.lease, outcome == Acked)
+	}
+}
+
+// report does not wait. It is for outcomes after which the client itself goes on.
 func (d *Delivery) report(outcome Outcome, delay time.Duration) {
 	atomic.CompareAndSwapUint32(&d.outcome, uint32(Unreported), uint32(outcome))
 	if d.lease != nil {
@@ -114,6 +125,7 @@ func (d *Delivery) report(outcome Outcome, delay time.Duration) {
 func (d *Delivery) Extend(limit time.Duration) {
 	if d.lease != nil {
 		d.lease.owner.extend(d.lease, limit)
+		d.lease.owner.awaitTaken(d.lease, false)
 	}
 }
 

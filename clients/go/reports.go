@@ -3,11 +3,15 @@ package nexusd
 import (
 	"context"
 	"sync"
+	"time"
 
 	"google.golang.org/grpc"
 
 	pb "nexusd.io/nexusd/internal/generated"
 )
+
+// answerTime is the longest wait of the application for the answer to a report.
+const answerTime = time.Second
 
 // reports is the call on which a worker reports about the deliveries of one stream.
 type reports struct {
@@ -17,7 +21,7 @@ type reports struct {
 	changed, answered broadcast
 	acknowledged      []int64
 	requests          []*pb.AckRequest
-	unanswered        int
+	sent, answers     int
 	isClosed, isOver  bool
 }
 
@@ -52,7 +56,17 @@ func (r *reports) hasEnded() bool {
 func (r *reports) awaitAnswers(ctx context.Context) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.answered.await(ctx, &r.mu, func() bool { return r.isOver || (!r.hasUnsent() && r.unanswered == 0) })
+	r.answered.await(ctx, &r.mu, func() bool { return r.isOver || (!r.hasUnsent() && r.answers == r.sent) })
+}
+
+// awaitTaken waits until the daemon has the reports so far. gRPC does not tell when it has written a request.
+func (r *reports) awaitTaken() {
+	ctx, cancel := context.WithTimeout(context.Background(), answerTime)
+	defer cancel()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	due := r.sent + max(len(r.requests), min(1, len(r.acknowledged)))
+	r.answered.await(ctx, &r.mu, func() bool { return r.isOver || r.answers >= due })
 }
 
 func (r *reports) hasUnsent() bool { return len(r.acknowledged) > 0 || len(r.requests) > 0 }
@@ -66,7 +80,7 @@ func (r *reports) run(life context.Context, l *link) (isBroken bool, end ending)
 		go r.write(ctx, stream)
 		for err = stream.RecvMsg(new(encoded)); err == nil; err = stream.RecvMsg(new(encoded)) {
 			r.mu.Lock()
-			r.unanswered--
+			r.answers++
 			r.answered.wakeAll()
 			r.mu.Unlock()
 		}
@@ -105,6 +119,6 @@ func (r *reports) take(ctx context.Context) []*pb.AckRequest {
 		requests[0].DeliveryIds = r.acknowledged
 	}
 	r.requests, r.acknowledged = nil, nil
-	r.unanswered += len(requests)
+	r.sent += len(requests)
 	return requests
 }

@@ -96,7 +96,7 @@ func (s *Subscription) Next(ctx context.Context) (*Delivery, error) {
 		return nil, invalid("the handler gets the messages of this subscription; use Subscribe to read them")
 	}
 	if previous := s.taken.Swap(nil); previous != nil {
-		previous.message.Ack()
+		previous.message.report(Acked, 0)
 	}
 	if err := ctx.Err(); err != nil {
 		return nil, err
@@ -104,7 +104,7 @@ func (s *Subscription) Next(ctx context.Context) (*Delivery, error) {
 	message, err := s.inbox.take(ctx, false)
 	if err == nil && s.isImplicit() {
 		if other := s.taken.Swap(&taken{message, goroutineID()}); other != nil {
-			other.message.Ack()
+			other.message.report(Acked, 0)
 		}
 	}
 	return message, err
@@ -192,7 +192,7 @@ func (s *Subscription) beginClosing(mode closeMode) {
 			s.inbox.close(ErrClosed, true)
 		}
 		if last := s.taken.Load(); last != nil && last.reader == goroutineID() {
-			last.message.Ack()
+			last.message.report(Acked, 0)
 		}
 		go s.close(mode)
 	})
@@ -286,13 +286,13 @@ func (s *Subscription) handle(handler Handler, message *Delivery) {
 		s.inbox.leases.finish(message.lease)
 		switch {
 		case err == nil:
-			message.Ack()
+			message.report(Acked, 0)
 		case s.isImplicit() && s.work.Err() != nil:
 			// Closing has interrupted it, so the successor gets the message.
 		case errors.Is(err, ErrUnreadable):
-			message.GiveUp()
+			message.report(GivenUp, retryDelay(message.Count))
 		default:
-			message.Reject()
+			message.report(Rejected, retryDelay(message.Count))
 		}
 	}
 	if err == nil {

@@ -93,20 +93,29 @@ class HostTest(unittest.TestCase):
         self.client.publish(f"read/{self.topic}", "other")
         self.assertEqual(read.receive(LIMIT_S).text(), "other")
 
-    def test_has_written_the_acknowledgement_that_ends_a_burst_of_short_jobs(self) -> None:
-        output = self.run_program("""
+    def test_has_written_each_acknowledgement_of_a_burst_unless_told_not_to_wait(self) -> None:
+        jobs = self.client.subscribe(self.topic, acknowledge=True)
+        for _ in range(400):
+            self.client.enqueue(self.topic, "")
+        for _ in range(300):
+            jobs.receive(LIMIT_S).ack(wait=False)
+        for _ in range(100):
+            job = jobs.receive(LIMIT_S)
+            job.ack()
+            self.assertEqual(job._lease.reports._acknowledged, [])  # type: ignore[union-attr]
+        self.assertRaisesRegex(TypeError, "wait", job.ack, wait=1)
+
+    def test_writes_an_acknowledgement_without_a_wait_before_the_program_ends(self) -> None:
+        self.run_program("""
             import sys, nexusd
-            with nexusd.Client() as client:
-                jobs = client.subscribe(sys.argv[1], acknowledge=True)
-                for _ in range(500):
-                    client.enqueue(sys.argv[1], "")
-                for _ in range(499):
-                    jobs.receive().ack()
-                last = jobs.receive()
-                last.ack()
-                print(last._lease.reports.is_written)
+            client = nexusd.Client()
+            jobs = client.subscribe(sys.argv[1], acknowledge=True, durable=sys.argv[1].replace("/", "-"))
+            client.publish(sys.argv[1], "done")
+            jobs.receive().ack(wait=False)
         """)
-        self.assertEqual(output, "True\n")
+        successor = self.client.subscribe(self.topic, acknowledge=True, durable=self.topic.replace("/", "-"))
+        self.client.publish(self.topic, "next")
+        self.assertEqual(successor.receive(LIMIT_S).text(), "next")
 
     def test_names_the_fork_if_grpc_does_not_support_it(self) -> None:
         output = self.run_program(f"\n    import os; os.environ['GRPC_ENABLE_FORK_SUPPORT'] = '0'{_FORKING}")

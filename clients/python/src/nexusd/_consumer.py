@@ -210,6 +210,10 @@ class Consumer:
         self._on_closed(self)
         self.closed.set()
 
+    def await_reports(self) -> None:
+        if self._deliveries is not None:
+            self._deliveries.await_written()
+
     def await_closed(self, deadline: float) -> None:
         run(self.closed.wait(deadline + 2 * LAST_CALL_S))
 

@@ -134,9 +134,11 @@ class Core:
             self._disconnect()
 
     def at_exit(self) -> None:
-        """Sends what was enqueued. No thread can be started any more, and the daemon ends the subscriptions."""
+        """Sends what was enqueued or reported. No thread can be started any more; the daemon ends subscriptions."""
         if self._closing.is_set:
             self._closed.sleep(self._close_timeout_s)
+        for consumer in list(self._consumers):
+            consumer.await_reports()
         run(self.outbox.answered(monotonic() + _FLUSH_S))
         self._disconnect()
 

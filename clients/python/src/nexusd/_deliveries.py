@@ -25,9 +25,6 @@ _MAX_UNWRITTEN_S = 0.0005
 
 _REMEMBERED_IDS = 16_384
 
-# The longest wait until a report of the application is written.
-_WRITE_S = 1.0
-
 _DEFAULT_ACK_TIMEOUT_S = 30.0
 _EXTENSIONS_PER_TIMEOUT = 3
 
@@ -53,17 +50,17 @@ class Delivery:
         # Whether a handler or the step of a loop has it. Otherwise its work ends with its report.
         self.is_held = False
 
-    def settle(self, outcome: Outcome, delay_s: float | None) -> None:
+    def settle(self, outcome: Outcome, delay_s: float | None, waits: bool = True) -> None:
         self._owner.report(self, outcome, delay_s)
-        if self.is_held or outcome != "acknowledged" or not self._owner.is_streaming():
-            self._owner.await_written(self)
+        if waits:
+            self.reports.await_written()
 
     def extend(self, limit_s: float | None) -> None:
         with self._owner.lock:
             if not self.is_reported:
                 limit_ms = checks.milliseconds(limit_s)
                 self.reports.send(pb.AckRequest(extended=[self.raw.delivery_id], extension_ms=limit_ms))
-        self._owner.await_written(self)
+        self.reports.await_written()
 
 
 def _delivery(message: Message) -> Delivery:
@@ -168,13 +165,9 @@ class Deliveries(Inbox):
     def acknowledge(self, message: Message) -> None:
         self.report(_delivery(message), "acknowledged", None)
 
-    def await_written(self, delivery: Delivery) -> None:
-        """The application may keep the interpreter's lock, or end the process, once its call has returned."""
-        delivery.reports.await_written(monotonic() + _WRITE_S)
-
-    def is_streaming(self) -> bool:
-        """Whether another job waits, and jobs are so short that a wait for each would take ten times as long."""
-        return self._prefetch.messages > 0 and bool(self._items)
+    def await_written(self) -> None:
+        for reports in self._open_reports:
+            reports.await_written()
 
     def report(self, delivery: Delivery, outcome: Outcome, retry_after_s: float | None) -> None:
         with self.lock:

@@ -76,7 +76,7 @@ class Lease(Protocol):
 
     outcome: Outcome | None
 
-    def settle(self, outcome: Outcome, delay_s: float | None) -> None: ...
+    def settle(self, outcome: Outcome, delay_s: float | None, waits: bool = True) -> None: ...
 
     def extend(self, limit_s: float | None) -> None: ...
 
@@ -84,7 +84,7 @@ class Lease(Protocol):
 class _RecordingLease:
     outcome: Outcome | None = None
 
-    def settle(self, outcome: Outcome, delay_s: float | None) -> None:
+    def settle(self, outcome: Outcome, delay_s: float | None, waits: bool = True) -> None:
         self.outcome = self.outcome or outcome
 
     def extend(self, limit_s: float | None) -> None:
@@ -180,10 +180,15 @@ class Message:
         """What was reported about a delivery, or about a message that a test has created."""
         return None if self._lease is None else self._lease.outcome
 
-    def ack(self) -> None:
-        """Acknowledges the message. Only the first outcome counts, and only in an acknowledged subscription."""
+    def ack(self, *, wait: bool = True) -> None:
+        """Acknowledges the message. Only the first outcome counts, and only in an acknowledged subscription.
+
+        Without `wait` it is much faster, but the acknowledgement leaves only when other threads get to run.
+        """
+        if type(wait) is not bool:
+            checks.flag("wait", wait)
         if self._lease is not None:
-            self._lease.settle("acknowledged", None)
+            self._lease.settle("acknowledged", None, wait)
 
     def reject(self, delay: float | None = None) -> None:
         """Has the message delivered again after `delay` seconds; by default, a time that grows with each delivery."""

@@ -2,10 +2,15 @@
 
 import threading
 from collections.abc import Callable, Iterator
+from time import monotonic
 
 from ._link import CALL_ERRORS, OK, Link, Status
 from ._waiting import Signal, start_thread
 from .generated import sidecar_pb2 as pb
+
+# The wait for a write has parts, so that another thread that keeps the interpreter's lock uses up only one of them.
+_WRITE_WAITS = 10
+_WRITE_WAIT_S = 0.1
 
 
 class Reports:
@@ -52,11 +57,13 @@ class Reports:
         self._written.wake_all()
         self._on_written()
 
-    def await_written(self, deadline: float) -> None:
-        """Waits until the reports so far are on their way."""
+    def await_written(self) -> None:
+        """Waits until the reports so far have left. The caller may then keep the interpreter's lock, or exit."""
         with self._lock:
             needed = self._writes + self._is_writing + bool(self._acknowledged or self._requests)
-        self._written.block(lambda: self._writes >= needed or self.is_closed, deadline)
+        for _ in range(_WRITE_WAITS):
+            if self._written.block(lambda: self._writes >= needed or self.is_closed, monotonic() + _WRITE_WAIT_S):
+                return
 
     def await_answers(self, deadline: float) -> None:
         def is_answered() -> bool:

@@ -31,6 +31,13 @@ final class Acknowledgements implements Acknowledger, Link.CallHandler {
     /** Null until the call is open. */
     private ClientCall call;
 
+    private long sent;
+    private long answers;
+    /** Completes when the number of answers has reached {@link #due}. */
+    private final CompletableFuture<Void> answered = new CompletableFuture<>();
+
+    private long due = Long.MAX_VALUE;
+
     /**
      * Creates the handler of the call.
      *
@@ -78,6 +85,25 @@ final class Acknowledgements implements Acknowledger, Link.CallHandler {
         report(() -> unsent.setConcurrency(concurrency).setPrefetch(prefetch).addAllReleased(released));
     }
 
+    /** A handler on a direct executor keeps the event loop from its next turn. */
+    @Override
+    public void flush() {
+        if (loop.isCurrent() && call != null) {
+            send();
+            call.flush();
+        }
+    }
+
+    /** Completes when the daemon has processed the reports so far, or cannot be reached. To be called once, on the event loop. */
+    CompletableFuture<?> answered() {
+        send();
+        due = sent;
+        if (answers >= due) {
+            answered.complete(null);
+        }
+        return CompletableFuture.anyOf(answered, ended);
+    }
+
     /** Sends the waiting reports, and ends the call. Completes when the daemon has processed them, or cannot be reached. */
     CompletionStage<Void> end() {
         if (stopReports()) {
@@ -122,7 +148,10 @@ final class Acknowledgements implements Acknowledger, Link.CallHandler {
 
     private void send() {
         if (call != null) {
-            takeUnsent().forEach(request -> call.write(GrpcFrames.frame(request)));
+            for (AckRequest request : takeUnsent()) {
+                sent++;
+                call.write(GrpcFrames.frame(request));
+            }
         }
     }
 
@@ -136,6 +165,7 @@ final class Acknowledgements implements Acknowledger, Link.CallHandler {
     @Override
     public void onOpen(ClientCall opened) {
         call = opened;
+        loop.exitGuard().add(this);
         // Only this thread changes the field.
         if (ending) {
             sendLast();
@@ -147,11 +177,16 @@ final class Acknowledgements implements Acknowledger, Link.CallHandler {
     @Override
     public void onMessages(List<MessageSlice> messages) {
         // The daemon delivers the messages of unknown deliveries again.
+        answers += messages.size();
+        if (answers >= due) {
+            answered.complete(null);
+        }
     }
 
     @Override
     public void onEnd(GrpcStatus status, String text) {
         boolean broken = stopReports();
+        loop.exitGuard().remove(this);
         ended.complete(null);
         if (broken) {
             onBroken.accept(status, text);

@@ -31,6 +31,9 @@ interface Acknowledger {
     /** Restarts the time limit of a delivery; 0 stands for the limit of the subscription. */
     void extend(ReceivedMessage message, long limitMs);
 
+    /** Follows a report of the application, which may block its thread afterwards. */
+    default void flush() {}
+
     /** States how many deliveries the application takes, and returns unstarted ones in the same request, so that they do not come back. */
     void limit(int concurrency, int prefetch, List<Long> released);
 }

@@ -23,6 +23,7 @@ final class ClientLoop {
     private final Context context;
     private final Callbacks callbacks = new Callbacks();
     private final Stages stages = new Stages();
+    private final ExitGuard exitGuard = new ExitGuard(this::run);
     /** Set by the first action on the event loop. */
     private volatile Thread thread;
 
@@ -59,6 +60,10 @@ final class ClientLoop {
 
     Stages stages() {
         return stages;
+    }
+
+    ExitGuard exitGuard() {
+        return exitGuard;
     }
 
     Vertx vertx() {
@@ -129,6 +134,7 @@ final class ClientLoop {
 
     Future<Void> close() {
         isClosed = true;
+        exitGuard.close();
         return vertx.close();
     }
 

@@ -83,7 +83,7 @@ final class Deliveries {
         }
         if (acknowledgedIds.containsKey(message.id())) {
             counters.repeated();
-            message.acknowledge();
+            message.acknowledgeInTurn();
             return false;
         }
         counters.started();

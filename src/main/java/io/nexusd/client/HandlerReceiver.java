@@ -32,14 +32,14 @@ final class HandlerReceiver implements Handover.Receiver {
         try (TraceContext.Scope scope = tracing.open(message)) {
             handler.onMessage(message);
             if (options.acknowledgement() == Acknowledgement.AUTOMATIC) {
-                message.acknowledge();
+                message.acknowledgeInTurn();
             }
         } catch (Throwable e) {
             // An error too: the next message may be processed, and the subscription must not stop silently.
             onFailure(message, e);
         }
         if (options.acknowledgement() == Acknowledgement.PROGRESS) {
-            message.acknowledge();
+            message.acknowledgeInTurn();
         }
     }
 

@@ -187,6 +187,12 @@ public final class ReceivedMessage {
 
     /** Acknowledges the message. Only the first acknowledgement or rejection of a delivery has an effect. */
     public void acknowledge() {
+        acknowledgeInTurn();
+        acknowledger.flush();
+    }
+
+    /** As {@link #acknowledge}, for the client itself: the reports of one turn of its event loop leave together. */
+    void acknowledgeInTurn() {
         if (REPORTED.compareAndSet(this, null, Outcome.ACKNOWLEDGED)) {
             acknowledger.acknowledge(this);
         }
@@ -202,6 +208,7 @@ public final class ReceivedMessage {
         long delayMs = Math.max(0, delay.toMillis());
         if (REPORTED.compareAndSet(this, null, Outcome.REJECTED)) {
             acknowledger.reject(this, delayMs);
+            acknowledger.flush();
         }
     }
 
@@ -209,6 +216,7 @@ public final class ReceivedMessage {
     public void giveUp() {
         if (REPORTED.compareAndSet(this, null, Outcome.GIVEN_UP)) {
             acknowledger.giveUp(this, RetryDelay.afterMs(deliveryCount, ThreadLocalRandom.current()));
+            acknowledger.flush();
         }
     }
 
@@ -221,6 +229,7 @@ public final class ReceivedMessage {
     public void extend() {
         if (!isReported()) {
             acknowledger.extend(this, 0);
+            acknowledger.flush();
         }
     }
 
@@ -235,6 +244,7 @@ public final class ReceivedMessage {
         }
         if (!isReported()) {
             acknowledger.extend(this, limit.toMillis());
+            acknowledger.flush();
         }
     }
 

@@ -3,6 +3,7 @@ package io.nexusd.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.nexusd.testkit.Program;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.io.IOException;
@@ -133,6 +134,58 @@ class ClientHostsIT {
             assertThat(received).succeedsWithin(LIMIT);
             assertThat(client.statistics().connections()).isOne();
         }
+    }
+
+    @Test
+    void shouldSendAReportOfAHandlerThatThenBlocksTheEventLoop() {
+        CompletableFuture<ReceivedMessage> dead = new CompletableFuture<>();
+        try (NexusdClient observer = NexusdClient.connect(address);
+                NexusdClient direct = NexusdClient.builder(address)
+                        .handlerExecutor(Runnable::run)
+                        .connect()) {
+            observer.subscribe("dead/direct", dead::complete);
+            direct.subscribe(givingUpTo("direct"), job -> {
+                job.giveUp();
+                dead.join();
+            });
+            observer.publish("direct", "job");
+            try {
+                assertThat(dead).succeedsWithin(LIMIT);
+            } finally {
+                dead.cancel(false);
+            }
+        }
+    }
+
+    @Test
+    void shouldSendAReportOfAProgramThatEndsWithoutClosing() {
+        CompletableFuture<ReceivedMessage> dead = new CompletableFuture<>();
+        try (NexusdClient observer = NexusdClient.connect(address)) {
+            observer.subscribe("dead/leaving", dead::complete);
+            String classPath = System.getProperty("java.class.path");
+            try (Program worker = new Program(Program.java("-cp", classPath, Leaving.class.getName(), address))) {
+                worker.awaitSuccess();
+            }
+            assertThat(dead).succeedsWithin(LIMIT);
+        }
+    }
+
+    /** A worker that gives a job up and exits. */
+    static final class Leaving {
+        private Leaving() {}
+
+        public static void main(String[] arguments) {
+            CompletableFuture<ReceivedMessage> job = new CompletableFuture<>();
+            NexusdClient client = NexusdClient.connect(arguments[0]);
+            client.subscribe(givingUpTo("leaving").manual(), job::complete);
+            client.publish("leaving", "job");
+            job.join().giveUp();
+            System.exit(0);
+        }
+    }
+
+    private static Subscribe givingUpTo(String topic) {
+        return Subscribe.to(topic).acknowledged().giveUpAfter(1000, "dead/" + topic);
     }
 
     private static void copy(Socket from, Socket to, int pauseMs) {

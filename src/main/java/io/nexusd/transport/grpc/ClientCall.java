@@ -103,6 +103,13 @@ public final class ClientCall {
         return over ? Future.failedFuture("the call has ended") : request.write(frames);
     }
 
+    /** Passes what was written to the socket now, instead of at the end of the turn. */
+    public void flush() {
+        if (!over) {
+            ConnectionWrites.flushNow(request.connection());
+        }
+    }
+
     /** Whether the HTTP/2 window and the connection accept more bytes now. */
     public boolean writable() {
         return !over && !request.writeQueueFull();

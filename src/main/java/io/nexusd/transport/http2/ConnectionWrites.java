@@ -1,6 +1,7 @@
 package io.nexusd.transport.http2;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.nexusd.transport.NettyChannels;
 import io.vertx.core.http.HttpConnection;
@@ -28,6 +29,16 @@ public final class ConnectionWrites {
                     || channel.pipeline().get(NettyChannels.SOCKET_WRITES) != null) {
                 NettyChannels.addOutermost(channel, WRITABILITY, new StreamWritability());
             }
+        }
+    }
+
+    /** Flushes before the end of the turn. To be called on the event loop, after {@link #apply}. */
+    public static void flushNow(HttpConnection connection) {
+        Channel channel = NettyChannels.of(connection);
+        ChannelHandlerContext consolidation = channel == null ? null : channel.pipeline().context(CONSOLIDATION);
+        if (consolidation != null) {
+            channel.flush();
+            consolidation.flush();
         }
     }
 }
