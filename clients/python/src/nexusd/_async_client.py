@@ -9,6 +9,7 @@ import math
 import sys
 from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, Generator, Sequence
 from time import monotonic
+from types import CoroutineType
 from typing import TYPE_CHECKING
 
 from . import _checks as checks
@@ -207,16 +208,17 @@ def _serve(consumer: Consumer, handler: Callable[[Message], object], traces: boo
 
 async def _work(consumer: Consumer, handler: Callable[[Message], object], traces: bool) -> None:
     consumer.enter_worker()
-    inbox = consumer.inbox
+    inbox, is_acknowledged = consumer.inbox, consumer.is_acknowledged
     # A failure of the subscription was reported as the event Ended.
     with contextlib.suppress(NexusdError):
         turn = _Turn()
         while message := inbox.poll() or await run_async(inbox.take()):
-            consumer.hold(message)
+            if is_acknowledged:
+                consumer.hold(message)
             leave_trace = enter_trace(message) if traces and _tracing.MODULE in sys.modules else None
             try:
                 result = handler(message)
-                if inspect.iscoroutine(result) or (result is not None and inspect.isawaitable(result)):
+                if type(result) is CoroutineType or (result is not None and inspect.isawaitable(result)):
                     await result
             except Exception as error:
                 consumer.fail(message, error)
@@ -227,7 +229,8 @@ async def _work(consumer: Consumer, handler: Callable[[Message], object], traces
                 # The handler has awaited something else that was cancelled.
                 consumer.fail(message, error)
             else:
-                consumer.finish(message, "acknowledged")
+                if is_acknowledged:
+                    consumer.finish(message, "acknowledged")
             finally:
                 if leave_trace is not None:
                     leave_trace()

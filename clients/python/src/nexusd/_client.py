@@ -204,9 +204,11 @@ def _serve(consumer: Consumer, handler: Callable[[Message], object], traces: boo
 
 def _work(consumer: Consumer, handler: Callable[[Message], object], traces: bool) -> None:
     consumer.enter_worker()
+    is_acknowledged = consumer.is_acknowledged
     try:
         for message in _messages(consumer):
-            consumer.hold(message)
+            if is_acknowledged:
+                consumer.hold(message)
             leave_trace = enter_trace(message) if traces and _tracing.MODULE in sys.modules else None
             try:
                 handler(message)
@@ -214,7 +216,8 @@ def _work(consumer: Consumer, handler: Callable[[Message], object], traces: bool
                 # Also SystemExit, which would end only this thread.
                 consumer.fail(message, error)
             else:
-                consumer.finish(message, "acknowledged")
+                if is_acknowledged:
+                    consumer.finish(message, "acknowledged")
             if leave_trace is not None:
                 leave_trace()
     except NexusdError:

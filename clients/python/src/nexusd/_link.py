@@ -1,6 +1,7 @@
 """One connection to a daemon, and the ways in which its calls end."""
 
 import threading
+import weakref
 from collections.abc import Iterator
 from typing import NamedTuple, Protocol, cast
 
@@ -40,6 +41,8 @@ _PASSING = (
     StatusCode.INTERNAL,
     StatusCode.UNKNOWN,
 )
+
+_IDLE_WAIT_S = 5.0
 
 # gRPC raises ValueError for a call on a closed channel, and so do credentials that cannot be read.
 CALL_ERRORS = (grpc.RpcError, ValueError)
@@ -91,6 +94,23 @@ class Stream(Protocol):
     def cancel(self) -> object: ...
 
 
+def _without_polling(call: object) -> Stream:
+    """gRPC wakes the reader of a call ten times a second, for signals, which only the main thread gets.
+
+    It also notifies the reader of each change. So a thread of the client, which has begun the call, can wait longer.
+    """
+    condition = getattr(getattr(call, "_state", None), "condition", None)
+    if isinstance(condition, threading.Condition):
+        reader, own = threading.get_ident(), weakref.ref(condition)
+
+        def wait(timeout: float | None = None) -> bool:
+            is_reader = timeout is not None and threading.get_ident() == reader
+            return threading.Condition.wait(cast(threading.Condition, own()), _IDLE_WAIT_S if is_reader else timeout)
+
+        condition.wait = wait  # type: ignore[method-assign]
+    return cast(Stream, call)
+
+
 class Link:
     """A connection, which is closed when its last user has released it: a draining daemon still serves open calls."""
 
@@ -132,16 +152,16 @@ class Link:
     def watch(self) -> Stream:
         """Begins a call that lasts as long as the daemon serves this connection."""
         begin: grpc.UnaryStreamMultiCallable[bytes, bytes] = self._channel.unary_stream("/grpc.health.v1.Health/Watch")
-        return cast(Stream, begin(b"", metadata=self._credentials.of_call()))
+        return _without_polling(begin(b"", metadata=self._credentials.of_call()))
 
     def read(self, method: str, request: bytes) -> Stream:
         begin: grpc.UnaryStreamMultiCallable[bytes, bytes] = self._channel.unary_stream(_SERVICE + method)
-        return cast(Stream, begin(request, metadata=self._credentials.of_call()))
+        return _without_polling(begin(request, metadata=self._credentials.of_call()))
 
     def exchange(self, method: str, requests: Iterator[bytes], metadata: Metadata | None = None) -> Stream:
         """Begins a call whose requests a thread of gRPC takes from the iterator."""
         begin: grpc.StreamStreamMultiCallable[bytes, bytes] = self._channel.stream_stream(_SERVICE + method)
-        return cast(Stream, begin(requests, metadata=metadata or self._credentials.of_call()))
+        return _without_polling(begin(requests, metadata=metadata or self._credentials.of_call()))
 
     def acquire(self) -> "Link":
         with self._lock:
