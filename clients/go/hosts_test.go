@@ -117,6 +117,15 @@ func TestContinuesATraceInTheHandler(t *testing.T) {
 	}
 }
 
+func TestTellsAnAbandonedRequestByItsDeadline(t *testing.T) {
+	for text, want := range map[string]bool{"1000": true, "": false, "soon": false, "-1": false, "99999999999999": false} {
+		request := nexusd.Delivery{Message: nexusd.Message{Headers: map[string]string{"reply-deadline": text}}}
+		if request.IsAbandoned() != want {
+			t.Errorf("want %v for %q", want, text)
+		}
+	}
+}
+
 func TestLeavesOutRequestsThatExpireBeforeAResponderIsFree(t *testing.T) {
 	f := begin(t)
 	started, gate := make(chan string, 3), make(chan struct{})

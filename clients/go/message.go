@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strconv"
 	"sync/atomic"
 	"time"
 	"unicode/utf8"
@@ -90,6 +91,22 @@ func (d *Delivery) JSON(value any) error {
 
 // Time returns when the message was published.
 func (d *Delivery) Time() time.Time { return time.UnixMilli(d.timestampMs) }
+
+// Deadline returns when the sender of a request stops waiting, by its own clock, and whether it has stated that.
+func (d *Delivery) Deadline() (time.Time, bool) {
+	text := d.Headers[replyDeadlineHeader]
+	ms, err := strconv.ParseUint(text, 10, 63)
+	if err != nil || len(text) > deadlineDigits {
+		return time.Time{}, false
+	}
+	return time.UnixMilli(int64(ms)), true
+}
+
+// IsAbandoned reports whether the [Delivery.Deadline] has passed, so that nobody waits for the reply.
+func (d *Delivery) IsAbandoned() bool {
+	deadline, ok := d.Deadline()
+	return ok && deadline.Before(time.Now())
+}
 
 // Ack acknowledges the message. Only the first outcome counts, and only in an [Acknowledged] subscription.
 //

@@ -7,14 +7,17 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
 )
 
 const (
-	replyToHeader    = "reply-to"
-	replyErrorHeader = "reply-error"
+	replyToHeader       = "reply-to"
+	replyErrorHeader    = "reply-error"
+	replyDeadlineHeader = "reply-deadline"
+	deadlineDigits      = 14
 
 	// Keeps the reason within the limit for headers.
 	maxErrorBytes = 1000
@@ -47,6 +50,9 @@ func (r *requests) send(ctx context.Context, m Message) (*Delivery, error) {
 	headers := map[string]string{}
 	maps.Copy(headers, m.Headers)
 	headers[replyToHeader] = r.topic
+	if deadline, ok := ctx.Deadline(); ok {
+		headers[replyDeadlineHeader] = strconv.FormatInt(deadline.UnixMilli(), 10)
+	}
 	m.Headers, m.CorrelationID = headers, rand.Text()
 
 	reply := make(chan *Delivery, 1)

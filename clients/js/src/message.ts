@@ -20,6 +20,10 @@ export interface Acknowledger {
 const checkRejection = checks.options({ delayMs: checks.duration });
 const checkExtension = checks.number(1, Number.MAX_SAFE_INTEGER);
 
+/** @internal */
+export const REPLY_DEADLINE = 'reply-deadline';
+const DEADLINE = /^\d{1,14}$/;
+
 /** The errors of `json()`, with their messages. */
 const unreadable = new WeakMap<object, Message>();
 
@@ -68,6 +72,17 @@ export class Message {
   /** When it was published. */
   get time(): Date {
     return new Date(toNumber(this.#raw.timestampMs as Int64));
+  }
+
+  /** When the sender of a request stops waiting, by its own clock; undefined if it has not stated that. */
+  get deadline(): Date | undefined {
+    const text = this.headers[REPLY_DEADLINE] ?? '';
+    return DEADLINE.test(text) ? new Date(Number(text)) : undefined;
+  }
+
+  /** Whether the {@link deadline} has passed, so that nobody waits for the reply. */
+  get isAbandoned(): boolean {
+    return (this.deadline?.getTime() ?? Infinity) < Date.now();
   }
 
   /** The instance of the node on which it was published. */

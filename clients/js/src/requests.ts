@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import * as checks from './checks.js';
 import type { Connector } from './connector.js';
 import { NexusdError, textOf } from './errors.js';
-import type { Message } from './message.js';
+import { type Message, REPLY_DEADLINE } from './message.js';
 import { type Payload, type PublishOptions, toRequest } from './publish.js';
 import type { Publisher } from './publisher.js';
 import type { sidecar } from './rpc.js';
@@ -62,14 +62,15 @@ export class Requests {
   send(topic: string, payload: Payload, options: RequestOptions, trace: PublishOptions['headers'], defaultType = ''): Promise<Message> {
     checkOptions('the options of request', options);
     const id = randomUUID();
+    const timeoutMs = options.timeoutMs ?? this.timeoutMs;
+    const deadline = Number.isFinite(timeoutMs) ? { [REPLY_DEADLINE]: String(Math.floor(Date.now() + timeoutMs)) } : {};
     const request = toRequest(topic, payload, {
       contentType: options.contentType ?? defaultType,
       correlationId: id,
-      headers: { ...trace, ...options.headers, [REPLY_TO]: this.#topic },
+      headers: { ...trace, ...options.headers, ...deadline, [REPLY_TO]: this.#topic },
       ttlMs: options.ttlMs ?? 0,
     });
     const { signal } = options;
-    const timeoutMs = options.timeoutMs ?? this.timeoutMs;
     return new Promise((resolve, reject) => {
       const cancel = (): void => end(new NexusdError('CANCELLED', 'the request was aborted', { cause: signal?.reason }));
       const timer = after(timeoutMs, () => end(this.#timedOut(`no reply on '${topic}' within ${timeoutMs} ms`)));

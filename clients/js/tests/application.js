@@ -30,7 +30,12 @@ class Role {
   }
 
   respond() {
-    const responder = (request) => this.#work(request).then(() => 'reply');
+    const responder = (request) => {
+      if (request.deadline && !request.isAbandoned) {
+        this.#print('deadline', request.deadline.getTime());
+      }
+      return this.#work(request).then(() => 'reply');
+    };
     return this.client.respond(this.options.topic, responder, { awaitInterestMs: 60_000 });
   }
 

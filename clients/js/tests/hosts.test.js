@@ -175,6 +175,11 @@ test('should create a message for the test of a handler', () => {
   assert.deepEqual([message.json(), message.headers, message.sequence, message.outcome], [{ a: 1 }, { h: 'v' }, 0n, 'rejected']);
 });
 
+test('should tell an abandoned request by its deadline', () => {
+  const isAbandoned = (text) => createTestMessage('t', '', { headers: { 'reply-deadline': text } }).isAbandoned;
+  assert.deepEqual(['1000', '', 'soon', '-1', '99999999999999'].map(isAbandoned), [true, false, false, false, false]);
+});
+
 test('should say where it looks for a daemon', async () => {
   await assert.rejects(startTestDaemon({ jar: 'missing.jar' }), /missing\.jar/);
 });

@@ -56,6 +56,8 @@ class BaseRole:
         job, action, milliseconds = message.text().split()
         time_s = int(milliseconds) / 1000
         self.print("started", job)
+        if message.deadline and not message.is_abandoned:
+            self.print("deadline", round(message.deadline.timestamp() * 1000))
         match action:
             case "crash":
                 os.kill(os.getpid(), signal.SIGKILL)

@@ -4,6 +4,7 @@ import asyncio
 import contextlib
 import importlib.util
 import logging
+import math
 import pickle
 import subprocess
 import sys
@@ -225,6 +226,13 @@ class HostTest(unittest.TestCase):
 
     def test_leaves_the_names_of_the_protocol_to_the_stubs_of_the_application(self) -> None:
         self.assertRaises(KeyError, descriptor_pool.Default().FindMessageTypeByName, "nexusd.sidecar.Message")
+
+    def test_tells_an_abandoned_request_by_its_deadline(self) -> None:
+        self.client.respond(self.topic, lambda request: str(request.deadline))
+        self.assertEqual(self.client.request(self.topic, "", timeout=math.inf).text(), "None")
+        self.assertTrue(nexusd.Message("t", headers={"reply-deadline": "1000"}).is_abandoned)
+        for text in ("", "soon", "-1", "9" * 15):
+            self.assertFalse(nexusd.Message("t", headers={"reply-deadline": text}).is_abandoned)
 
     def test_creates_and_pickles_a_message(self) -> None:
         message = nexusd.Message(topic="orders/1", payload='{"a": 1}', headers={"h": "v"})

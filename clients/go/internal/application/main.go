@@ -158,6 +158,9 @@ func (r *role) work(_ context.Context, message *nexusd.Delivery) error {
 }
 
 func (r *role) respond(ctx context.Context, request *nexusd.Delivery) (nexusd.Message, error) {
+	if deadline, ok := request.Deadline(); ok && !request.IsAbandoned() {
+		r.print("deadline", deadline.UnixMilli())
+	}
 	return nexusd.Message{Payload: []byte("reply")}, r.work(ctx, request)
 }
 

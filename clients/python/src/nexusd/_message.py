@@ -14,6 +14,8 @@ from .generated import sidecar_pb2 as pb
 
 Payload = bytes | bytearray | memoryview | str
 
+REPLY_DEADLINE = "reply-deadline"
+DEADLINE_DIGITS = 14
 
 Outcome = Literal["acknowledged", "rejected", "given_up"]
 
@@ -153,6 +155,19 @@ class Message:
     def time(self) -> datetime:
         """When it was published."""
         return datetime.fromtimestamp(self._raw.timestamp_ms / 1000, timezone.utc)
+
+    @property
+    def deadline(self) -> datetime | None:
+        """When the sender of a request stops waiting, by its own clock. None if it has not stated that."""
+        text = self._raw.headers.get(REPLY_DEADLINE, "")
+        if not (text.isascii() and text.isdigit() and len(text) <= DEADLINE_DIGITS):
+            return None
+        return datetime.fromtimestamp(int(text) / 1000, timezone.utc)
+
+    @property
+    def is_abandoned(self) -> bool:
+        """Whether the `deadline` has passed, so that nobody waits for the reply."""
+        return (deadline := self.deadline) is not None and deadline < datetime.now(timezone.utc)
 
     @property
     def retained(self) -> bool:

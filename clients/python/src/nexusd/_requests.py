@@ -3,7 +3,7 @@
 import logging
 import uuid
 from collections.abc import Callable
-from time import monotonic
+from time import monotonic, time
 
 from . import _checks as checks
 from ._connector import Connector
@@ -19,7 +19,7 @@ from ._errors import (
     UnconfirmedError,
     fresh,
 )
-from ._message import Message, Payload, encode
+from ._message import DEADLINE_DIGITS, REPLY_DEADLINE, Message, Payload, encode
 from ._options import REQUEST_RULES, PublishOptions, RequestOptions
 from ._outbox import Outbox
 from ._waiting import Latch, Steps, new_lock, run, start_thread
@@ -67,10 +67,13 @@ class Requests:
         with self._lock:
             # Not before the first request: an unused client may be copied by a fork.
             self._topic = self._topic or f"{self._reply_topic}/{uuid.uuid4()}"
+        headers = {**(options.get("headers") or {}), REPLY_TO: self._topic}
+        if (deadline_ms := (time() + timeout_s) * 1000) < 10**DEADLINE_DIGITS:
+            headers[REPLY_DEADLINE] = str(int(deadline_ms))
         addressed = PublishOptions(
             content_type=options.get("content_type"),
             ttl=options.get("ttl"),
-            headers={**(options.get("headers") or {}), REPLY_TO: self._topic},
+            headers=headers,
             correlation_id=call_id,
         )
         element = encode(topic, payload, addressed)

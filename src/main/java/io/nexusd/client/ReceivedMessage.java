@@ -5,9 +5,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
+import java.util.regex.Pattern;
 
 /** A message that a subscription has received. Thread-safe. */
 public final class ReceivedMessage {
@@ -30,6 +32,9 @@ public final class ReceivedMessage {
 
     /** The header with the topic for replies. */
     public static final String REPLY_TO = "reply-to";
+
+    static final String REPLY_DEADLINE = "reply-deadline";
+    private static final Pattern DEADLINE = Pattern.compile("[0-9]{1,14}");
 
     /** The header of a reply with the reason why a request has failed. */
     public static final String REPLY_ERROR = "reply-error";
@@ -251,6 +256,18 @@ public final class ReceivedMessage {
     /** Whether the sender waits for a reply. */
     public boolean isRequest() {
         return header(REPLY_TO) != null;
+    }
+
+    /** When the sender of a request stops waiting, by its own clock; empty if it has not stated that. */
+    public Optional<Instant> deadline() {
+        return Optional.ofNullable(header(REPLY_DEADLINE))
+                .filter(DEADLINE.asMatchPredicate())
+                .map(text -> Instant.ofEpochMilli(Long.parseLong(text)));
+    }
+
+    /** Whether the {@link #deadline} has passed, so that nobody waits for the reply. */
+    public boolean isAbandoned() {
+        return deadline().filter(Instant.now()::isAfter).isPresent();
     }
 
     /**

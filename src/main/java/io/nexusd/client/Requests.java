@@ -41,7 +41,9 @@ final class Requests {
         int timeoutMs = (int) Math.max(0, Math.min(Integer.MAX_VALUE, TimeUnit.MILLISECONDS.convert(timeout)));
         String topic = request.topic();
         String id = UUID.randomUUID().toString();
-        Message addressed = request.correlationId(id).header(ReceivedMessage.REPLY_TO, inbox);
+        Message addressed = request.correlationId(id)
+                .header(ReceivedMessage.REPLY_TO, inbox)
+                .header(ReceivedMessage.REPLY_DEADLINE, String.valueOf(System.currentTimeMillis() + timeoutMs));
         CompletableFuture<ReceivedMessage> reply = new CompletableFuture<>();
         waiting.put(id, reply);
         // The inbox may take longer to begin than the request lasts.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexusd.client.ReceivedMessage.Outcome;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ReceivedMessageTest {
@@ -39,5 +40,13 @@ class ReceivedMessageTest {
         new HandlerReceiver(Subscribe.to("t").acknowledged(), each -> each.decode(Codec.json(type)), TraceContext.NONE)
                 .onMessage(message);
         return message.outcome();
+    }
+
+    @Test
+    void shouldTellAnAbandonedRequestByItsDeadline() {
+        assertThat(List.of("1000", "", "soon", "-1", "99999999999999"))
+                .filteredOn(text -> ReceivedMessage.of(Message.of("t", "").header("reply-deadline", text))
+                        .isAbandoned())
+                .containsExactly("1000");
     }
 }

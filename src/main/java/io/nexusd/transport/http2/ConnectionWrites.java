@@ -35,7 +35,8 @@ public final class ConnectionWrites {
     /** Flushes before the end of the turn. To be called on the event loop, after {@link #apply}. */
     public static void flushNow(HttpConnection connection) {
         Channel channel = NettyChannels.of(connection);
-        ChannelHandlerContext consolidation = channel == null ? null : channel.pipeline().context(CONSOLIDATION);
+        ChannelHandlerContext consolidation =
+                channel == null ? null : channel.pipeline().context(CONSOLIDATION);
         if (consolidation != null) {
             channel.flush();
             consolidation.flush();

@@ -71,6 +71,9 @@ final class JavaApplication {
             case "work" -> client.subscribe(subscription(), this::work);
             case "respond" ->
                 client.respond(subscription(), request -> {
+                    request.deadline()
+                            .filter(time -> !request.isAbandoned())
+                            .ifPresent(time -> print("deadline", String.valueOf(time.toEpochMilli())));
                     work(request);
                     return request.reply("reply");
                 });

@@ -246,13 +246,19 @@ class WorkersIT {
         assertThat(reply(queue.application(), topic, "sleep")).startsWith("NO_RESPONDERS");
         Role responder = queue.application().start("respond topic=" + topic + " at=" + mesh.at(1));
         Role failing = queue.application().start("respond topic=" + topic + "/failing at=" + mesh.at(1));
+        long startMs = System.currentTimeMillis();
         for (Application requester : applications) {
             assertThat(reply(requester, topic, "sleep")).isEqualTo("reply");
             assertThat(reply(requester, topic + "/failing", "throw"))
                     .startsWith("RESPONDER_FAILED")
                     .endsWith("a fault");
         }
+        // Each requester waits for 30 s.
+        long lastMs = System.currentTimeMillis() + 30_000;
         responder.close();
+        assertThat(responder.events("deadline").stream().map(Long::valueOf))
+                .hasSameSizeAs(applications)
+                .allSatisfy(deadlineMs -> assertThat(deadlineMs).isBetween(startMs + 29_000, lastMs));
         failing.close();
     }
 
