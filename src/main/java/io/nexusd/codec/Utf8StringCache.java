@@ -39,7 +39,6 @@ public final class Utf8StringCache {
 
     private final CacheSlots slots;
     private final Utf8String[] texts;
-    private int lastSlot = CacheSlots.NONE;
 
     public Utf8StringCache() {
         this(SLOTS);
@@ -73,29 +72,23 @@ public final class Utf8StringCache {
     public Utf8String get(byte[] bytes, int from, int to) {
         int length = to - from;
         if (length == 0) {
-            lastSlot = CacheSlots.NONE;
             return Utf8String.EMPTY;
         }
         int hash = hash(bytes, from, to);
-        lastSlot = slots.find(hash);
-        if (lastSlot != CacheSlots.NONE) {
-            Utf8String cached = texts[lastSlot];
+        int slot = slots.find(hash);
+        if (slot != CacheSlots.NONE) {
+            Utf8String cached = texts[slot];
             if (Arrays.equals(cached.utf8, 0, cached.utf8.length, bytes, from, to)) {
                 return cached;
             }
         }
         String string = decode(bytes, from, to);
-        lastSlot = string == null || length > MAX_BYTES ? CacheSlots.NONE : slots.take(hash);
+        slot = string == null || length > MAX_BYTES ? CacheSlots.NONE : slots.take(hash);
         Utf8String text = string == null ? null : new Utf8String(string, Arrays.copyOfRange(bytes, from, to));
-        if (lastSlot != CacheSlots.NONE) {
-            texts[lastSlot] = text;
+        if (slot != CacheSlots.NONE) {
+            texts[slot] = text;
         }
         return text;
-    }
-
-    /** The slot of the string that {@link #get} has returned last; {@link CacheSlots#NONE} if the cache does not keep it. */
-    public int lastSlot() {
-        return lastSlot;
     }
 
     /** Decodes a range of bytes without the cache; null when the bytes are not UTF-8. */

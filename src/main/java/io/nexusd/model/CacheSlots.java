@@ -1,7 +1,5 @@
 package io.nexusd.model;
 
-import java.util.Arrays;
-
 /**
  * Assigns the slots of a cache by hash, two for each. The hashes are in one array, so that a lookup of an unknown key reads no object:
  * with many topics, each such read would miss the processor's cache. Not thread-safe.
@@ -51,18 +49,6 @@ public final class CacheSlots {
         }
         tags[slot] = tag(hash);
         return slot;
-    }
-
-    /** Frees the slot of this hash, if it has one. */
-    public void free(int hash) {
-        int slot = find(hash);
-        if (slot != NONE) {
-            tags[slot] = 0;
-        }
-    }
-
-    public void freeAll() {
-        Arrays.fill(tags, 0);
     }
 
     private int first(int hash) {

@@ -19,6 +19,24 @@ public final class Topic {
 
     /** The rule that the topic of a publish breaks, with the remedy; empty when it is valid. */
     public static Optional<String> problemWithTopic(String topic) {
+        return isPlain(topic) ? Optional.empty() : problemWithUnusualTopic(topic);
+    }
+
+    /** Whether a topic is valid for simple reasons: it is short, and has only ASCII from the comma on. Each publish is checked. */
+    private static boolean isPlain(String topic) {
+        int levels = 1;
+        char previous = '/';
+        for (int i = 0; i < topic.length(); i++) {
+            char c = topic.charAt(i);
+            if (c < ',' || c > '~' || (c == '/' && (previous == '/' || ++levels > MAX_LEVELS))) {
+                return false;
+            }
+            previous = c;
+        }
+        return previous != '/' && topic.length() <= MAX_BYTES;
+    }
+
+    private static Optional<String> problemWithUnusualTopic(String topic) {
         Optional<String> problem = problemWithLevels("topic", topic);
         if (problem.isPresent()) {
             return problem;

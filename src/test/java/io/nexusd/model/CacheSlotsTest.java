@@ -8,19 +8,16 @@ import org.junit.jupiter.api.Test;
 class CacheSlotsTest {
 
     @Test
-    void shouldFindAHashUntilItIsFreed() {
+    void shouldGiveEachHashOneSlot() {
         CacheSlots slots = new CacheSlots(2);
         assertThat(slots.find(0)).isEqualTo(CacheSlots.NONE);
 
         int first = slots.take(0);
         int second = slots.take(7);
         assertThat(new int[] {first, second}).containsExactlyInAnyOrder(0, 1);
-        slots.free(0);
 
-        assertThat(slots.find(0)).isEqualTo(CacheSlots.NONE);
+        assertThat(slots.find(0)).isEqualTo(first);
         assertThat(slots.take(7)).as("a hash has one slot").isEqualTo(second);
-        slots.freeAll();
-        assertThat(slots.find(7)).isEqualTo(CacheSlots.NONE);
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.nexusd.telemetry.Spans;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 
 /**
  * The routing decisions: which local subscriptions and which peers get a message, and its number on its topic. Does no I/O; the router
@@ -89,7 +90,9 @@ final class Dispatch {
     DispatchBatch publishes(List<Envelope> accepted, long nowNs, Spans.Maker spans) {
         DispatchBatch batch = new DispatchBatch(accepted.size());
         boolean refusesAll = backlogs.refusesAll();
+        IntFunction<String> topics = i -> accepted.get(i).topic();
         for (int i = 0; i < accepted.size(); i++) {
+            history.prefetch(topics, i, accepted.size());
             Envelope envelope = accepted.get(i);
             List<String> jobGroups = backlogs.groupsOf(envelope.topic());
             Optional<Refused> refusal =
@@ -184,7 +187,9 @@ final class Dispatch {
     DispatchBatch peerMessages(PeerMessages received, Spans.Maker spans) {
         DispatchBatch batch = new DispatchBatch(received.messages().size());
         GroupNumbers numbers = new GroupNumbers(history, routes);
+        IntFunction<String> topics = i -> received.messages().get(i).envelope().topic();
         for (int i = 0; i < received.messages().size(); i++) {
+            history.prefetch(topics, i, received.messages().size());
             peerMessage(i, received.messages().get(i), numbers, spans, batch);
         }
         return batch;

@@ -2,14 +2,13 @@ package io.nexusd.core.routing;
 
 import io.nexusd.bus.Gossip;
 import io.nexusd.bus.Routing.Receiver;
-import io.nexusd.model.CacheSlots;
+import io.nexusd.core.store.Store;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
 import io.nexusd.model.TopicTrie;
 import io.nexusd.model.Utf8Order;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -24,9 +23,6 @@ import java.util.function.Consumer;
  * routes. A change of interest removes only the routes that it may affect. Not thread-safe.
  */
 public final class RouteTable {
-    /** The number of slots of the cache. */
-    static final int MAX_CACHED = 8192;
-
     private final TopicTrie<Long> subscriptions = new TopicTrie<>();
     private final TopicTrie<NodeId> peers = new TopicTrie<>();
     private final GroupAssignment groups = new GroupAssignment();
@@ -36,10 +32,7 @@ public final class RouteTable {
     /** Each distinct and in byte order. The received list is kept without a copy, because it may have a hundred thousand filters. */
     private final Map<NodeId, List<String>> interestByPeer = new HashMap<>();
 
-    private final CacheSlots slots = new CacheSlots(MAX_CACHED);
-    private final String[] cachedTopics = new String[MAX_CACHED];
-    private final Route[] cachedRoutes = new Route[MAX_CACHED];
-    private boolean isCacheEmpty = true;
+    private final RouteCache cache;
 
     /** Many topics have the same receivers, and then share the route. */
     private Route lastRoute = new Route(List.of(), List.of(), List.of());
@@ -60,12 +53,22 @@ public final class RouteTable {
         }
     }
 
+    /** Creates a table without interest. It caches the routes of the topics that the store has. */
+    public RouteTable(Store store) {
+        cache = new RouteCache(store);
+    }
+
     /** The route of a valid topic. */
     public Route route(String topic) {
-        int slot = slots.find(topic.hashCode());
-        if (slot != CacheSlots.NONE && cachedTopics[slot].equals(topic)) {
-            return cachedRoutes[slot];
+        Route route = cache.get(topic);
+        if (route == null) {
+            route = match(topic);
+            cache.put(topic, route);
         }
+        return route;
+    }
+
+    private Route match(String topic) {
         Set<Long> matchedSubscriptions = new LinkedHashSet<>();
         subscriptions.match(topic, matchedSubscriptions);
         Set<NodeId> matchedPeers = new LinkedHashSet<>();
@@ -77,12 +80,6 @@ public final class RouteTable {
                 || !areSame(matchedSharedFilters, lastRoute.sharedFilters())) {
             lastRoute = new Route(
                     List.copyOf(matchedSubscriptions), List.copyOf(matchedPeers), List.copyOf(matchedSharedFilters));
-        }
-        slot = slots.take(topic.hashCode());
-        if (slot != CacheSlots.NONE) {
-            cachedTopics[slot] = topic;
-            cachedRoutes[slot] = lastRoute;
-            isCacheEmpty = false;
         }
         return lastRoute;
     }
@@ -98,13 +95,6 @@ public final class RouteTable {
             }
         }
         return true;
-    }
-
-    private void clearCache() {
-        slots.freeAll();
-        Arrays.fill(cachedTopics, null);
-        Arrays.fill(cachedRoutes, null);
-        isCacheEmpty = true;
     }
 
     /**
@@ -214,7 +204,7 @@ public final class RouteTable {
         if (filters != null) {
             filters.forEach(filter -> removePeerInterest(id, filter));
             peerInterestBytes -= Topic.memoryOfFilters(filters);
-            clearCache();
+            cache.clear();
         }
     }
 
@@ -245,16 +235,16 @@ public final class RouteTable {
 
     /** Removes the cached routes that a change of these filters may affect: one for each filter without wildcards. */
     private void invalidate(List<String> interest) {
-        if (isCacheEmpty) {
+        if (cache.isEmpty()) {
             return;
         }
         for (String one : interest) {
             String filter = SharedFilter.filterOf(one);
             if (Topic.hasWildcard(filter)) {
-                clearCache();
+                cache.clear();
                 return;
             }
-            slots.free(filter.hashCode());
+            cache.remove(filter);
         }
     }
 

@@ -53,7 +53,7 @@ public final class RouterVerticle extends VerticleBase {
     private final Bus bus;
     private final Meters meters;
     private final NodeId self;
-    private final RouteTable routes = new RouteTable();
+    private final RouteTable routes;
     private final Store store;
     private final History history;
     private final Account startupMemory;
@@ -87,6 +87,7 @@ public final class RouterVerticle extends VerticleBase {
         this.self = self;
         this.meters = meters;
         store = new Store(self.value());
+        routes = new RouteTable(store);
         startupMemory = bus.memory().open(Holder.LINKS);
         history = new History(
                 store, settings.history().messagesPerTopic(), settings.history().maxBytes());

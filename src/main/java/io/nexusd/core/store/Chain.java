@@ -27,6 +27,11 @@ final class Chain {
     /** The most blocks that one compaction copies, which bounds its time. */
     private static final int MAX_COMPACTED = 16;
 
+    /** Processors load cache lines in pairs. */
+    private static final int TOUCH_STRIDE = 128;
+
+    private static final int MAX_TOUCHED_BYTES = 64 * 1024;
+
     private static final int BLOCK_OVERHEAD_BYTES = 64;
     private static final int ARRAY_OVERHEAD_BYTES = 24;
 
@@ -296,6 +301,32 @@ final class Chain {
         }
         handOffset = Records.offset(address) + Records.length(block.array, Records.offset(address));
         return address;
+    }
+
+    /** Reads about this many bytes from the hand on, unless records are so large that few lines have a header. See {@link Prefetch}. */
+    long touchAtHand(long bytes) {
+        long read = 0;
+        if (hand != null && bytes <= MAX_TOUCHED_BYTES) {
+            byte[] array = hand.array;
+            int end = (int) Math.min(hand.size, handOffset + bytes);
+            for (int at = handOffset; at < end; at += TOUCH_STRIDE) {
+                read += array[at];
+            }
+        }
+        return read;
+    }
+
+    /** Fills an array with the addresses that {@link #advanceHand} will return next from its block, and returns their number. */
+    int recordsAtHand(long[] addresses) {
+        int count = 0;
+        for (int at = handOffset;
+                hand != null && at < hand.size && count < addresses.length;
+                at += Records.length(hand.array, at)) {
+            if (Records.topic(hand.array, at) != Records.RELEASED) {
+                addresses[count++] = hand.address(at);
+            }
+        }
+        return count;
     }
 
     private static long recordFrom(Block start, int offset) {

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 
 /**
  * The last messages of the topics in which this node has interest, numbered per topic from 1, as a view of a {@link Store}. Bounded by
@@ -50,6 +51,13 @@ public final class History {
         this.messagesPerTopic = messagesPerTopic;
         this.maxBytes = maxBytes;
         store.unlogged.sizeFor(maxBytes);
+    }
+
+    /** To be called before each message of a burst is logged or recorded. It only makes that faster, see {@link Prefetch}. */
+    public void prefetch(IntFunction<String> topicOfMessage, int index, int count) {
+        if (index % Prefetch.MESSAGES == 0) {
+            store.prefetch.additions(topicOfMessage, index, Math.min(count, index + Prefetch.MESSAGES));
+        }
     }
 
     /** Adds a message and returns its number. */

@@ -40,6 +40,7 @@ public final class OriginLog {
     private long lastNumber;
     private long highestEvicted;
     private long displacedThrough;
+    private long displaced;
 
     /** Whether the chain is in the order of the numbers. Nodes of release 0.2 hand a log over topic by topic. */
     private boolean isOrdered = true;
@@ -105,6 +106,9 @@ public final class OriginLog {
 
     /** Evicts the next message of a topic that is not below its share, and the earlier ones of that topic. */
     private void displace() {
+        if (displaced++ % Prefetch.MESSAGES == 0) {
+            store.prefetch.evictions(chain, Records.HEADER_BYTES + contentBytes / size);
+        }
         double share = squaredBytes / contentBytes / SHARE_DIVISOR;
         long address;
         StoredTopic topic;

@@ -1,6 +1,10 @@
 package io.nexusd.core.store;
 
+import java.util.AbstractCollection;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
 
 /** Objects under small numbers, so that a record can refer to them. The number of a removed object is used again. Not thread-safe. */
 final class Slots<T> {
@@ -37,6 +41,39 @@ final class Slots<T> {
             free = Arrays.copyOf(free, 2 * freeCount);
         }
         free[freeCount++] = slot;
+    }
+
+    /** A view of the objects, in the order of their numbers. */
+    Collection<T> all() {
+        return new AbstractCollection<>() {
+            @Override
+            public Iterator<T> iterator() {
+                return new Iterator<>() {
+                    private int slot;
+
+                    @Override
+                    public boolean hasNext() {
+                        while (slot < end && objects[slot] == null) {
+                            slot++;
+                        }
+                        return slot < end;
+                    }
+
+                    @Override
+                    public T next() {
+                        if (!hasNext()) {
+                            throw new NoSuchElementException();
+                        }
+                        return get(slot++);
+                    }
+                };
+            }
+
+            @Override
+            public int size() {
+                return end - freeCount;
+            }
+        };
     }
 
     /** A number above those of all objects. */

@@ -11,6 +11,7 @@ public final class Store {
 
     final Records records = new Records();
     final Topics topics = new Topics();
+    final Prefetch prefetch = new Prefetch(records, topics);
     final Chain logged = new Chain(records, this::onMoved);
     final Chain unlogged = new Chain(records, this::onMoved);
 
@@ -25,6 +26,22 @@ public final class Store {
     /** The memory of the topics that have no message in the log. */
     public long topicBytes() {
         return topics.bytes();
+    }
+
+    /** The number that the router has left with a topic, which spares it a table of topics of its own. 0 for none. */
+    public long routeKey(String topic) {
+        StoredTopic stored = topics.get(topic);
+        return stored == null ? 0 : stored.routeKey;
+    }
+
+    /** Whether the store knows a topic, and so can keep a route key. It may forget one that has no messages at any time. */
+    public boolean has(String topic) {
+        return topics.get(topic) != null;
+    }
+
+    /** Sets the route key of a topic that the store has. */
+    public void setRouteKey(String topic, long key) {
+        topics.get(topic).routeKey = key;
     }
 
     /** Removes a record that the log has just given up, or keeps it for the history. */

@@ -42,6 +42,9 @@ final class StoredTopic {
     /** No message of the history expires earlier. */
     long expiresNs = Envelope.NEVER;
 
+    /** See {@link Store#routeKey}. */
+    long routeKey;
+
     private long[] log = EMPTY;
     private long[] history = EMPTY;
 
@@ -53,6 +56,17 @@ final class StoredTopic {
     /** The memory of the topic without its records, and without what its rings have grown by. */
     int baseBytes() {
         return OVERHEAD_BYTES + name.length();
+    }
+
+    /** Reads both ends of this object, see {@link Prefetch}. */
+    int touch() {
+        return slot + (history == EMPTY ? 0 : 1);
+    }
+
+    /** Reads the entries that the next message will write. */
+    long touchRings() {
+        return (log.length == 0 ? 0 : logged(logEnd))
+                + (history.length == 0 ? 0 : kept(historyEnd) + kept(historyFirst));
     }
 
     int logSize() {

@@ -4,7 +4,6 @@ import io.nexusd.model.Topic;
 import io.nexusd.model.TopicCover;
 import java.util.BitSet;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +28,7 @@ final class Topics {
     private static final int CHECKED_IN_SWEEP = 20_000;
 
     private final Slots<StoredTopic> bySlot = new Slots<>();
-    private Map<String, StoredTopic> byName = new HashMap<>();
+    private final TopicIndex byName = new TopicIndex(bySlot);
 
     /** Filled by the first search with a wildcard after a topic was added, so that publishing does not pay for it. */
     private final NavigableMap<String, StoredTopic> sorted = new TreeMap<>();
@@ -39,7 +38,10 @@ final class Topics {
     /** What the log has lost on topics that were removed. */
     private TopicCover evicted = new TopicCover(EVICTED_TOPICS);
 
-    private int lastSlot;
+    /** The last lookup. The steps of routing a message ask with the same instance. */
+    private String lastName;
+
+    private StoredTopic lastFound;
     private int hand;
     private int idle;
     private long bytes;
@@ -47,11 +49,21 @@ final class Topics {
     private long maxBytes = Long.MAX_VALUE;
 
     /** Null for an unknown topic. */
+    @SuppressWarnings("ReferenceEquality")
     StoredTopic get(String name) {
-        StoredTopic last = bySlot.get(lastSlot);
-        return last != null && last.name.hashCode() == name.hashCode() && last.name.equals(name)
-                ? last
-                : byName.get(name);
+        if (name != lastName) {
+            lastName = name;
+            lastFound = byName.get(name);
+        }
+        return lastFound;
+    }
+
+    TopicIndex index() {
+        return byName;
+    }
+
+    int size() {
+        return byName.size();
     }
 
     StoredTopic at(int slot) {
@@ -67,12 +79,13 @@ final class Topics {
             }
             topic = new StoredTopic(name, bySlot.next());
             bySlot.add(topic);
-            byName.put(name, topic);
+            byName.add(topic);
+            lastName = name;
+            lastFound = topic;
             unsorted.set(topic.slot);
             bytes += topic.baseBytes();
             idle++;
         }
-        lastSlot = topic.slot;
         return topic;
     }
 
@@ -148,10 +161,9 @@ final class Topics {
             sorted.remove(topic.name);
         }
         unsorted.clear(topic.slot);
+        byName.remove(topic);
         bySlot.remove(topic.slot);
-        byName.remove(topic.name);
-        // The table of a map never shrinks.
-        byName = byName.isEmpty() ? new HashMap<>() : byName;
+        lastName = null;
         bytes -= topic.baseBytes();
         idle--;
     }
@@ -163,7 +175,7 @@ final class Topics {
     /** Forgets what the log has had and lost. */
     void forgetLog() {
         evicted = new TopicCover(EVICTED_TOPICS);
-        for (StoredTopic topic : byName.values()) {
+        for (StoredTopic topic : all()) {
             topic.evictedThrough = 0;
             topic.wasLogged = false;
         }
@@ -173,14 +185,14 @@ final class Topics {
     Map<String, Long> evictedNumbers() {
         TopicCover all = new TopicCover(EVICTED_TOPICS);
         evicted.numbers().forEach(all::add);
-        byName.values().stream()
+        all().stream()
                 .filter(topic -> topic.evictedThrough > 0)
                 .forEach(topic -> all.add(topic.name, topic.evictedThrough));
         return all.numbers();
     }
 
     Collection<StoredTopic> all() {
-        return byName.values();
+        return bySlot.all();
     }
 
     /** The topics that match any of these filters. */

@@ -10,7 +10,6 @@ import io.nexusd.codec.ProtoFieldReader;
 import io.nexusd.codec.Utf8StringCache;
 import io.nexusd.codec.Utf8StringCache.Utf8String;
 import io.nexusd.core.publish.Publication;
-import io.nexusd.model.CacheSlots;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Topic;
 import io.nexusd.proto.sidecar.PublishRequest;
@@ -24,8 +23,8 @@ import java.util.Optional;
  */
 public final class PublishRequestDecoder implements Publication {
 
-    /** A topic that is found in the cache is neither decoded, checked nor hashed again, and later lookups compare it by identity. */
-    private static final int CACHED_TEXTS = 8192;
+    /** Decoding a topic again costs less than reading it from a cache that exceeds the processor's. */
+    private static final int CACHED_TEXTS = 128;
 
     private final Utf8StringCache texts;
     private final ProtoFieldReader fields = new ProtoFieldReader();
@@ -33,7 +32,6 @@ public final class PublishRequestDecoder implements Publication {
     private byte[] bytes;
     private int requestBytes;
     private Utf8String topic;
-    private int topicSlot;
     private int payloadFrom;
     private int payloadTo;
     private Utf8String contentType;
@@ -43,18 +41,16 @@ public final class PublishRequestDecoder implements Publication {
     private int waitFor;
     private int waitTimeoutMs;
     private Map<String, String> headers;
-    /** Topics that were found valid, by their slot in the cache. */
-    private final Utf8String[] validTopics;
+    /** The last topic that was found valid. */
+    private Utf8String validTopic;
 
     public PublishRequestDecoder() {
         texts = new Utf8StringCache(CACHED_TEXTS);
-        validTopics = new Utf8String[CACHED_TEXTS];
     }
 
-    /** Creates a decoder that takes over the caches of another one. */
+    /** Creates a decoder that takes over the cache of another one. */
     PublishRequestDecoder(PublishRequestDecoder previous) {
         texts = previous.texts;
-        validTopics = previous.validTopics;
     }
 
     /**
@@ -87,13 +83,12 @@ public final class PublishRequestDecoder implements Publication {
     @Override
     public Optional<String> topicProblem() {
         // Equal topics are mostly the same instance, because the cache of strings returns it.
-        boolean isCached = topicSlot != CacheSlots.NONE;
-        if (isCached && topic == validTopics[topicSlot]) {
+        if (topic == validTopic) {
             return Optional.empty();
         }
         Optional<String> problem = Topic.problemWithTopic(topic.string());
-        if (problem.isEmpty() && isCached) {
-            validTopics[topicSlot] = topic;
+        if (problem.isEmpty()) {
+            validTopic = topic;
         }
         return problem;
     }
@@ -176,7 +171,6 @@ public final class PublishRequestDecoder implements Publication {
     private void clear(byte[] array) {
         bytes = array;
         topic = Utf8String.EMPTY;
-        topicSlot = CacheSlots.NONE;
         payloadFrom = 0;
         payloadTo = 0;
         contentType = Utf8String.EMPTY;
@@ -197,7 +191,6 @@ public final class PublishRequestDecoder implements Publication {
         switch (fields.number()) {
             case PublishRequest.TOPIC_FIELD_NUMBER -> {
                 topic = texts.get(bytes, start, end);
-                topicSlot = texts.lastSlot();
                 return delimited && topic != null;
             }
             case PublishRequest.PAYLOAD_FIELD_NUMBER -> {
@@ -240,7 +233,6 @@ public final class PublishRequestDecoder implements Publication {
 
     private void copy(PublishRequest request) {
         topic = Utf8String.of(request.getTopic());
-        topicSlot = CacheSlots.NONE;
         bytes = request.getPayload().toByteArray();
         payloadFrom = 0;
         payloadTo = bytes.length;

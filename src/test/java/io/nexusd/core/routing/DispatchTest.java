@@ -30,7 +30,8 @@ class DispatchTest {
     private static final NodeId OTHER_PEER = new NodeId("quiet peer");
     private static final String SHARED = "$share/g/a/+";
 
-    private final RouteTable routes = new RouteTable();
+    private final Store store = new Store("self");
+    private final RouteTable routes = new RouteTable(store);
     private final V1Messages v1 = new V1Messages(topic -> routes.responsibilities(topic, SELF));
     private final List<String> routed = new ArrayList<>();
     /** Subscriptions that have received every retained message. */
@@ -38,7 +39,7 @@ class DispatchTest {
 
     private final Dispatch dispatch = new Dispatch(
             routes,
-            new History(new Store("self"), 10, 1_000_000),
+            new History(store, 10, 1_000_000),
             (envelope, nowNs) -> envelope,
             new Dispatch.Backlogs() {
                 @Override

@@ -2,6 +2,9 @@ package io.nexusd.core.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.core.store.History;
+import io.nexusd.core.store.Store;
+import io.nexusd.model.Envelopes;
 import io.nexusd.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +14,9 @@ import org.junit.jupiter.api.Test;
 class RouteTableTest {
     private static final NodeId PEER = new NodeId("peer");
 
-    private final RouteTable routes = new RouteTable();
+    private final Store store = new Store("self");
+    private final History history = new History(store, 0, 0);
+    private final RouteTable routes = new RouteTable(store);
 
     @Test
     void shouldRouteToEachReceiverOnceWhenSeveralFiltersMatch() {
@@ -19,19 +24,19 @@ class RouteTableTest {
         routes.addPeer(PEER);
         routes.setPeerInterest(PEER, List.of("a/#", "+/b"));
 
-        assertThat(routes.route("a/b")).isEqualTo(new RouteTable.Route(List.of(1L), List.of(PEER), List.of()));
+        assertThat(route("a/b")).isEqualTo(new RouteTable.Route(List.of(1L), List.of(PEER), List.of()));
     }
 
     @Test
     void shouldReplaceTheInterestOfAPeer() {
         routes.addPeer(PEER);
         routes.setPeerInterest(PEER, List.of("a", "b"));
-        assertThat(routes.route("a").peers()).containsExactly(PEER);
+        assertThat(route("a").peers()).containsExactly(PEER);
         routes.setPeerInterest(PEER, List.of("b", "c"));
 
-        assertThat(routes.route("a").peers()).isEmpty();
-        assertThat(routes.route("b").peers()).containsExactly(PEER);
-        assertThat(routes.route("c").peers()).containsExactly(PEER);
+        assertThat(route("a").peers()).isEmpty();
+        assertThat(route("b").peers()).containsExactly(PEER);
+        assertThat(route("c").peers()).containsExactly(PEER);
     }
 
     @Test
@@ -45,7 +50,7 @@ class RouteTableTest {
             }
             routes.setPeerInterest(PEER, filters);
             for (int i = 0; i < 6; i++) {
-                assertThat(routes.route("t" + i).peers().contains(PEER))
+                assertThat(route("t" + i).peers().contains(PEER))
                         .as("t%d of %s", i, filters)
                         .isEqualTo(filters.contains("t" + i));
             }
@@ -59,28 +64,50 @@ class RouteTableTest {
         routes.removePeer(PEER);
         routes.setPeerInterest(PEER, List.of("a"));
 
-        assertThat(routes.route("a").peers()).isEmpty();
+        assertThat(route("a").peers()).isEmpty();
     }
 
     @Test
     void shouldRouteNothingToARemovedSubscription() {
         routes.addSubscription(1, List.of("a"));
         routes.addSubscription(2, List.of("a"));
-        assertThat(routes.route("a").subscriptions()).containsExactly(1L, 2L);
+        assertThat(route("a").subscriptions()).containsExactly(1L, 2L);
 
         assertThat(routes.removeSubscription(1)).containsExactly("a");
         assertThat(routes.removeSubscription(1)).isEmpty();
-        assertThat(routes.route("a").subscriptions()).containsExactly(2L);
+        assertThat(route("a").subscriptions()).containsExactly(2L);
         assertThat(routes.subscriptionCount()).isEqualTo(1);
     }
 
     @Test
-    void shouldRouteMoreTopicsThanItCaches() {
-        routes.addSubscription(1, List.of("t/#"));
-        for (int i = 0; i < 2 * RouteTable.MAX_CACHED; i++) {
-            assertThat(routes.route("t/" + i).subscriptions()).containsExactly(1L);
+    void shouldRouteWithMoreDistinctRoutesThanItCaches() {
+        int topics = 30_000;
+        for (int i = 0; i < topics; i++) {
+            routes.addSubscription(i, List.of("t/" + i));
         }
-        assertThat(routes.route("t/0").subscriptions()).containsExactly(1L);
+        for (int i = 0; i < 20 * topics; i++) {
+            assertThat(route("t/" + i % topics).subscriptions()).isEqualTo(List.of((long) i % topics));
+        }
+    }
+
+    @Test
+    void shouldRouteATopicThatTheStoreDoesNotHave() {
+        routes.addSubscription(1, List.of("t/#"));
+
+        assertThat(routes.route("t/1").subscriptions()).containsExactly(1L);
+        assertThat(store.has("t/1")).isFalse();
+    }
+
+    @Test
+    void shouldNotGiveTheRouteOfAForgottenTopicToANewOne() {
+        routes.addSubscription(1, List.of("a"));
+        route("a");
+        history.setMaxTopicBytes(0);
+
+        assertThat(route("b").subscriptions()).isEmpty();
+        assertThat(store.has("a")).isFalse();
+        assertThat(route("c").subscriptions()).isEmpty();
+        assertThat(route("a").subscriptions()).containsExactly(1L);
     }
 
     @Test
@@ -107,20 +134,26 @@ class RouteTableTest {
     @Test
     void shouldKeepCachedRoutesThatAChangeDoesNotAffect() {
         routes.addSubscription(1, List.of("a"));
-        RouteTable.Route known = routes.route("a");
+        RouteTable.Route known = route("a");
         routes.addSubscription(2, List.of("b", "$share/g/c"));
         routes.addPeer(PEER);
         routes.setPeerInterest(PEER, List.of("d"));
         routes.removeSubscription(2);
 
-        assertThat(routes.route("a")).isSameAs(known);
-        assertThat(routes.route("d").peers()).containsExactly(PEER);
+        assertThat(route("a")).isSameAs(known);
+        assertThat(route("d").peers()).containsExactly(PEER);
+    }
+
+    /** The route of a topic that the store has, as after a message. */
+    private RouteTable.Route route(String topic) {
+        history.record(Envelopes.of("id", topic));
+        return routes.route(topic);
     }
 
     /** Checks the route twice; the second time it comes from the cache. */
     private void assertAnswers(String topic, List<Long> subscriptions, List<NodeId> peers, List<String> shares) {
         RouteTable.Route expected = new RouteTable.Route(subscriptions, peers, shares);
-        assertThat(routes.route(topic)).isEqualTo(expected);
-        assertThat(routes.route(topic)).isEqualTo(expected);
+        assertThat(route(topic)).isEqualTo(expected);
+        assertThat(route(topic)).isEqualTo(expected);
     }
 }

@@ -60,6 +60,7 @@ class StoreTest {
             long expiresNs = random.nextInt(10) == 0 ? step + random.nextInt(2000) : Envelope.NEVER;
             Envelope message =
                     message(isOwn ? "n" : "peer" + step % 2, topic, random.nextInt(1 << random.nextInt(13)), expiresNs);
+            history.prefetch(i -> "t/" + i % 3 + "/" + i, 0, step % 100);
             if (isOwn) {
                 log.append(message, logBytes);
                 published.add(message);
