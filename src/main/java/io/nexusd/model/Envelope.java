@@ -205,9 +205,14 @@ public record Envelope(
 
     /** The message with its number in the log of its source. */
     public Envelope numbered(long newNumber) {
+        return numbered(newNumber, topic);
+    }
+
+    /** As {@link #numbered(long)}, with another instance of its topic. */
+    public Envelope numbered(long newNumber, String equalTopic) {
         return new Envelope(
                 messageId,
-                topic,
+                equalTopic,
                 payload,
                 contentType,
                 timestampMs,

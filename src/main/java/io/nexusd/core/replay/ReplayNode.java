@@ -121,7 +121,7 @@ public final class ReplayNode {
     /** Numbers a message that is published here, and keeps it. */
     public Envelope append(Envelope message, long nowNs) {
         lastNumber = clock.next(nowNs);
-        Envelope numbered = message.numbered(lastNumber);
+        Envelope numbered = message.numbered(lastNumber, logs.own().intern(message.topic()));
         if (logs.own().append(numbered, limits.logBytes())) {
             origins.onOwnTopic(message.topic());
         }

@@ -39,12 +39,14 @@ final class MissedMessages {
     }
 
     /** Records messages, in the order of their arrival. */
+    @SuppressWarnings(
+            "ReferenceEquality") // Equal topics are mostly one instance, and a shorter run gives the same result.
     void note(QueuedMessage[] messages) {
         int first = 0;
         long lowest = Long.MAX_VALUE;
         for (int i = 0; i < messages.length; i++) {
             lowest = Math.min(lowest, messages[i].sequence());
-            if (i + 1 == messages.length || !messages[i + 1].topic().equals(messages[i].topic())) {
+            if (i + 1 == messages.length || messages[i + 1].topic() != messages[i].topic()) {
                 note(messages[i].envelope(), lowest, i + 1 - first);
                 first = i + 1;
                 lowest = Long.MAX_VALUE;

@@ -53,6 +53,11 @@ public final class OriginLog {
         chain = store.logged;
     }
 
+    /** The one instance of a topic's name while the store has the topic. Maps then compare it without reading another string. */
+    public String intern(String topic) {
+        return topics.intern(topic);
+    }
+
     /** Adds a numbered message; returns whether its topic may be new. */
     public boolean append(Envelope message, long maxBytes) {
         StoredTopic topic = topics.obtain(message.topic());
@@ -68,7 +73,7 @@ public final class OriginLog {
             displacedThrough = Math.max(displacedThrough, message.number());
             return isNew;
         }
-        shrinkTo(maxBytes - growth - (topic.logSize() == 0 ? topic.baseBytes() : 0));
+        shrinkTo(maxBytes - growth - (topic.logSize() == 0 ? topic.loggedBaseBytes() : 0));
         long address = chain.append(topic.slot, message, tail, NO_SUFFIX);
         if (topic.logSize() == 0) {
             topics.countLogged(topic, 1);
@@ -107,7 +112,7 @@ public final class OriginLog {
     /** Evicts the next message of a topic that is not below its share, and the earlier ones of that topic. */
     private void displace() {
         if (displaced++ % Prefetch.MESSAGES == 0) {
-            store.prefetch.evictions(chain, Records.HEADER_BYTES + contentBytes / size);
+            store.prefetch.evictions(Records.HEADER_BYTES + contentBytes / size);
         }
         double share = squaredBytes / contentBytes / SHARE_DIVISOR;
         long address;

@@ -16,6 +16,7 @@ final class Prefetch {
 
     private final Records records;
     private final Topics topics;
+    private final Chain log;
     private final int[] slots = new int[MESSAGES];
     private final long[] addresses = new long[MESSAGES];
 
@@ -23,7 +24,8 @@ final class Prefetch {
     @SuppressWarnings("UnusedVariable")
     private long sum;
 
-    Prefetch(Records records, Topics topics) {
+    Prefetch(Records records, Topics topics, Chain log) {
+        this.log = log;
         this.records = records;
         this.topics = topics;
     }
@@ -75,18 +77,21 @@ final class Prefetch {
         sum += read;
     }
 
-    /** A full history releases the oldest record of a topic for each new one. */
+    /** A full history releases the oldest record of a topic for each new one, which writes to it unless the log has it. */
     private void touchOldestKept(int count) {
         long read = 0;
         for (int i = 0; i < count; i++) {
             StoredTopic topic = topics.at(slots[i]);
-            read += topic.historySize() == 0 ? 0 : records.topic(topic.kept(topic.historyFirst));
+            if (topic.historySize() > 0) {
+                long oldest = topic.kept(topic.historyFirst);
+                read += records.block(oldest).chain == log ? 0 : records.topic(oldest);
+            }
         }
         sum += read;
     }
 
     /** Prepares for evicting the next {@link #MESSAGES} records at the hand of the log. */
-    void evictions(Chain log, long meanRecordBytes) {
+    void evictions(long meanRecordBytes) {
         sum += log.touchAtHand(MESSAGES * meanRecordBytes);
         if (topics.size() < MIN_TOPICS) {
             return;

@@ -11,9 +11,9 @@ public final class Store {
 
     final Records records = new Records();
     final Topics topics = new Topics();
-    final Prefetch prefetch = new Prefetch(records, topics);
     final Chain logged = new Chain(records, this::onMoved);
     final Chain unlogged = new Chain(records, this::onMoved);
+    final Prefetch prefetch = new Prefetch(records, topics, logged);
 
     /** The source of the messages of the log. */
     final String origin;

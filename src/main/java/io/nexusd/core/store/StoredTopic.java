@@ -7,8 +7,11 @@ import io.nexusd.model.Envelope;
  * overflow. The rings are fields instead of objects, because each object costs a cache miss for each message of a node with many topics.
  */
 final class StoredTopic {
-    /** This object, its name, its entries in the indexes, and its rings at their smallest. */
-    private static final int OVERHEAD_BYTES = 304;
+    /** This object, its name, its entries in the indexes, and the ring of its history at its smallest. */
+    private static final int OVERHEAD_BYTES = 256;
+
+    /** The ring of the log at its smallest. A topic that is published only on other nodes has none. */
+    private static final int MIN_LOG_BYTES = 48;
 
     private static final int MIN_LOG_CAPACITY = 4;
     private static final int MIN_HISTORY_CAPACITY = 1;
@@ -55,7 +58,12 @@ final class StoredTopic {
 
     /** The memory of the topic without its records, and without what its rings have grown by. */
     int baseBytes() {
-        return OVERHEAD_BYTES + name.length();
+        return loggedBaseBytes() - (log == EMPTY ? MIN_LOG_BYTES : 0);
+    }
+
+    /** The value of {@link #baseBytes} from the first record in the log on. */
+    int loggedBaseBytes() {
+        return OVERHEAD_BYTES + MIN_LOG_BYTES + name.length();
     }
 
     /** Reads both ends of this object, see {@link Prefetch}. */

@@ -58,6 +58,13 @@ final class Topics {
         return lastFound;
     }
 
+    /** The name of a known topic, otherwise the given one. */
+    String intern(String name) {
+        StoredTopic topic = get(name);
+        lastName = topic == null ? name : topic.name;
+        return lastName;
+    }
+
     TopicIndex index() {
         return byName;
     }
@@ -91,7 +98,8 @@ final class Topics {
 
     /** To be called with 1 before the log of a topic gets its first record, and with -1 after it has lost its last one. */
     void countLogged(StoredTopic topic, int change) {
-        loggedBytes += (long) change * topic.baseBytes();
+        bytes += topic.loggedBaseBytes() - topic.baseBytes();
+        loggedBytes += (long) change * topic.loggedBaseBytes();
         idle -= topic.lastSequence == 0 ? change : 0;
     }
 
