@@ -5,6 +5,7 @@ import io.nexusd.telemetry.Meters;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntToLongFunction;
 
 /**
  * The messages that a subscription misses while it has no stream: for each topic the last number that it has received, and the number of
@@ -17,16 +18,7 @@ final class MissedMessages {
     /** A topic with its entry, about. */
     private static final int TOPIC_BYTES = 128;
 
-    private static final class OnTopic {
-        long lastSequence;
-        long messages;
-
-        OnTopic(long lastSequence) {
-            this.lastSequence = lastSequence;
-        }
-    }
-
-    private final Map<String, OnTopic> byTopic = new HashMap<>();
+    private final MissedByTopic byTopic = new MissedByTopic();
     private long missed;
     private int maxTopics = MAX_TOPICS;
     private long beyondTopics;
@@ -57,38 +49,40 @@ final class MissedMessages {
     private void note(Envelope last, long lowestSequence, int count) {
         String topic = last.topic();
         missed += count;
-        OnTopic onTopic = byTopic.get(topic);
-        if (onTopic == null) {
-            if (byTopic.size() >= maxTopics) {
-                beyondTopics += count;
-                return;
-            }
-            onTopic = new OnTopic(lowestSequence - 1);
-            byTopic.put(topic, onTopic);
+        int index = byTopic.indexOf(topic);
+        if (index == MissedByTopic.NONE && byTopic.size() < maxTopics) {
+            index = byTopic.add(topic);
+        }
+        if (index == MissedByTopic.NONE) {
+            beyondTopics += count;
+            return;
         }
         lastPositioned = beyondTopics == 0 ? last.messageId() : lastPositioned;
         // A message that was dropped as the newest one is recorded before the messages that were queued at that time.
-        onTopic.lastSequence = Math.min(onTopic.lastSequence, lowestSequence - 1);
-        onTopic.messages += count;
+        byTopic.note(index, lowestSequence, count);
     }
 
     /** The last number that the subscription has received, by topic, for topics with missed messages. */
     Map<String, Long> lastByTopic() {
-        Map<String, Long> last = new HashMap<>();
-        byTopic.forEach((topic, onTopic) -> last.put(topic, onTopic.lastSequence));
-        return last;
+        return toMap(byTopic::lastSequence);
     }
 
     /** The numbers of messages missed by topic; without those beyond the topics with a position of their own. */
     Map<String, Long> countByTopic() {
-        Map<String, Long> counts = new HashMap<>();
-        byTopic.forEach((topic, onTopic) -> counts.put(topic, onTopic.messages));
-        return counts;
+        return toMap(byTopic::messages);
+    }
+
+    private Map<String, Long> toMap(IntToLongFunction valueAt) {
+        Map<String, Long> values = new HashMap<>();
+        for (int i = 0; i < byTopic.size(); i++) {
+            values.put(byTopic.topic(i), valueAt.applyAsLong(i));
+        }
+        return values;
     }
 
     /** Whether messages were missed on a topic that has a position of its own. */
     boolean hasPosition(String topic) {
-        return byTopic.containsKey(topic);
+        return byTopic.indexOf(topic) != MissedByTopic.NONE;
     }
 
     /** The message after which the missed ones on topics without a position of their own have arrived; empty if there are none. */
@@ -125,8 +119,8 @@ final class MissedMessages {
     /** The number of messages missed on other topics than these, including topics without a position of their own. */
     long countExceptOn(Set<String> topics) {
         long others = beyondTopics;
-        for (Map.Entry<String, OnTopic> onTopic : byTopic.entrySet()) {
-            others += topics.contains(onTopic.getKey()) ? 0 : onTopic.getValue().messages;
+        for (int i = 0; i < byTopic.size(); i++) {
+            others += topics.contains(byTopic.topic(i)) ? 0 : byTopic.messages(i);
         }
         return others;
     }
