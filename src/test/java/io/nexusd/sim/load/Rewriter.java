@@ -61,6 +61,8 @@ final class Rewriter {
             "java/lang/Boolean.getBoolean",
             "java/lang/Math.random",
             "java/lang/Runtime.availableProcessors",
+            "java/lang/Runtime.addShutdownHook",
+            "java/lang/Runtime.removeShutdownHook",
             "java/lang/ref/Cleaner.register",
             "java/time/Instant.now",
             "java/util/UUID.randomUUID",

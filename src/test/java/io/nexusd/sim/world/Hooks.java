@@ -140,6 +140,13 @@ public final class Hooks {
         return isInProcess() ? host().processors : 2;
     }
 
+    /** A simulated process ends without hooks. A real one would keep its whole world in memory. */
+    public static void addShutdownHook(Runtime runtime, Thread hook) {}
+
+    public static boolean removeShutdownHook(Runtime runtime, Thread hook) {
+        return false;
+    }
+
     /** Replaces {@code Heap.capacity}. */
     public static long capacity() {
         return isInProcess() ? host().memoryBytes : Host.POD_BYTES;
