@@ -27,6 +27,7 @@ final class Session {
     private final long createdMs = System.currentTimeMillis();
     private SessionState state = new SessionState.Inactive();
     private boolean awaitsFlush;
+    private boolean isIdle;
     /** Null until a sink sends the numbers of messages. */
     private EventCursor cursor;
 
@@ -228,6 +229,12 @@ final class Session {
         }
         mailbox.watch(writer.progress(), nowNs);
         charge();
+        isIdle = mailbox.queued() == 0 && !mailbox.isCatchingUp() && writer.isSettled();
+    }
+
+    /** Whether it streams, and had no message left at its last flush. Its periodic work is then not urgent. */
+    boolean isIdle() {
+        return isIdle && state instanceof SessionState.Streaming;
     }
 
     /** Charges what the session holds at present. */

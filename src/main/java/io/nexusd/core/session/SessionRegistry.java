@@ -429,7 +429,7 @@ final class SessionRegistry {
     /** Performs the periodic work of the next sessions, and ends those that were not resumed in time. */
     void tick() {
         if (sweep.isComplete()) {
-            sweep = new Sweep(byId.values());
+            sweep = sweep.next(byId.values());
         }
         sweep.advance(System.nanoTime(), this::remove);
         if (sweep.isComplete()) {

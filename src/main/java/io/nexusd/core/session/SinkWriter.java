@@ -276,6 +276,11 @@ final class SinkWriter {
         }
     }
 
+    /** Whether no acknowledgement is awaited, and the application has its position after the last one. */
+    boolean isSettled() {
+        return acknowledged == null || (acknowledged.inFlight() == 0 && checkpointAcknowledged == delivered());
+    }
+
     /** The id of the last message that was written, empty before the first. */
     String lastMessageId() {
         return lastMessageId;

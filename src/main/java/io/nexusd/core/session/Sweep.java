@@ -12,19 +12,40 @@ final class Sweep {
     /** The default of app.max-subscriptions. A session takes about a microsecond. */
     static final int SESSIONS_PER_TICK = 10_000;
 
+    /** Among more sessions, only each fourth pass visits the idle ones. */
+    static final int FEW_SESSIONS = 1000;
+
+    private static final int PASSES_PER_IDLE_VISIT = 4;
+
     private final Queue<Session> unvisited;
+    private final int passesWithoutIdle;
     private int deepest;
     private long queued;
     private long inFlight;
 
     Sweep(Collection<Session> sessions) {
+        this(sessions, 0);
+    }
+
+    private Sweep(Collection<Session> sessions, int passesWithoutIdle) {
+        this.passesWithoutIdle = passesWithoutIdle;
         unvisited = new ArrayDeque<>(sessions);
+    }
+
+    /** The pass after this one. */
+    Sweep next(Collection<Session> sessions) {
+        boolean skipsIdle = sessions.size() > FEW_SESSIONS && passesWithoutIdle + 1 < PASSES_PER_IDLE_VISIT;
+        // Passes of several ticks are too far apart to leave anything out.
+        return new Sweep(sessions, skipsIdle && sessions.size() <= SESSIONS_PER_TICK ? passesWithoutIdle + 1 : 0);
     }
 
     /** Visits the next sessions. {@code onOver} must end a detached session whose time has passed. */
     void advance(long nowNs, BiConsumer<Session, Meters.Dropped> onOver) {
         for (int i = 0; i < SESSIONS_PER_TICK && !isComplete(); i++) {
             Session session = unvisited.remove();
+            if (passesWithoutIdle > 0 && session.isIdle()) {
+                continue;
+            }
             if (session.state() instanceof SessionState.Detached detached) {
                 if (detached.isOver(nowNs)) {
                     onOver.accept(session, detached.outcome());

@@ -9,6 +9,7 @@ import io.nexusd.telemetry.Meters;
 import io.nexusd.testkit.TestSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +42,50 @@ class SweepTest {
         advance(sweep);
         assertThat(over).isEqualTo(sessions.subList(0, sessions.size() - 1));
         assertThat(sweep.isComplete()).isTrue();
+    }
+
+    @Test
+    void shouldVisitIdleSessionsAmongManyInEachFourthPass() {
+        assertThat(passesWithHeartbeat(Sweep.FEW_SESSIONS + 1)).containsExactly(4, 8);
+    }
+
+    @Test
+    void shouldVisitIdleSessionsAmongFewInEachPass() {
+        assertThat(passesWithHeartbeat(Sweep.FEW_SESSIONS)).containsExactly(1, 2, 3, 4, 5, 6, 7, 8);
+    }
+
+    @Test
+    void shouldEndSessionsInTimeThatWereIdleBeforeTheirPause() {
+        List<Session> sessions = pausedUntilZero(Sweep.FEW_SESSIONS + 1);
+        sessions.forEach(session -> stream(session, new MemorySink()));
+        sessions.get(0).pause(0);
+
+        advance(new Sweep(List.of()).next(sessions));
+
+        assertThat(over).containsExactly(sessions.get(0));
+    }
+
+    /** The passes are an hour apart, so that each visit sends a heartbeat. */
+    private List<Integer> passesWithHeartbeat(int count) {
+        List<Session> sessions = pausedUntilZero(count);
+        MemorySink sink = new MemorySink();
+        sessions.forEach(session -> stream(session, sink));
+        List<Integer> passes = new ArrayList<>();
+        Sweep sweep = new Sweep(List.of());
+        for (int pass = 1; pass <= 8; pass++) {
+            sink.notices.clear();
+            sweep = sweep.next(sessions);
+            sweep.advance(TimeUnit.HOURS.toNanos(pass), (session, outcome) -> over.add(session));
+            if (sink.notices.stream().anyMatch(Notice.Heartbeat.class::isInstance)) {
+                passes.add(pass);
+            }
+        }
+        return passes;
+    }
+
+    private static void stream(Session session, MemorySink sink) {
+        session.attach(sink, 0);
+        session.start(new Notice.SubscriptionInfo(session.id(), List.of("#"), false, 0, false), 0);
     }
 
     private void advance(Sweep sweep) {
