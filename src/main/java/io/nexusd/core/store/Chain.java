@@ -303,6 +303,12 @@ final class Chain {
         return address;
     }
 
+    /** Makes {@link #advanceHand} continue with the first record. */
+    void rewindHand() {
+        hand = null;
+        handOffset = 0;
+    }
+
     /** Reads about this many bytes from the hand on, unless records are so large that few lines have a header. See {@link Prefetch}. */
     long touchAtHand(long bytes) {
         long read = 0;

@@ -12,12 +12,15 @@ import java.util.NoSuchElementException;
 
 /**
  * The recent messages of one origin, as a view of a {@link Store}. When room is short the oldest messages leave, except those of topics
- * that hold much less than the others; so a flood does not displace a quiet topic. It remembers up to which number each topic has lost
- * messages. Not thread-safe.
+ * that hold much less than the others; so a flood does not displace a quiet topic, unless quiet topics fill nearly all of the log. It
+ * remembers up to which number each topic has lost messages. Not thread-safe.
  */
 public final class OriginLog {
     /** A topic keeps its messages while it holds less than this part of what the topic of an average byte holds. */
     private static final int SHARE_DIVISOR = 4;
+
+    /** The part of the log that quiet topics must leave to the others. It bounds the records that are skipped for each evicted one. */
+    private static final int UNPROTECTED_DIVISOR = 16;
 
     /** The part of the blocks that may be spare before messages are moved instead of evicted. */
     private static final int SPARE_DIVISOR = 8;
@@ -41,6 +44,12 @@ public final class OriginLog {
     private long highestEvicted;
     private long displacedThrough;
     private long displaced;
+
+    /** By how much more the hand has skipped than {@link #UNPROTECTED_DIVISOR} allows for what it has evicted. */
+    private long overSkippedBytes;
+
+    /** What is still to be evicted by age alone, because quiet topics had too much. */
+    private long owedBytes;
 
     /** Whether the chain is in the order of the numbers. Nodes of release 0.2 hand a log over topic by topic. */
     private boolean isOrdered = true;
@@ -117,21 +126,40 @@ public final class OriginLog {
         double share = squaredBytes / contentBytes / SHARE_DIVISOR;
         long address;
         StoredTopic topic;
-        // The largest topic is above the share. The count covers rounding errors of the sum.
-        long skipped = 0;
-        do {
+        while (true) {
             address = chain.advanceHand();
             topic = topics.at(records.topic(address));
-        } while (topic.logBytes < share && ++skipped <= size);
+            if (owedBytes > 0 || topic.logBytes >= share) {
+                break;
+            }
+            skip(address);
+        }
+        long before = contentBytes;
         displacedThrough = Math.max(displacedThrough, records.number(address));
         for (int older = records.logIndex(address) - topic.logFirst; older > 0; older--) {
             removeOldest(topic);
         }
         removeOldest(topic, address);
+        settle(before - contentBytes);
+    }
+
+    private void skip(long address) {
+        overSkippedBytes += records.contentBytes(address);
+        if (overSkippedBytes > contentBytes) {
+            overSkippedBytes = 0;
+            owedBytes = contentBytes / UNPROTECTED_DIVISOR + 1;
+            chain.rewindHand();
+        }
+    }
+
+    private void settle(long removedBytes) {
+        overSkippedBytes = Math.max(0, overSkippedBytes - (UNPROTECTED_DIVISOR - 1) * removedBytes);
+        owedBytes = Math.max(0, owedBytes - removedBytes);
     }
 
     /** Removes the messages up to this number, and some of the topics that have had none since. */
     public void removeThrough(long number) {
+        long before = contentBytes;
         if (isOrdered) {
             long address = chain.firstRecord();
             while (address != Records.NONE && records.number(address) <= number) {
@@ -146,6 +174,7 @@ public final class OriginLog {
                 }
             }
         }
+        settle(before - contentBytes);
         topics.sweep(number);
         records.dropSpareArrays();
     }

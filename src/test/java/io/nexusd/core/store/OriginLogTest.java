@@ -34,6 +34,23 @@ class OriginLogTest {
                 .isLessThan(read("flood", 0).messages().get(0).number());
     }
 
+    @Test
+    void shouldLeaveRoomForABusyTopicWhenQuietOnesFillTheLog() {
+        long limit = 55L << 20;
+        for (int i = 0; i < 200_000; i++) {
+            append("devices/" + i % 100_000, 256, limit);
+        }
+        long held = log.size();
+
+        for (int round = 0; round < 20; round++) {
+            for (int i = 0; i < 20_000; i++) {
+                append("busy", 256, limit);
+            }
+            assertThat((long) read("busy", 0).messages().size()).isGreaterThan(held / 20);
+        }
+        assertThat((long) read("devices/#", 0).messages().size()).isGreaterThan(held * 4 / 5);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 100, 5000})
     void shouldHoldThePromisedMessagesInAPod(int topics) {
