@@ -35,14 +35,16 @@ final class Chain {
     private static final int BLOCK_OVERHEAD_BYTES = 64;
     private static final int ARRAY_OVERHEAD_BYTES = 24;
 
-    /** Notified of each record that a compaction has moved. */
+    /** Notified of the records that a compaction has moved, in order and at most {@link Prefetch#MESSAGES} at a time. */
     @FunctionalInterface
     interface Mover {
-        void onMoved(long from, long to);
+        void onMoved(long[] from, long[] to, int count);
     }
 
     private final Records records;
     private final Mover mover;
+    private final long[] movedFrom = new long[Prefetch.MESSAGES];
+    private final long[] movedTo = new long[Prefetch.MESSAGES];
 
     /** Null while the chain is empty. */
     private Block first;
@@ -210,7 +212,7 @@ final class Chain {
     }
 
     /**
-     * Moves records together, from the emptiest block on, if more than this part of the blocks is spare.
+     * Moves records together, where that is cheapest, if more than this part of the blocks is spare.
      *
      * @return whether a block was freed
      */
@@ -218,11 +220,8 @@ final class Chain {
         if (spareBytes <= blockBytes / divisor || spareBytes <= 2L * last.array.length) {
             return false;
         }
-        Block target = first;
-        for (Block block = first; block != last; block = block.next) {
-            target = block.spareBytes() > target.spareBytes() ? block : target;
-        }
-        Block start = target;
+        Block start = Compaction.start(first, last, MAX_COMPACTED);
+        Block target = start;
         Block source = start;
         for (int count = 0; source != null && count < MAX_COMPACTED; count++, source = source.next) {
             if (source == hand) {
@@ -245,6 +244,7 @@ final class Chain {
         source.size = 0;
         source.liveBytes = 0;
         Block target = firstTarget;
+        int moved = 0;
         int at = 0;
         while (at < end) {
             int length = Records.length(source.array, at);
@@ -255,13 +255,19 @@ final class Chain {
                 }
                 if (target != source || target.size != at) {
                     System.arraycopy(source.array, at, target.array, target.size, length);
-                    mover.onMoved(source.address(at), target.address(target.size));
+                    movedFrom[moved] = source.address(at);
+                    movedTo[moved] = target.address(target.size);
+                    if (++moved == movedTo.length) {
+                        mover.onMoved(movedFrom, movedTo, moved);
+                        moved = 0;
+                    }
                 }
                 target.size += length;
                 target.liveBytes += length;
             }
             at += length;
         }
+        mover.onMoved(movedFrom, movedTo, moved);
         setGap(target);
         return target;
     }

@@ -90,6 +90,22 @@ final class Prefetch {
         sum += read;
     }
 
+    /** Prepares for entering these addresses of moved records into the rings of their topics. */
+    void moves(long[] moved, int count) {
+        if (topics.size() < MIN_TOPICS) {
+            return;
+        }
+        for (int i = 0; i < count; i++) {
+            slots[i] = records.topic(moved[i]);
+        }
+        touchTopics(count);
+        long read = 0;
+        for (int i = 0; i < count; i++) {
+            read += topics.at(slots[i]).touchEntries(records.logIndex(moved[i]), records.historyIndex(moved[i]));
+        }
+        sum += read;
+    }
+
     /** Prepares for evicting the next {@link #MESSAGES} records at the hand of the log. */
     void evictions(long meanRecordBytes) {
         sum += log.touchAtHand(MESSAGES * meanRecordBytes);

@@ -68,7 +68,14 @@ public final class Store {
         return unlogged.compact(HISTORY_SPARE_DIVISOR);
     }
 
-    private void onMoved(long from, long to) {
+    private void onMoved(long[] from, long[] to, int count) {
+        prefetch.moves(to, count);
+        for (int i = 0; i < count; i++) {
+            readdress(from[i], to[i]);
+        }
+    }
+
+    private void readdress(long from, long to) {
         StoredTopic topic = topics.at(records.topic(to));
         if (topic.isLogged(records.logIndex(to), from)) {
             topic.setLogged(records.logIndex(to), to);

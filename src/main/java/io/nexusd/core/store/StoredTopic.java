@@ -77,6 +77,11 @@ final class StoredTopic {
                 + (history.length == 0 ? 0 : kept(historyEnd) + kept(historyFirst));
     }
 
+    /** Reads the entries with these indexes, which need not be in use. */
+    long touchEntries(int logIndex, int historyIndex) {
+        return (log.length == 0 ? 0 : logged(logIndex)) + (history.length == 0 ? 0 : kept(historyIndex));
+    }
+
     int logSize() {
         return logEnd - logFirst;
     }

@@ -1,0 +1,42 @@
+package io.nexusd.core.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class CompactionTest {
+    private static final int MAX_BLOCKS = 4;
+
+    @Test
+    void shouldPreferTwoHalfEmptyBlocksToAnEmptierOneBetweenFullOnes() {
+        assertThat(startAmong(100, 10, 100, 100, 100, 45, 45, 100)).isEqualTo(5);
+    }
+
+    @Test
+    void shouldChooseTheRunWithTheFewestMoves() {
+        assertThat(startAmong(60, 60, 60, 100, 30, 30, 100, 45, 45, 100)).isEqualTo(4);
+    }
+
+    @Test
+    void shouldChooseTheEmptiestBlockWhereNoRunFreesOne() {
+        assertThat(startAmong(90, 90, 80, 90, 90, 90, 1)).isEqualTo(2);
+    }
+
+    /** The index of the chosen block among blocks that are full to these percentages. */
+    private static int startAmong(int... livePercents) {
+        List<Block> blocks = new ArrayList<>();
+        for (int percent : livePercents) {
+            Block block = new Block(null, blocks.size(), new byte[1000]);
+            block.size = block.array.length;
+            block.liveBytes = 10 * percent;
+            if (!blocks.isEmpty()) {
+                block.previous = blocks.get(blocks.size() - 1);
+                block.previous.next = block;
+            }
+            blocks.add(block);
+        }
+        return Compaction.start(blocks.get(0), blocks.get(blocks.size() - 1), MAX_BLOCKS).slot;
+    }
+}
