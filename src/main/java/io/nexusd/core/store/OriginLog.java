@@ -12,7 +12,7 @@ import java.util.NoSuchElementException;
 
 /**
  * The recent messages of one origin, as a view of a {@link Store}. When room is short the oldest messages leave, except those of topics
- * that hold much less than the others; so a flood does not displace a quiet topic, unless quiet topics fill nearly all of the log. It
+ * that hold much less than the others; so a flood does not displace a quiet topic, unless topics like it fill nearly all of the log. It
  * remembers up to which number each topic has lost messages. Not thread-safe.
  */
 public final class OriginLog {
@@ -33,6 +33,7 @@ public final class OriginLog {
     private final Chain chain;
 
     private long size;
+    private int loggedTopics;
     private long ringBytes;
 
     /** The sum of the sizes of the topics, and of their squares. */
@@ -48,7 +49,7 @@ public final class OriginLog {
     /** By how much more the hand has skipped than {@link #UNPROTECTED_DIVISOR} allows for what it has evicted. */
     private long overSkippedBytes;
 
-    /** What is still to be evicted by age alone, because quiet topics had too much. */
+    /** What is still to be evicted with a lower {@link #share}, because quiet topics had too much. */
     private long owedBytes;
 
     /** Whether the chain is in the order of the numbers. Nodes of release 0.2 hand a log over topic by topic. */
@@ -86,6 +87,7 @@ public final class OriginLog {
         long address = chain.append(topic.slot, message, tail, NO_SUFFIX);
         if (topic.logSize() == 0) {
             topics.countLogged(topic, 1);
+            loggedTopics++;
         }
         records.setLogIndex(address, topic.logEnd);
         ringBytes += topic.addLogged(address);
@@ -123,16 +125,19 @@ public final class OriginLog {
         if (displaced++ % Prefetch.MESSAGES == 0) {
             store.prefetch.evictions(Records.HEADER_BYTES + contentBytes / size);
         }
-        double share = squaredBytes / contentBytes / SHARE_DIVISOR;
-        long address;
-        StoredTopic topic;
-        while (true) {
+        double share = share();
+        long address = chain.advanceHand();
+        StoredTopic topic = topics.at(records.topic(address));
+        while (topic.logBytes < share) {
+            overSkippedBytes += records.contentBytes(address);
+            if (overSkippedBytes > contentBytes) {
+                overSkippedBytes = 0;
+                owedBytes = contentBytes / UNPROTECTED_DIVISOR + 1;
+                share = share();
+                chain.rewindHand();
+            }
             address = chain.advanceHand();
             topic = topics.at(records.topic(address));
-            if (owedBytes > 0 || topic.logBytes >= share) {
-                break;
-            }
-            skip(address);
         }
         long before = contentBytes;
         displacedThrough = Math.max(displacedThrough, records.number(address));
@@ -143,13 +148,9 @@ public final class OriginLog {
         settle(before - contentBytes);
     }
 
-    private void skip(long address) {
-        overSkippedBytes += records.contentBytes(address);
-        if (overSkippedBytes > contentBytes) {
-            overSkippedBytes = 0;
-            owedBytes = contentBytes / UNPROTECTED_DIVISOR + 1;
-            chain.rewindHand();
-        }
+    /** While quiet topics owe room, the measure is the average topic, which a flood hardly raises. The largest topic is above both. */
+    private double share() {
+        return (owedBytes > 0 ? (double) contentBytes / loggedTopics : squaredBytes / contentBytes) / SHARE_DIVISOR;
     }
 
     private void settle(long removedBytes) {
@@ -198,6 +199,7 @@ public final class OriginLog {
         ringBytes += topic.removeLogged();
         if (topic.logSize() == 0) {
             topics.countLogged(topic, -1);
+            loggedTopics--;
         }
         store.releaseLogged(topic, address);
         if (--size == 0) {

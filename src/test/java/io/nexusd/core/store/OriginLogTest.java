@@ -52,6 +52,23 @@ class OriginLogTest {
     }
 
     @ParameterizedTest
+    @ValueSource(ints = {5000, 20_000})
+    void shouldKeepAQuietTopicBesideAFloodAndManyTopicsThatFillTheLog(int topics) {
+        long limit = 55L << 20;
+        append("quiet", 256, limit);
+        for (int i = 0; i < 200_000; i++) {
+            append("devices/" + i % topics, 256, limit);
+        }
+
+        Random random = new Random(1);
+        for (int i = 0; i < 1_000_000; i++) {
+            append(i % 20 == 0 ? "devices/" + random.nextInt(topics) : "flood", 256, limit);
+        }
+
+        assertThat(read("quiet", 0).messages()).hasSize(1);
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {1, 100, 5000})
     void shouldHoldThePromisedMessagesInAPod(int topics) {
         for (int i = 0; i < 150_000; i++) {
