@@ -22,7 +22,7 @@ final class Compaction {
         double lowestCost = Double.MAX_VALUE;
         for (Block freed = first; freed != last; freed = freed.next) {
             emptiest = freed.spareBytes() > emptiest.spareBytes() ? freed : emptiest;
-            long needed = freed.liveBytes + freed.array.length / MARGIN_DIVISOR;
+            long needed = (long) freed.liveBytes + freed.array.length / MARGIN_DIVISOR;
             double limit = lowestCost * freed.array.length;
             long moved = freed.liveBytes;
             Block start = freed;
