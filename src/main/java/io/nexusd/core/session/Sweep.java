@@ -34,9 +34,9 @@ final class Sweep {
 
     /** The pass after this one. */
     Sweep next(Collection<Session> sessions) {
-        boolean skipsIdle = sessions.size() > FEW_SESSIONS && passesWithoutIdle + 1 < PASSES_PER_IDLE_VISIT;
         // Passes of several ticks are too far apart to leave anything out.
-        return new Sweep(sessions, skipsIdle && sessions.size() <= SESSIONS_PER_TICK ? passesWithoutIdle + 1 : 0);
+        boolean maySkipIdle = sessions.size() > FEW_SESSIONS && sessions.size() <= SESSIONS_PER_TICK;
+        return new Sweep(sessions, maySkipIdle ? (passesWithoutIdle + 1) % PASSES_PER_IDLE_VISIT : 0);
     }
 
     /** Visits the next sessions. {@code onOver} must end a detached session whose time has passed. */

@@ -33,7 +33,6 @@ public final class OriginLog {
     private final Chain chain;
 
     private long size;
-    private int loggedTopics;
     private long ringBytes;
 
     /** The sum of the sizes of the topics, and of their squares. */
@@ -87,7 +86,6 @@ public final class OriginLog {
         long address = chain.append(topic.slot, message, tail, NO_SUFFIX);
         if (topic.logSize() == 0) {
             topics.countLogged(topic, 1);
-            loggedTopics++;
         }
         records.setLogIndex(address, topic.logEnd);
         ringBytes += topic.addLogged(address);
@@ -150,7 +148,7 @@ public final class OriginLog {
 
     /** While quiet topics owe room, the measure is the average topic, which a flood hardly raises. The largest topic is above both. */
     private double share() {
-        return (owedBytes > 0 ? (double) contentBytes / loggedTopics : squaredBytes / contentBytes) / SHARE_DIVISOR;
+        return (owedBytes > 0 ? (double) contentBytes / topics.logged() : squaredBytes / contentBytes) / SHARE_DIVISOR;
     }
 
     private void settle(long removedBytes) {
@@ -199,7 +197,6 @@ public final class OriginLog {
         ringBytes += topic.removeLogged();
         if (topic.logSize() == 0) {
             topics.countLogged(topic, -1);
-            loggedTopics--;
         }
         store.releaseLogged(topic, address);
         if (--size == 0) {

@@ -73,8 +73,7 @@ final class StoredTopic {
 
     /** Reads the entries that the next message will write. */
     long touchRings() {
-        return (log.length == 0 ? 0 : logged(logEnd))
-                + (history.length == 0 ? 0 : kept(historyEnd) + kept(historyFirst));
+        return touchEntries(logEnd, historyEnd) + (history.length == 0 ? 0 : kept(historyFirst));
     }
 
     /** Reads the entries with these indexes, which need not be in use. */

@@ -44,6 +44,7 @@ final class Topics {
     private StoredTopic lastFound;
     private int hand;
     private int idle;
+    private int logged;
     private long bytes;
     private long loggedBytes;
     private long maxBytes = Long.MAX_VALUE;
@@ -98,6 +99,7 @@ final class Topics {
 
     /** To be called with 1 before the log of a topic gets its first record, and with -1 after it has lost its last one. */
     void countLogged(StoredTopic topic, int change) {
+        logged += change;
         bytes += topic.loggedBaseBytes() - topic.baseBytes();
         loggedBytes += (long) change * topic.loggedBaseBytes();
         idle -= topic.lastSequence == 0 ? change : 0;
@@ -114,6 +116,11 @@ final class Topics {
             idle++;
             remove(topic);
         }
+    }
+
+    /** The number of topics that have a record in the log. */
+    int logged() {
+        return logged;
     }
 
     /** The memory of the topics that have no record in the log. */
