@@ -28,6 +28,9 @@ final class Origin {
     /** See {@link io.nexusd.bus.Recovery.Interrupted#absentSince}. */
     long absentSince = Long.MAX_VALUE;
 
+    /** The value of {@link #absentSince} when it became a member again. It may announce topics of that time a moment later. */
+    long returnedSince = Long.MAX_VALUE;
+
     long endedNs;
     /** When it last gained or lost a holder. */
     long changedNs;
@@ -66,6 +69,11 @@ final class Origin {
     /** A number that its messages are taken not to exceed; the largest one while it runs. */
     long end() {
         return sealedAt > 0 ? sealedAt : isGivenUp ? lostAt : Long.MAX_VALUE;
+    }
+
+    /** The number after which messages of it may be missing although the floors of subscriptions have passed them. */
+    long missingSince(long nowNs) {
+        return outdatedUntilNs - nowNs > 0 ? Math.min(absentSince, returnedSince) : absentSince;
     }
 
     boolean hasUnknownTopics() {

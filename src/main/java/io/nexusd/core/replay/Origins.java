@@ -52,6 +52,9 @@ final class Origins {
     private final Origin own;
     private long forgottenThrough;
 
+    /** The earliest time from which messages of a forgotten origin may be missing. It may return, and is then taken for a new one. */
+    private long forgottenAbsentSince = Long.MAX_VALUE;
+
     /** The time after the end of an origin from which a change of its holder no longer concerns subscriptions. */
     private long settledNs = Long.MAX_VALUE;
 
@@ -75,7 +78,11 @@ final class Origins {
     }
 
     private Origin obtain(String id) {
-        return origins.computeIfAbsent(id, unknown -> new Origin(id, clock.nowNs()));
+        return origins.computeIfAbsent(id, unknown -> {
+            Origin origin = new Origin(id, clock.nowNs());
+            origin.absentSince = forgottenAbsentSince;
+            return origin;
+        });
     }
 
     /** Announces a topic of this node, unless the members know it. After a kill, they can then tell who may have lost something. */
@@ -276,6 +283,9 @@ final class Origins {
                 briefings.addPassing(origin, origin.topics.filters());
                 announce(List.of(fact(origin)));
                 isNews = false;
+            } else if (isOfSender && !isRelayed) {
+                // A node that is cut off from it would take its silence for a loss.
+                announce(List.of(fact(origin)));
             }
         }
         if (isNews && fact.endedAgoMs() < MAX_RELAYED_AGE_MS) {
@@ -286,7 +296,8 @@ final class Origins {
         if (isInterrupted) {
             interrupt(origin);
         } else if (!newTopics.isEmpty() && (origin.isRemoved || origin.outdatedUntilNs - clock.nowNs() > 0)) {
-            interruptions.accept(new Interrupted(origin.id, newTopics, origin.received, origin.absentSince));
+            interruptions.accept(
+                    new Interrupted(origin.id, newTopics, origin.received, origin.missingSince(clock.nowNs())));
         } else if (!newTopics.isEmpty() && isPassedOver(origin)) {
             interruptions.accept(new Interrupted(origin.id, newTopics, origin.received, origin.absentSince, true));
         }
@@ -335,7 +346,7 @@ final class Origins {
             return;
         }
         List<String> topics = origin.isGivenUp && origin.hasUnknownTopics() ? List.of("#") : origin.topics.filters();
-        interruptions.accept(new Interrupted(origin.id, topics, origin.received, origin.absentSince));
+        interruptions.accept(new Interrupted(origin.id, topics, origin.received, origin.missingSince(clock.nowNs())));
         if (!origin.holders.isEmpty()) {
             origin.absentSince = Long.MAX_VALUE;
         }
@@ -367,6 +378,7 @@ final class Origins {
         if (origin.isRemoved) {
             // It does not know the subscriptions that began meanwhile, and they did not await it.
             origin.isRemoved = false;
+            origin.returnedSince = origin.absentSince;
             origin.outdatedUntilNs = clock.nowNs() + 2 * NotePeers.PATIENCE_NS;
             if (peers.isOnDemand(peer.id())) {
                 interrupt(origin);
@@ -396,15 +408,18 @@ final class Origins {
                 continue;
             }
             lose(origin);
-            if (peers.isDraining(id)) {
+            if (peers.isDraining(id) || member.sealedAt > 0) {
                 // The announcement of its heir may still be on its way.
                 origin.expectedUntilNs = clock.nowNs() + NotePeers.PATIENCE_NS;
             } else if (!hasFailed) {
-                // It has left in good order, so subscriptions that stay here miss nothing.
                 origin.isGivenUp = true;
                 if (peers.isOnDemand(id)) {
                     // Its seal has taken another way than its departure.
                     origin.expectedUntilNs = clock.nowNs() + NotePeers.PATIENCE_NS;
+                }
+                if (origin == member && !origin.isOlder && origin.sealedAt == 0) {
+                    // Its seal has not arrived, so its last messages may not have either.
+                    interrupt(origin);
                 }
             } else if (reason == RemovalReason.REPLACED || member.isRefused || member.isOlder) {
                 giveUp(origin);
@@ -436,6 +451,9 @@ final class Origins {
             long unchangedNs = nowNs - origin.changedNs;
             if (origin.end() != Long.MAX_VALUE && origin != own && nowNs - origin.endedNs > limits.memoryNs()) {
                 origins.remove(origin.id);
+                if (origin.sealedAt == 0 && !origin.isRefused) {
+                    forgottenAbsentSince = Math.min(forgottenAbsentSince, origin.absentSince);
+                }
                 forgottenThrough = Math.max(
                         forgottenThrough, origin.hasUnknownTopics() || !origin.topics.isEmpty() ? origin.end() : 0);
             } else if (origin.holders.isEmpty()) {

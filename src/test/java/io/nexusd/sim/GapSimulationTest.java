@@ -1,0 +1,73 @@
+package io.nexusd.sim;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.sim.load.Simulated;
+import org.junit.jupiter.api.Test;
+
+/** Beyond the promise of delivery: each loss has a gap, and a gap has a loss, also when faults overlap. */
+@Simulated
+class GapSimulationTest {
+    @Test
+    void shouldReportWhatANodePublishedDuringACutThatOutlastsItsMemory() {
+        Simulation sim = new Simulation(1, 2).up();
+        Subscriber subscriber = sim.subscriber("m", 1);
+        Publisher publisher = sim.publisher(0).publish("m", 1).awaitConfirmed();
+        sim.after(ofMinutes(2), () -> publisher.publish("m", 1));
+
+        sim.isolate(0).last(ofMinutes(11));
+
+        sim.check();
+        assertThat(subscriber.gaps()).last().asString().contains("evicted");
+    }
+
+    @Test
+    void shouldReportTheLossOfATopicThatBeganBehindAPartitionOfASparseMesh() {
+        Simulation sim = new Simulation(1, 8).set("mesh.full-mesh-limit", 2).up();
+        for (int i = 1; i < 8; i++) {
+            sim.subscriber("m", i);
+        }
+        Publisher publisher = sim.publisher(0);
+        sim.after(ofSeconds(50), () -> publisher.publish("m", 1));
+
+        sim.isolate(0).last(ofSeconds(130));
+
+        sim.check();
+        assertThat(sim.ledger.subscribers)
+                .allSatisfy(subscriber ->
+                        assertThat(subscriber.gaps()).last().asString().contains("evicted"));
+    }
+
+    @Test
+    void shouldReportTheLastMessagesOfANodeThatLeavesWithoutALink() {
+        Simulation sim = new Simulation(1, 2).up();
+        Subscriber subscriber = sim.subscriber("m", 1);
+        Publisher publisher = sim.publisher(0).publish("m", 1).awaitConfirmed();
+
+        sim.blockDials(sim.select(0), sim.select(1));
+        sim.resetConnections(sim.node(0), sim.node(1));
+        publisher.publish("m", 3).awaitConfirmed();
+        sim.node(0).stop();
+
+        sim.check();
+        assertThat(subscriber.messages()).hasSize(1);
+        assertThat(subscriber.gaps()).singleElement().asString().contains("node_lost");
+    }
+
+    @Test
+    void shouldReportNoGapWhenANodeWithoutMessagesDrainsDuringACut() {
+        Simulation sim = new Simulation(1, 3).up();
+        Subscriber subscriber = sim.subscriber("m", 2);
+
+        sim.cut(sim.select(0), sim.select(2));
+        sim.run(ofMillis(100));
+        sim.node(0).stop();
+        sim.run(ofSeconds(50));
+
+        sim.check();
+        assertThat(subscriber.gaps()).isEmpty();
+    }
+}
