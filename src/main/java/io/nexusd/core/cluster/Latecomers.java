@@ -100,7 +100,7 @@ public final class Latecomers {
     public void setLimits(int messages, long byteCount) {
         maxMessages = messages;
         maxBytes = byteCount;
-        removeExcess();
+        shrinkTo(maxBytes);
     }
 
     /** Called for each new member. A node that does not state its start counts as newer than this one. */
@@ -129,7 +129,7 @@ public final class Latecomers {
         Kept publish = new Kept(envelope, receivers, sharedFilters);
         kept.addLast(publish);
         bytes += publish.bytes;
-        removeExcess();
+        shrinkTo(maxBytes);
     }
 
     /** Called with the first interest of a peer; returns the earlier publishes for it, in order. */
@@ -163,8 +163,9 @@ public final class Latecomers {
         return hasEnded(nowNs) ? 0 : bytes;
     }
 
-    private void removeExcess() {
-        while (kept.size() > maxMessages || bytes > maxBytes) {
+    /** Gives up the oldest publishes, because memory is short. */
+    public void shrinkTo(long allowedBytes) {
+        while (kept.size() > maxMessages || bytes > Math.max(0, allowedBytes)) {
             bytes -= kept.pollFirst().bytes;
         }
     }

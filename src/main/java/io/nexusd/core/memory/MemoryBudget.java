@@ -20,6 +20,9 @@ public final class MemoryBudget {
 
     private static final int MIN_REQUESTS_PERCENT = 8;
 
+    /** Stays free for what other holders take before the elastic ones, on their own event loops, have given way. */
+    private static final int HEADROOM_PERCENT = 2;
+
     private final Map<Holder, AtomicLong> held = new EnumMap<>(Holder.class);
     private volatile long limitBytes;
 
@@ -110,7 +113,7 @@ public final class MemoryBudget {
     public long allowance(Holder elastic) {
         long limit = limitBytes;
         long shared = Math.max(percent(limit, MIN_ELASTIC_PERCENT), limit - firm() - held(Holder.REQUESTS));
-        long left = shared;
+        long left = shared - percent(limit, HEADROOM_PERCENT);
         for (Holder other : HOLDERS) {
             if (other.compareTo(elastic) < 0) {
                 left -= Math.min(held(other), percent(shared, other.guaranteedPercent));

@@ -158,6 +158,15 @@ final class Estates implements Transfer.Cargo<Estates.Parcel> {
         return bytes;
     }
 
+    /** Makes the logs of parcels that are not complete fit beside the inherited ones. */
+    void shrink(ReplayLimits limits) {
+        if (!arriving.isEmpty()) {
+            List<OriginLog> all = new ArrayList<>(logs.inherited().values());
+            arriving.values().forEach(parcel -> all.addAll(parcel.logs.values()));
+            LogStore.shrink(all, limits.inheritedBytes());
+        }
+    }
+
     void onBequest(NodeId from, Bequest part, ReplayLimits limits) {
         if (part.index() == 0) {
             arriving.put(from, new Arriving());
@@ -178,9 +187,7 @@ final class Estates implements Transfer.Cargo<Estates.Parcel> {
             bequest.logs
                     .computeIfAbsent(estate.origin(), origin -> new OriginLog(new Store(origin)))
                     .inherit(estate, limits.inheritedBytes());
-            List<OriginLog> all = new ArrayList<>(logs.inherited().values());
-            arriving.values().forEach(other -> all.addAll(other.logs.values()));
-            LogStore.shrink(all, limits.inheritedBytes());
+            shrink(limits);
         }
         if (part.isLast()) {
             arriving.remove(from);

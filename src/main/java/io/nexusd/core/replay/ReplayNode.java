@@ -105,6 +105,7 @@ public final class ReplayNode {
     /** Changes the limits. Logs that are larger lose messages at once. */
     public void setLimits(ReplayLimits changed) {
         limits = changed;
+        estates.shrink(changed);
         logs.shrink(changed);
     }
 

@@ -206,6 +206,10 @@ public final class RouterVerticle extends VerticleBase {
         if (notes.peers().joining().isMissingItsMesh()) {
             startupReplay.extend(System.nanoTime());
         }
+        if (startupReplay.bytes(System.nanoTime()) > 0) {
+            long ofQueues = bus.memory().held(Holder.LINKS) - startupMemory.bytes();
+            startupReplay.shrinkTo(bus.memory().allowance(Holder.LINKS) - ofQueues);
+        }
         startupMemory.set(startupReplay.bytes(System.nanoTime()));
         storeMemory.balance();
     }

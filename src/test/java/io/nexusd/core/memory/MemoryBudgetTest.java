@@ -17,10 +17,10 @@ class MemoryBudgetTest {
     private final MemoryBudget budget = new MemoryBudget(LIMIT);
 
     @Test
-    void shouldLetAnElasticHolderUseAllThatIsFree() {
+    void shouldLetAnElasticHolderUseAllThatIsFreeButAHeadroom() {
         budget.charge(Holder.JOBS, 300_000);
 
-        assertThat(budget.allowance(Holder.HISTORY)).isEqualTo(700_000);
+        assertThat(budget.allowance(Holder.HISTORY)).isEqualTo(680_000);
     }
 
     @Test
@@ -29,9 +29,9 @@ class MemoryBudgetTest {
         budget.charge(Holder.LOG, 600_000);
         budget.charge(Holder.QUEUES, 300_000);
 
-        assertThat(budget.allowance(Holder.HISTORY)).isEqualTo(100_000);
-        assertThat(budget.allowance(Holder.LOG)).isEqualTo(650_000);
-        assertThat(budget.allowance(Holder.QUEUES)).isEqualTo(550_000);
+        assertThat(budget.allowance(Holder.HISTORY)).isEqualTo(80_000);
+        assertThat(budget.allowance(Holder.LOG)).isEqualTo(630_000);
+        assertThat(budget.allowance(Holder.QUEUES)).isEqualTo(530_000);
     }
 
     @Test
