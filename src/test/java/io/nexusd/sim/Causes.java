@@ -1,6 +1,7 @@
 package io.nexusd.sim;
 
 import io.nexusd.model.Topic;
+import io.nexusd.sim.Subscriber.Gap;
 import io.nexusd.sim.Timeline.Kind;
 import io.nexusd.sim.Timeline.Period;
 import io.nexusd.sim.Timeline.Span;
@@ -38,7 +39,7 @@ final class Causes {
     }
 
     /** The log with the message was lost before the subscriber could read it, the subscriber was away too long, or the log was full. */
-    boolean explainLoss(Subscriber subscriber, Publication message) {
+    boolean explainLoss(Receiver subscriber, Publication message) {
         return lossesOfLog(message.origin).stream()
                         .anyMatch(lost -> lost.endNs - message.answeredNs < IN_TRANSIT_NS
                                 || isSamePeriod(message.answeredNs, lost.endNs))
@@ -48,21 +49,84 @@ final class Causes {
                 || mayOverflowLog(message.origin);
     }
 
+    /** Whether a gap tells the subscriber of this loss. */
+    boolean covers(Gap gap, Publication message) {
+        if (message.origin.hasId(gap.source())) {
+            // A node that is reported as lost may publish on behind a partition, and end there.
+            return gap.atNs() >= message.sentNs || (gap.isOfLostNode() && message.origin.end != null);
+        }
+        return gap.atNs() >= message.sentNs && (gap.source().isEmpty() || mayNotKnow(gap.reporter(), message.origin));
+    }
+
     /** Nobody can know what a node has published last if it was killed or is silent. */
-    boolean explainGap(Subscriber subscriber, long atNs) {
-        Set<Daemon> origins = new HashSet<>();
-        sim.ledger
-                .all()
-                .filter(message -> message.origin != null && Topic.matches(subscriber.filter, message.topic))
-                .forEach(message -> origins.add(message.origin));
-        Predicate<Daemon> isRecent = lost -> lost.stopNs <= atNs
-                && (isSamePeriod(lost.endNs, atNs)
-                        || isSamePeriod(lost.endNs, atNs - LINGER_NS)
-                        || atNs - lost.endNs <= Checker.LAST_NOTICE.toNanos());
-        return origins.stream().flatMap(origin -> lossesOfLog(origin).stream()).anyMatch(isRecent)
-                || daemons.stream().filter(this::hasEndedSilently).anyMatch(isRecent)
-                || longSilences(subscriber, null).stream()
-                        .anyMatch(away -> away.fromNs() + LINGER_NS <= atNs && isSamePeriod(away.fromNs(), atNs));
+    boolean explainGap(Subscriber subscriber, Gap gap) {
+        return daemons.stream()
+                .filter(source -> gap.source().isEmpty() || source.hasId(gap.source()))
+                .anyMatch(source -> isGone(subscriber, source, gap)
+                        || longSilences(subscriber, source).stream()
+                                .anyMatch(away -> away.fromNs() + LINGER_NS <= gap.atNs()
+                                        && isSamePeriod(away.fromNs(), gap.atNs())));
+    }
+
+    private boolean isGone(Subscriber subscriber, Daemon source, Gap gap) {
+        boolean isUnknown = mayNotKnow(gap.reporter(), source);
+        boolean mayMatch = isUnknown
+                || hasEndedSilently(source)
+                || sim.ledger
+                        .all()
+                        .anyMatch(
+                                message -> message.origin == source && Topic.matches(subscriber.filter, message.topic));
+        return source.stopNs <= gap.atNs()
+                && (isUnknown
+                        || (mayMatch && lossesOfLog(source).stream().anyMatch(lost -> lost.stopNs <= gap.atNs())));
+    }
+
+    /** Whether what one daemon knew when it stopped may not have reached another one, directly or through others. */
+    private boolean mayNotKnow(Daemon reporter, Daemon source) {
+        Set<Daemon> informed = new HashSet<>(Set.of(source));
+        boolean hasGrown = source.end != null;
+        while (hasGrown) {
+            hasGrown = informed.addAll(daemons.stream()
+                    .filter(other ->
+                            informed.stream().anyMatch(one -> haveTalked(one, other, source.stopNs - REDIAL_NS)))
+                    .toList());
+        }
+        return source.end != null && !informed.contains(reporter);
+    }
+
+    /** Whether two daemons ran in each other's reach for a while after some time. */
+    private boolean haveTalked(Daemon one, Daemon other, long afterNs) {
+        long lastNs = Math.min(Math.min(one.stopNs, other.stopNs), sim.world.nowNs()) - REDIAL_NS;
+        for (long fromNs = Math.max(afterNs, Math.max(one.startNs, other.startNs));
+                fromNs <= lastNs;
+                fromNs += SECOND) {
+            if (!timeline.any(span -> span.separates(one.ip, other.ip), fromNs - REDIAL_NS, fromNs + REDIAL_NS)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a message was published during an MQTT session, and no fault kept it from there until the session ended. */
+    boolean isDueWithin(Period session, Publication message) {
+        return session.contains(message.sentNs)
+                && message.answeredNs + IN_TRANSIT_NS < session.toNs()
+                && !isSamePeriod(message.answeredNs, session.toNs());
+    }
+
+    /** An MQTT session has one copy. A client that cannot get it from the node that has it gets a new one. */
+    boolean explainEnd(MqttSubscriber.Loss loss) {
+        Daemon holder = loss.holder();
+        Predicate<Daemon> mayHold = daemon -> daemon == holder
+                || (holder.stopNs <= loss.noticedNs() && !holder.wasKilled() && daemon.endNs >= holder.stopNs);
+        return daemons.stream()
+                .filter(mayHold)
+                .anyMatch(daemon -> (daemon.wasKilled() && daemon.endNs <= loss.noticedNs())
+                        || (daemon.stopNs <= loss.noticedNs() && hasDrainedAlone(daemon))
+                        || timeline.any(
+                                span -> span.separates(daemon.ip, loss.successor().ip),
+                                loss.noticedNs() - Checker.SETTLE.toNanos(),
+                                loss.noticedNs()));
     }
 
     /** A publisher that leaves a node which is frozen or cut off can overtake the messages that wait there. */
@@ -76,13 +140,18 @@ final class Causes {
 
     /** Both holders of a job ended before another copy could be made, or a drain had nowhere to put it. */
     boolean explainUndone(Publication job) {
+        long ends = daemons.stream()
+                .filter(daemon -> daemon.end != null && daemon.endNs >= job.sentNs)
+                .count();
         for (Daemon last : daemons) {
             if (last.end == null || last.endNs < job.sentNs || (last != job.origin && job.origin.endNs > last.endNs)) {
                 continue;
             }
             boolean hadNoCopy = !hasHadCompany(last, last.endNs - Checker.SETTLE.toNanos(), last.endNs)
                     || hasLostAnotherBefore(last);
-            if (last.wasKilled() ? hadNoCopy : hasDrainedAlone(last) || lacksRoom(last)) {
+            if (last.wasKilled()
+                    ? hadNoCopy && ends >= job.receipt.copies()
+                    : hasDrainedAlone(last) || lacksRoom(last)) {
                 return true;
             }
         }
@@ -118,15 +187,14 @@ final class Causes {
         return daemon.end == Kind.VANISH
                 || (daemon.end != null
                         && timeline.any(
-                                span -> span.kind == Kind.CUT && span.touches(daemon.ip),
+                                span -> span.silences() && span.touches(daemon.ip),
                                 daemon.stopNs - REDIAL_NS,
                                 daemon.endNs + REDIAL_NS));
     }
 
-    /** The times in which a subscriber may not have reached an origin, or any node for null, for {@code history.linger-ms}. */
-    private List<Period> longSilences(Subscriber subscriber, Daemon origin) {
-        Predicate<Span> concerns = span -> origin == null
-                || origin.end != null
+    /** The times in which a subscriber may not have reached an origin for {@code history.linger-ms}. */
+    private List<Period> longSilences(Receiver subscriber, Daemon origin) {
+        Predicate<Span> concerns = span -> origin.end != null
                 || span.touches(origin.ip)
                 || subscriber.machines.stream().anyMatch(span::touches);
         return timeline.periods(span -> span.silences() && concerns.test(span), REDIAL_NS).stream()

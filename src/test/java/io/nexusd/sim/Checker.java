@@ -1,7 +1,7 @@
 package io.nexusd.sim;
 
 import io.nexusd.client.SubscriptionEvent;
-import io.nexusd.sim.Subscriber.Timed;
+import io.nexusd.sim.Receiver.Timed;
 import io.nexusd.sim.world.Journal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +21,9 @@ final class Checker {
     /** The time after which a silent node is reported as lost, with {@link #SETTLE} to spare. */
     static final Duration LAST_NOTICE = Duration.ofSeconds(45);
 
+    /** The time after which a node that cannot find its mesh reports what it cannot recover, with {@link #SETTLE} to spare. */
+    static final Duration LAST_GAP = Duration.ofSeconds(90);
+
     private final Simulation sim;
     private final Causes causes;
     private final List<String> violations = new ArrayList<>();
@@ -30,13 +33,35 @@ final class Checker {
         causes = new Causes(sim);
     }
 
+    /** Whether nothing is missing that has yet to arrive or to be reported. */
+    boolean isSettled() {
+        checkAbsences();
+        return violations.isEmpty()
+                && sim.nodes().stream().filter(SimNode::isUp).allMatch(node -> openJobs(node) == 0);
+    }
+
+    private void checkAbsences() {
+        sim.ledger.subscribers.forEach(this::checkLosses);
+        sim.ledger.devices.forEach(this::checkLosses);
+        for (Ledger.Group group : sim.ledger.groups.values()) {
+            report("jobs lost for " + group.name, sim.ledger.undone(group).filter(job -> !causes.explainUndone(job)));
+        }
+    }
+
     List<String> violations() {
+        checkAbsences();
         for (Subscriber subscriber : sim.ledger.subscribers) {
             checkArrivals(subscriber);
-            checkLosses(subscriber);
             checkEvents(subscriber);
         }
-        sim.ledger.groups.values().forEach(this::checkJobs);
+        for (MqttSubscriber device : sim.ledger.devices) {
+            checkArrivals(device);
+            report("duplicates on one connection of " + device.name(), device.repeated.stream());
+            report(
+                    "sessions lost without a cause for " + device.name(),
+                    device.losses.stream().filter(loss -> !causes.explainEnd(loss)));
+        }
+        sim.ledger.groups.values().forEach(this::checkRepetitions);
         report(
                 "exceeded budgets",
                 sim.daemons.values().stream()
@@ -47,7 +72,7 @@ final class Checker {
         return violations;
     }
 
-    private void checkArrivals(Subscriber subscriber) {
+    private void checkArrivals(Receiver subscriber) {
         Set<Publication> seen = new HashSet<>();
         Map<List<Object>, Publication> latest = new HashMap<>();
         List<Publication> repeated = new ArrayList<>();
@@ -59,7 +84,9 @@ final class Checker {
             } else if (message.isConfirmed()) {
                 Publication last = latest.merge(
                         List.of(message.publisher, message.topic), message, (a, b) -> a.number > b.number ? a : b);
-                if (last != message && !causes.explainOvertaking(message, arrival.atNs(), last)) {
+                if (last != message
+                        && !subscriber.hasStartedOver(message.sentNs, arrival.atNs())
+                        && !causes.explainOvertaking(message, arrival.atNs(), last)) {
                     overtaken.add(message + " after " + last);
                 }
             }
@@ -73,10 +100,22 @@ final class Checker {
                 sim.ledger.absent(subscriber).filter(Publication::isConfirmed).toList();
         report(
                 "messages lost without a gap for " + subscriber.name(),
-                lost.stream().filter(message -> gaps(subscriber).noneMatch(gap -> gap.atNs() >= message.sentNs)));
+                lost.stream()
+                        .filter(message -> subscriber.reported.stream().noneMatch(gap -> causes.covers(gap, message))));
         report(
                 "messages lost without a cause for " + subscriber.name(),
                 lost.stream().filter(message -> !causes.explainLoss(subscriber, message)));
+    }
+
+    /** MQTT has no gaps, and what a session had not delivered ends with it. */
+    private void checkLosses(MqttSubscriber device) {
+        report(
+                "messages lost without a cause for " + device.name(),
+                sim.ledger
+                        .absent(device)
+                        .filter(message -> message.isConfirmed()
+                                && device.sessions.stream().anyMatch(session -> causes.isDueWithin(session, message))
+                                && !causes.explainLoss(device, message)));
     }
 
     private void checkEvents(Subscriber subscriber) {
@@ -84,9 +123,11 @@ final class Checker {
                 sim.ledger.absent(subscriber).filter(Publication::isConfirmed).toList();
         report(
                 "gaps without a loss for " + subscriber.name(),
-                gaps(subscriber)
-                        .filter(gap -> absent.stream().noneMatch(message -> message.sentNs <= gap.atNs())
-                                && !causes.explainGap(subscriber, gap.atNs())));
+                subscriber.reported.stream()
+                        .filter(gap -> absent.stream()
+                                        .noneMatch(
+                                                message -> message.sentNs <= gap.atNs() && causes.covers(gap, message))
+                                && !causes.explainGap(subscriber, gap)));
         report(
                 "ends of " + subscriber.name(),
                 subscriber.events().stream()
@@ -94,12 +135,7 @@ final class Checker {
                                 && subscriber.application().host.isAlive()));
     }
 
-    private static Stream<Timed<SubscriptionEvent>> gaps(Subscriber subscriber) {
-        return subscriber.events.stream().filter(event -> Subscriber.isGap(event.what()));
-    }
-
-    private void checkJobs(Ledger.Group group) {
-        report("jobs lost for " + group.name, sim.ledger.undone(group).filter(job -> !causes.explainUndone(job)));
+    private void checkRepetitions(Ledger.Group group) {
         report(
                 "jobs done twice without a failure for " + group.name,
                 group.done.entrySet().stream()
@@ -122,10 +158,13 @@ final class Checker {
         if (unaccounted != 0) {
             violations.add(unaccounted + " messages unaccounted for on " + node);
         }
-        double open = node.metric("nexusd_jobs_backlog") + node.metric("nexusd_jobs_running");
-        if (open != 0) {
-            violations.add((long) open + " open jobs on " + node);
+        if (openJobs(node) != 0) {
+            violations.add(openJobs(node) + " open jobs on " + node);
         }
+    }
+
+    private static long openJobs(SimNode node) {
+        return (long) (node.metric("nexusd_jobs_backlog") + node.metric("nexusd_jobs_running"));
     }
 
     private void report(String what, Stream<?> cases) {

@@ -88,6 +88,10 @@ final class Daemon {
         return started.result();
     }
 
+    boolean hasId(String id) {
+        return started.succeeded() && node().id().value().equals(id);
+    }
+
     /** As for a real process, a signal during the start takes effect after it. */
     void drain() {
         if (draining == null && end == null) {
@@ -145,6 +149,11 @@ final class Daemon {
             sum += matches ? host.call(() -> meter.measure().iterator().next().getValue()) : 0;
         }
         return sum;
+    }
+
+    @Override
+    public String toString() {
+        return host.name();
     }
 
     /** Reads a field of the node, which costs no virtual time and works while it is paused. */

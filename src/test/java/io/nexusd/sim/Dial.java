@@ -12,8 +12,8 @@ import java.net.InetSocketAddress;
 final class Dial {
     private Dial() {}
 
-    static Channel await(Simulation sim, Host host, String ip, int port, ChannelHandler... handlers) {
-        ChannelFuture connected = host.call(() -> new Bootstrap()
+    static ChannelFuture begin(Host host, String ip, int port, ChannelHandler... handlers) {
+        return host.call(() -> new Bootstrap()
                 .group(host.loop())
                 .channelFactory(host.transport().implementation().channelFactory(false))
                 .disableResolver()
@@ -24,6 +24,10 @@ final class Dial {
                     }
                 })
                 .connect(new InetSocketAddress(ip, port)));
+    }
+
+    static Channel await(Simulation sim, Host host, String ip, int port, ChannelHandler... handlers) {
+        ChannelFuture connected = begin(host, ip, port, handlers);
         sim.await("a connection to " + ip + ":" + port, connected::isDone);
         if (!connected.isSuccess()) {
             throw new AssertionError("no connection to " + ip + ":" + port, connected.cause());

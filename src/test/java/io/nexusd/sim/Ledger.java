@@ -32,6 +32,7 @@ final class Ledger {
 
     final List<Publisher> publishers = new ArrayList<>();
     final List<Subscriber> subscribers = new ArrayList<>();
+    final List<MqttSubscriber> devices = new ArrayList<>();
     final Map<String, Group> groups = new LinkedHashMap<>();
     private final Map<String, Publication> byText = new LinkedHashMap<>();
     private final Set<Publication> deadLetters = new HashSet<>();
@@ -44,9 +45,14 @@ final class Ledger {
         return groups.computeIfAbsent(name + "/" + filter, key -> new Group(name, filter, sinceNs));
     }
 
-    /** Returns the publish of a message; null for one that no {@link Publisher} has sent. */
+    /** Returns the publish of a payload; null for one that no {@link Publisher} has sent. */
+    Publication find(String payload) {
+        int padding = payload.indexOf(' ');
+        return byText.get(padding < 0 ? payload : payload.substring(0, padding));
+    }
+
     Publication onArrival(ReceivedMessage message) {
-        Publication publication = byText.get(message.text().strip());
+        Publication publication = find(message.text());
         if (message.headers().containsKey("nexusd-dead-letter-topic")) {
             deadLetters.add(publication);
         }
@@ -58,7 +64,7 @@ final class Ledger {
     }
 
     /** What was published for a subscriber and has not arrived, confirmed or not. */
-    Stream<Publication> absent(Subscriber subscriber) {
+    Stream<Publication> absent(Receiver subscriber) {
         return all().filter(message -> !subscriber.received.contains(message) && subscriber.isOwed(message));
     }
 

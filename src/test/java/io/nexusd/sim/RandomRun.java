@@ -30,7 +30,8 @@ final class RandomRun {
         SLOW,
         RESET,
         REPLACE_WORKER,
-        SUBSCRIBE
+        SUBSCRIBE,
+        MOVE_DEVICE
     }
 
     /** Just below and above the times for a suspicion, a death, a drain, the linger, the log and a group without workers. */
@@ -47,6 +48,7 @@ final class RandomRun {
     private final List<Application> receivers = new ArrayList<>();
     private final int backlogPercent;
     private Worker worker;
+    private MqttSubscriber device;
     private Duration lastChange = Duration.ZERO;
     private Duration lastEnd = Duration.ZERO;
     private boolean publishes = true;
@@ -56,7 +58,7 @@ final class RandomRun {
         steps = allowed.stream().sorted().toList();
         boolean isSparse = random.nextInt(8) == 0;
         sim = new Simulation(seed, isSparse ? 7 + random.nextInt(3) : 2 + random.nextInt(4));
-        sim.declare("workers", "jobs/#").declare("later", "backlog");
+        sim.set("mqtt.port", SimNode.MQTT_PORT).declare("workers", "jobs/#").declare("later", "backlog");
         backlogPercent = !isSparse && random.nextInt(4) == 0 ? random.nextInt(1, 110) : 0;
         if (isSparse) {
             sim.set("mesh.full-mesh-limit", 2);
@@ -99,6 +101,7 @@ final class RandomRun {
             receivers.add(
                     sim.subscriber(i == 0 ? "news/#" : "news/0", anyOrder()).application());
         }
+        device = new MqttSubscriber(sim, "news/#", sim.select(anyOrder()));
         startWorker();
         startWorker();
         for (int i = 0; backlogPercent > 0 && i < size - late; i++) {
@@ -174,6 +177,7 @@ final class RandomRun {
                     worker.application().kill();
                     startWorker();
                 });
+            case MOVE_DEVICE -> device.move();
             case SUBSCRIBE ->
                 whenServed(
                         () -> receivers.add(sim.subscriber("news/#", anyOrder()).application()));

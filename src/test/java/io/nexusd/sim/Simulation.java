@@ -220,12 +220,16 @@ public final class Simulation {
 
     /** Lets time pass until a condition holds; returns whether it does within the limit. */
     public boolean runUntil(BooleanSupplier condition, Duration limit) {
+        return runUntil(condition, limit, POLL);
+    }
+
+    private boolean runUntil(BooleanSupplier condition, Duration limit, Duration interval) {
         long endNs = world.nowNs() + limit.toNanos();
         while (!condition.getAsBoolean()) {
             if (world.nowNs() >= endNs) {
                 return false;
             }
-            run(POLL);
+            run(interval);
         }
         return true;
     }
@@ -282,12 +286,17 @@ public final class Simulation {
 
     /** Heals all faults, stops the publishers, waits for what is on its way, and returns the broken promises. */
     public List<String> violations() {
+        return violations(() -> new Checker(this).isSettled());
+    }
+
+    private List<String> violations(BooleanSupplier isSettled) {
         heal();
         ledger.publishers.forEach(Publisher::stop);
         await("the end of the drains", () -> nodes.stream().noneMatch(SimNode::isDraining));
         awaitMesh();
         await("an answer to each publish", () -> ledger.publishers.stream().allMatch(Publisher::isAnswered));
-        runUntil(ledger::isComplete, Checker.LAST_NOTICE);
+        await("the sessions of the devices", () -> ledger.devices.stream().allMatch(MqttSubscriber::isSubscribed));
+        runUntil(isSettled, Checker.LAST_GAP, Duration.ofSeconds(1));
         // Duplicates and false gaps can come after everything else.
         run(timeline.hasSilentEnd() ? Checker.LAST_NOTICE : Checker.SETTLE);
         return new Checker(this).violations();
@@ -300,7 +309,7 @@ public final class Simulation {
 
     /** As {@link #check}, and accepts no loss, whatever its cause. */
     public void checkNothingLost() {
-        check();
+        assertThat(violations(ledger::isComplete)).as("broken promises").isEmpty();
         assertThat(ledger.missing())
                 .as("confirmed, but neither received nor done")
                 .isEmpty();

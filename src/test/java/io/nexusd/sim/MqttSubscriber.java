@@ -1,0 +1,175 @@
+package io.nexusd.sim;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.mqtt.MqttConnAckMessage;
+import io.netty.handler.codec.mqtt.MqttConnectReturnCode;
+import io.netty.handler.codec.mqtt.MqttDecoder;
+import io.netty.handler.codec.mqtt.MqttEncoder;
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageBuilders;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import io.netty.handler.codec.mqtt.MqttQoS;
+import io.netty.handler.codec.mqtt.MqttSubAckMessage;
+import io.nexusd.sim.Timeline.Period;
+import io.nexusd.sim.world.World;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A device with a persistent MQTT session and one filter of QoS 1. As behind a load balancer, each of its connections goes to the next node.
+ * It subscribes again when its session is gone.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write shows as silence.
+final class MqttSubscriber extends Receiver {
+    private static final long TICK_NS = 1000 * World.MS;
+    private static final long PING_NS = 5 * TICK_NS;
+
+    /** Longer than a node lets a client wait for its CONNACK. */
+    private static final long SILENCE_NS = 12 * TICK_NS;
+
+    /** A SUBACK does not wait until the other nodes know the filter. */
+    private static final long INTEREST_NS = 100 * World.MS;
+
+    /** A session that has ended, between the last packet of its holder and the CONNACK of another daemon. */
+    record Loss(Daemon holder, Daemon successor, long lastHeardNs, long noticedNs) {}
+
+    final List<Loss> losses = new ArrayList<>();
+
+    /** The times in which it had a subscription; the last one is open. */
+    final List<Period> sessions = new ArrayList<>();
+
+    /** QoS 1 allows a message again on a later connection, but not on the same one. */
+    final List<Publication> repeated = new ArrayList<>();
+
+    private final List<SimNode> nodes;
+    private final Set<Publication> onThisConnection = new HashSet<>();
+    private Channel channel;
+    private int connections;
+    private long heardNs;
+
+    /** The daemon that has last had its subscription; null if none has. */
+    private Daemon holder;
+
+    private long heldNs;
+
+    MqttSubscriber(Simulation sim, String filter, List<SimNode> nodes) {
+        super(sim, sim.newHost("mqtt"), filter);
+        this.nodes = nodes;
+        sim.ledger.devices.add(this);
+        host.execute(this::tick);
+    }
+
+    boolean isSubscribed() {
+        return holder != null && holder.end == null && channel.isActive() && heldNs == heardNs;
+    }
+
+    @Override
+    boolean hasStartedOver(long fromNs, long toNs) {
+        return losses.stream().anyMatch(loss -> fromNs <= loss.noticedNs() && loss.noticedNs() <= toNs);
+    }
+
+    /** Closes the connection without a DISCONNECT, and goes to the next node. */
+    void move() {
+        sim.note("move " + name());
+        host.execute(() -> channel.close());
+    }
+
+    private void tick() {
+        long silentNs = sim.world.nowNs() - heardNs;
+        if (channel == null || !channel.isOpen() || silentNs > (channel.isActive() ? SILENCE_NS : PING_NS)) {
+            connect();
+        } else if (silentNs > PING_NS && isSubscribed()) {
+            channel.writeAndFlush(MqttMessage.PINGREQ);
+        }
+        host.after(TICK_NS, this::tick);
+    }
+
+    private void connect() {
+        if (channel != null) {
+            channel.close();
+        }
+        onThisConnection.clear();
+        heardNs = sim.world.nowNs();
+        ChannelFuture dial = Dial.begin(
+                host,
+                nodes.get(connections++ % nodes.size()).ip(),
+                SimNode.MQTT_PORT,
+                MqttEncoder.INSTANCE,
+                new MqttDecoder(),
+                new SimpleChannelInboundHandler<MqttMessage>() {
+                    @Override
+                    public void channelActive(ChannelHandlerContext context) {
+                        context.writeAndFlush(
+                                MqttDevice.session(name(), Duration.ofDays(1)).build());
+                    }
+
+                    @Override
+                    protected void channelRead0(ChannelHandlerContext context, MqttMessage packet) {
+                        read(packet);
+                    }
+
+                    @Override
+                    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                        context.close();
+                    }
+                });
+        channel = dial.channel();
+    }
+
+    private void read(MqttMessage packet) {
+        heardNs = sim.world.nowNs();
+        Daemon daemon = sim.daemons.get(host.lastSender());
+        machines.add(daemon.ip);
+        if (packet instanceof MqttConnAckMessage answer) {
+            if (answer.variableHeader().connectReturnCode() != MqttConnectReturnCode.CONNECTION_ACCEPTED) {
+                channel.close();
+                return;
+            }
+            onAccepted(daemon, answer.variableHeader().isSessionPresent());
+        } else if (packet instanceof MqttSubAckMessage) {
+            holder = daemon;
+            sinceNs = Math.min(sinceNs, heardNs);
+            sessions.add(new Period(heardNs + INTEREST_NS, Timeline.OPEN));
+        } else if (packet instanceof MqttPublishMessage message) {
+            onMessage(message);
+        }
+        if (holder != null) {
+            holder = daemon;
+            heldNs = heardNs;
+        }
+    }
+
+    private void onAccepted(Daemon daemon, boolean isPresent) {
+        sim.world.journal().add(name(), (isPresent ? "continues its session at " : "has a new session at ") + daemon);
+        if (!isPresent && holder != null) {
+            losses.add(new Loss(holder, daemon, heldNs, heardNs));
+            sessions.add(new Period(sessions.remove(sessions.size() - 1).fromNs(), heldNs));
+            holder = null;
+        }
+        if (holder == null) {
+            channel.writeAndFlush(MqttMessageBuilders.subscribe()
+                    .messageId(1)
+                    .addSubscription(MqttQoS.AT_LEAST_ONCE, filter)
+                    .build());
+        }
+    }
+
+    private void onMessage(MqttPublishMessage message) {
+        Publication publication = sim.ledger.find(message.payload().toString(StandardCharsets.UTF_8));
+        if (!onThisConnection.add(publication)) {
+            repeated.add(publication);
+        } else if (!received.contains(publication)) {
+            onArrival(publication);
+        }
+        channel.writeAndFlush(MqttMessageBuilders.pubAck()
+                .packetId(message.variableHeader().packetId())
+                .build());
+    }
+}
