@@ -26,4 +26,27 @@ class BudgetSimulationTest {
         sim.checkNothingLost();
         assertThat(worker.done()).hasSizeGreaterThanOrEqualTo(450);
     }
+
+    @Test
+    void shouldKeepConfirmedCopiesOnAStandbyThatHasNoRoomForMore() {
+        Simulation sim = new Simulation(1, 3)
+                .memory(Heap.MIN_LIMIT_BYTES)
+                .declare("w", "j")
+                .up();
+        for (int i = 0; i < 3; i++) {
+            sim.publisher(i).publish("j", 165, 64 * 1024).awaitConfirmed();
+        }
+
+        // Its standby owns two backlogs from now on, for which the third node has no room.
+        sim.node(0).kill();
+        sim.run(ofSeconds(30));
+        SimNode fuller = sim.node(sim.node(1).metric("nexusd_jobs_backlog") > 165 ? 1 : 2);
+        fuller.kill();
+        Worker worker = sim.worker("w", "j", 1, 2);
+        sim.run(ofSeconds(30));
+
+        assertThat(worker.done())
+                .filteredOn(job -> job.origin == fuller.daemon())
+                .hasSize(165);
+    }
 }

@@ -11,7 +11,6 @@ import io.nexusd.model.note.JobNote.Outcome;
 import io.nexusd.model.note.JobNote.Result;
 import io.nexusd.telemetry.Meters.Dropped;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,7 +31,10 @@ final class Backlog {
     private final JobRows rows;
     private final Spill spill;
     private final Takeovers takeovers;
-    private final Map<JobId, Job> jobs = new HashMap<>();
+
+    /** In the order of their arrival, on which a standby without room relies. */
+    private final Map<JobId, Job> jobs = new LinkedHashMap<>();
+
     private final Map<String, GroupQueue> queues = new LinkedHashMap<>();
     /** The queues that may have something to offer. */
     private final Set<GroupQueue> changed = new LinkedHashSet<>();

@@ -41,31 +41,41 @@ final class StandbyCopies {
                 uncount(kept.jobs.remove(outcome.job()));
             }
         }
-        if (note.isFirst() && bytes > maxBytes) {
-            // Outdated copies must not keep the present ones out for good.
-            kept.jobs.values().forEach(this::uncount);
-            kept.jobs.clear();
-            kept.storedThrough = 0;
-        }
-        if (bytes > maxBytes || !(note.isFirst() || note.serial() == kept.serial + 1)) {
+        if (!note.isFirst() && note.serial() != kept.serial + 1) {
             return false;
         }
-        kept.serial = note.serial();
-        kept.storedThrough = Math.max(kept.storedThrough, note.storedThrough());
         if (note.isFirst()) {
             kept.unconfirmed.addAll(kept.jobs.keySet());
         }
-        for (JobCopy job : note.jobs()) {
-            JobId id = job.id();
-            bytes += Job.bytes(job.message());
-            uncount(kept.jobs.put(id, job));
-            kept.unconfirmed.remove(id);
+        if (!kept.unconfirmed.isEmpty()) {
+            note.jobs().forEach(job -> kept.unconfirmed.remove(job.id()));
         }
-        if (note.isComplete() && !kept.unconfirmed.isEmpty()) {
+        if (bytes > maxBytes && !note.jobs().stream().allMatch(job -> kept.jobs.containsKey(job.id()))) {
+            // An owner always sends its jobs in the same order, so the copies that it has not repeated before a new one
+            // are outdated.
+            kept.storedThrough = kept.unconfirmed.isEmpty() ? kept.storedThrough : 0;
+            removeUnconfirmed(kept);
+            if (bytes > maxBytes) {
+                return false;
+            }
+        }
+        kept.serial = note.serial();
+        kept.storedThrough = Math.max(kept.storedThrough, note.storedThrough());
+        for (JobCopy job : note.jobs()) {
+            bytes += Job.bytes(job.message());
+            uncount(kept.jobs.put(job.id(), job));
+        }
+        if (note.isComplete()) {
+            removeUnconfirmed(kept);
+        }
+        return true;
+    }
+
+    private void removeUnconfirmed(Kept kept) {
+        if (!kept.unconfirmed.isEmpty()) {
             kept.unconfirmed.forEach(id -> uncount(kept.jobs.remove(id)));
             kept.unconfirmed.clear();
         }
-        return true;
     }
 
     /** Whether the notes of an owner were applied up to exactly this one. */
