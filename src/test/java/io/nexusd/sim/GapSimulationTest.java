@@ -58,6 +58,25 @@ class GapSimulationTest {
     }
 
     @Test
+    void shouldReportALossToASubscriberFromTheOtherSideOfAPartition() {
+        Simulation sim = new Simulation(1, 3).up();
+        Subscriber subscriber = sim.subscriber("m", 0, 2);
+        Publisher publisher = sim.publisher(1).every(ofMillis(500), "m");
+        sim.isolate(2);
+        sim.run(ofSeconds(40));
+
+        sim.cut(sim.select(0), sim.select(1));
+        publisher.publish("m", 3).awaitConfirmed().application().kill();
+        sim.node(0).kill();
+        sim.node(1).kill();
+
+        sim.check();
+        assertThat(subscriber.reported)
+                .extracting(Subscriber.Gap::source)
+                .contains(sim.node(1).id());
+    }
+
+    @Test
     void shouldReportNoGapWhenANodeWithoutMessagesDrainsDuringACut() {
         Simulation sim = new Simulation(1, 3).up();
         Subscriber subscriber = sim.subscriber("m", 2);

@@ -480,12 +480,22 @@ final class Origins {
                 .sorted()
                 .limit(MAX_UNKNOWN)
                 .forEach(ids::add);
+        position.numbers().forEach(this::onWitnessed);
+        onWitnessed(position.home(), position.floor());
         ids.add(position.home());
         origins.values().stream()
                 .filter(origin ->
                         origin.end() > position.floor() && !(isPassedOver(origin) && !origin.mayMatch(filters)))
                 .forEach(origin -> ids.add(origin.id));
         return new Surveyed(List.copyOf(ids), forgottenThrough <= position.floor());
+    }
+
+    /** A subscriber from the other side of a partition shows that an origin was still running after this node had lost it. */
+    private void onWitnessed(String id, long number) {
+        Origin origin = origins.get(id);
+        if (origin != null && origin.lostAt > 0 && origin.sealedAt == 0 && number >= origin.lostAt) {
+            origin.lostAt = Math.min(number, clock.next()) + 1;
+        }
     }
 
     /** Forgets the other origins, because this node has changed its cluster. */
