@@ -67,6 +67,7 @@ public final class ReplayNode {
 
     private ReplayLimits limits;
     private int cluster;
+    private long firstNumber = Long.MAX_VALUE;
     private long lastNumber;
     private long trimmedNs;
 
@@ -124,9 +125,15 @@ public final class ReplayNode {
         lastNumber = clock.next(nowNs);
         Envelope numbered = message.numbered(lastNumber, logs.own().intern(message.topic()));
         if (logs.own().append(numbered, limits.logBytes())) {
+            firstNumber = Math.min(firstNumber, lastNumber);
             origins.onOwnTopic(message.topic());
         }
         return numbered;
+    }
+
+    /** The number of the first message of this node; the largest number before it. */
+    public long firstNumber() {
+        return firstNumber;
     }
 
     /** The matching messages of this node after a number, as far as its log has them. */

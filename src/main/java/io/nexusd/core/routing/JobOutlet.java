@@ -140,7 +140,7 @@ final class JobOutlet implements JobEffects {
     @Override
     public List<Packed> missedBy(String group, long since, long until) {
         long end = Math.min(until, peers.joining().joinedAt());
-        return since >= end
+        return since >= end || replay.firstNumber() > end
                 ? List.of()
                 : logged(group, since).stream()
                         .filter(message -> message.number() <= end)
