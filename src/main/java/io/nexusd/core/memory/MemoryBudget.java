@@ -21,7 +21,9 @@ public final class MemoryBudget {
     private static final int MIN_REQUESTS_PERCENT = 8;
 
     /** Stays free for what other holders take before the elastic ones, on their own event loops, have given way. */
-    private static final int HEADROOM_PERCENT = 2;
+    private static final int HEADROOM_PERCENT = 6;
+
+    private static final long MAX_HEADROOM_BYTES = 4L << 20;
 
     private final Map<Holder, AtomicLong> held = new EnumMap<>(Holder.class);
     private volatile long limitBytes;
@@ -113,7 +115,7 @@ public final class MemoryBudget {
     public long allowance(Holder elastic) {
         long limit = limitBytes;
         long shared = Math.max(percent(limit, MIN_ELASTIC_PERCENT), limit - firm() - held(Holder.REQUESTS));
-        long left = shared - percent(limit, HEADROOM_PERCENT);
+        long left = shared - Math.min(percent(limit, HEADROOM_PERCENT), MAX_HEADROOM_BYTES);
         for (Holder other : HOLDERS) {
             if (other.compareTo(elastic) < 0) {
                 left -= Math.min(held(other), percent(shared, other.guaranteedPercent));

@@ -20,7 +20,7 @@ class MemoryBudgetTest {
     void shouldLetAnElasticHolderUseAllThatIsFreeButAHeadroom() {
         budget.charge(Holder.JOBS, 300_000);
 
-        assertThat(budget.allowance(Holder.HISTORY)).isEqualTo(680_000);
+        assertThat(budget.allowance(Holder.HISTORY)).isEqualTo(640_000);
     }
 
     @Test
@@ -29,9 +29,9 @@ class MemoryBudgetTest {
         budget.charge(Holder.LOG, 600_000);
         budget.charge(Holder.QUEUES, 300_000);
 
-        assertThat(budget.allowance(Holder.HISTORY)).isEqualTo(80_000);
-        assertThat(budget.allowance(Holder.LOG)).isEqualTo(630_000);
-        assertThat(budget.allowance(Holder.QUEUES)).isEqualTo(530_000);
+        assertThat(budget.allowance(Holder.HISTORY)).isEqualTo(50_000);
+        assertThat(budget.allowance(Holder.LOG)).isEqualTo(590_000);
+        assertThat(budget.allowance(Holder.QUEUES)).isEqualTo(490_000);
     }
 
     @Test
