@@ -58,6 +58,27 @@ final class Causes {
         return gap.atNs() >= message.sentNs && (gap.source().isEmpty() || mayNotKnow(gap.reporter(), message.origin));
     }
 
+    /** A node announces a topic with its first message there. If it ends before that note has left, nobody knows of a loss. */
+    boolean explainSilence(Subscriber subscriber, Publication message) {
+        Daemon origin = message.origin;
+        long firstNs = sim.ledger
+                .all()
+                .filter(any -> any.origin == origin && any.isConfirmed() && Topic.matches(subscriber.filter, any.topic))
+                .mapToLong(any -> any.answeredNs)
+                .min()
+                .orElseThrow();
+        return origin.end != null
+                && (origin.endNs - firstNs < IN_TRANSIT_NS
+                        || subscriber.machines.stream()
+                                .anyMatch(machine -> isApart(origin.ip, machine, firstNs, origin.endNs)));
+    }
+
+    /** Whether two machines had no time to talk between two moments. */
+    private boolean isApart(String one, String other, long fromNs, long toNs) {
+        return timeline.periods(span -> span.separates(one, other), REDIAL_NS).stream()
+                .anyMatch(period -> period.contains(fromNs + IN_TRANSIT_NS) && period.contains(toNs));
+    }
+
     /** Nobody can know what a node has published last if it was killed or is silent. */
     boolean explainGap(Subscriber subscriber, Gap gap) {
         return daemons.stream()
@@ -144,7 +165,7 @@ final class Causes {
                 .filter(daemon -> daemon.end != null && daemon.endNs >= job.sentNs)
                 .count();
         for (Daemon last : daemons) {
-            if (last.end == null || last.endNs < job.sentNs || (last != job.origin && job.origin.endNs > last.endNs)) {
+            if (last.end == null || last.endNs < job.sentNs || (last != job.origin && job.origin.stopNs > last.endNs)) {
                 continue;
             }
             boolean hadNoCopy = !hasHadCompany(last, last.endNs - Checker.SETTLE.toNanos(), last.endNs)
@@ -167,9 +188,16 @@ final class Causes {
                         span -> span.kind != Kind.START, first.fromNs() - Checker.SETTLE.toNanos(), second.fromNs());
     }
 
-    /** Whether a drain was unable to place what it had, so that it must log an error. */
+    /** Whether a drain was unable to place what it had, or the copies of a node that was killed meanwhile, so that it must log an error. */
     boolean explainLeftovers(Daemon daemon) {
-        return daemon.stopNs != Timeline.OPEN && (hasDrainedAlone(daemon) || lacksRoom(daemon));
+        return daemon.stopNs != Timeline.OPEN
+                && (hasDrainedAlone(daemon)
+                        || lacksRoom(daemon)
+                        || daemons.stream()
+                                .anyMatch(other -> other.wasKilled()
+                                        && other.endNs >= daemon.stopNs
+                                        && other.endNs <= daemon.endNs
+                                        && isAloneFrom(other.endNs, daemon)));
     }
 
     /** The ends by which the log of an origin may have been lost: its own, or after its drain that of any possible heir. */
@@ -234,9 +262,11 @@ final class Causes {
 
     /** Whether no daemon that stayed was in reach for long enough during the time that a drain may take. */
     private boolean hasDrainedAlone(Daemon daemon) {
-        for (long fromNs = daemon.stopNs;
-                fromNs + REDIAL_NS <= daemon.stopNs + DRAIN_NS - SECOND;
-                fromNs += SECOND / 4) {
+        return isAloneFrom(daemon.stopNs, daemon);
+    }
+
+    private boolean isAloneFrom(long sinceNs, Daemon daemon) {
+        for (long fromNs = sinceNs; fromNs + REDIAL_NS <= daemon.stopNs + DRAIN_NS - SECOND; fromNs += SECOND / 4) {
             long beginNs = fromNs;
             long endNs = fromNs + REDIAL_NS;
             if (daemons.stream()

@@ -101,7 +101,8 @@ final class Checker {
         report(
                 "messages lost without a gap for " + subscriber.name(),
                 lost.stream()
-                        .filter(message -> subscriber.reported.stream().noneMatch(gap -> causes.covers(gap, message))));
+                        .filter(message -> subscriber.reported.stream().noneMatch(gap -> causes.covers(gap, message)))
+                        .filter(message -> !causes.explainSilence(subscriber, message)));
         report(
                 "messages lost without a cause for " + subscriber.name(),
                 lost.stream().filter(message -> !causes.explainLoss(subscriber, message)));
