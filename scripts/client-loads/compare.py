@@ -18,8 +18,8 @@ NODE = f"node {WORK}/load.mjs {ARGUMENTS}"
 GO = f"{WORK}/load {ARGUMENTS}"
 JVM = "java -Xmx768m -cp target/test-classes:target/nexusd.jar:target/nexusd-bridge.jar"
 JAVA_OPTIONS = "--size 256 --warm-up {java_warm_up} --duration {duration} --topics {topics}"
-JAVA = f"{JVM} io.nexusd.bench.JavaClientLoad --target {{address}} {JAVA_OPTIONS}"
-JNATS = f"{JVM} io.nexusd.bench.NatsLoad --target nats://{{address}} {JAVA_OPTIONS}"
+JAVA = f"{JVM} io.nexusd.bench.Loads java-client --target {{address}} {JAVA_OPTIONS}"
+JNATS = f"{JVM} io.nexusd.bench.Loads nats --target nats://{{address}} {JAVA_OPTIONS}"
 
 # The command of each client, the name of its counterpart, and the command of that.
 CLIENTS = {

@@ -4,24 +4,16 @@ import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
 import java.util.ArrayList;
 import java.util.List;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The load of {@link NatsLoad} for a daemon, through the Java client with its default settings. */
 @Command(name = "java-client-load")
-public final class JavaClientLoad extends ThreadedLoad implements Runnable {
+final class JavaClientLoad extends ThreadedLoad  {
     private final List<NexusdClient> clients = new ArrayList<>();
 
-    /** Runs the load and prints the result as JSON. */
-    public static void main(String[] args) {
-        System.exit(
-                new CommandLine(new JavaClientLoad()).setExpandAtFiles(false).execute(args));
-    }
 
-    @Override
-    public void run() {
-        System.out.println(measure(progress -> {}).toJson(payloadBytes).encode());
-    }
+
+
 
     @Override
     void subscribe(String server, SubscriberStats tally) {

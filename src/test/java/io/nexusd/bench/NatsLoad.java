@@ -5,7 +5,6 @@ import io.nats.client.Dispatcher;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nexusd.cli.CliException;
-import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -18,30 +17,20 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** The load of {@code nexusd bench} for a NATS server, through its Java client. Core NATS does not acknowledge a publish. */
 @Command(name = "nats-load")
-public final class NatsLoad extends ThreadedLoad implements Runnable {
+final class NatsLoad extends ThreadedLoad  {
     @Option(names = "--ca")
     private Path authorities;
 
     private final List<Connection> connections = new ArrayList<>();
 
-    /** Runs the load and prints the result as JSON. */
-    public static void main(String[] args) {
-        System.exit(new CommandLine(new NatsLoad()).setExpandAtFiles(false).execute(args));
-    }
 
-    @Override
-    public void run() {
-        JsonObject json = new JsonObject()
-                .put("mode", "nats")
-                .mergeIn(measure(System.err::println).toJson(payloadBytes));
-        System.out.println(json.encode());
-    }
+
+
 
     @Override
     void subscribe(String server, SubscriberStats tally) throws IOException, InterruptedException {

@@ -1,16 +1,11 @@
 package io.nexusd.measure;
 
-import io.nexusd.bench.ProcessUse;
 import io.nexusd.client.ForeignSubscription;
 import io.nexusd.k8s.PodMeasurements;
-import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.MeshState;
-import io.nexusd.testkit.Pause;
 import io.nexusd.testkit.TestDaemon;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -18,9 +13,8 @@ import picocli.CommandLine.Option;
  * Measures the figures that the documentation promises: spread of interest, usage of an idle daemon, start time of pods. Tests do
  * not assert them, since the result on a busy machine depends on the other load.
  */
-@Command(name = "nexusd-measure", sortOptions = false, usageHelpAutoWidth = true, mixinStandardHelpOptions = true)
+@Command(name = "nexusd-measure")
 public final class Measure implements Runnable {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int NODES = 5;
     private static final int IDLE_NODES = 3;
     private static final int WARM_UP_ROUNDS = 20;
@@ -47,9 +41,7 @@ public final class Measure implements Runnable {
     @Option(names = "--seconds", defaultValue = "10", description = "Of idling or load; ${DEFAULT-VALUE}.")
     private int seconds;
 
-    public static void main(String[] args) {
-        System.exit(new CommandLine(new Measure()).setExpandAtFiles(false).execute(args));
-    }
+
 
     @Override
     public void run() {
@@ -65,81 +57,58 @@ public final class Measure implements Runnable {
         }
     }
 
-    /** Promise: the median time until four other nodes hold a new filter is below 100 ms. */
+/** Promise: the median time until four other nodes hold a new filter is below 100 ms. */
     private void interest() {
-        List<TestDaemon> daemons = mesh(NODES);
-        try {
-            median(daemons, "warm-up", WARM_UP_ROUNDS);
+        Table table = new Table("A new filter at one of " + NODES + " nodes", "changes", "median ms until all know it");
+        try (Fleet fleet = mesh(NODES)) {
+            median(fleet.processes(), "warm-up", WARM_UP_ROUNDS);
             for (int i = 0; i < series; i++) {
-                System.out.printf(
-                        "interest known to %d other nodes: median %.1f ms of %d changes%n",
-                        NODES - 1, median(daemons, "series" + i, rounds), rounds);
+                table.row(rounds, median(fleet.processes(), "series" + i, rounds));
             }
-        } finally {
-            daemons.forEach(TestDaemon::close);
         }
+        table.print();
     }
 
     private static double median(List<TestDaemon> daemons, String name, int rounds) {
-        List<Long> tookNs = new ArrayList<>();
+        double[] tookMs = new double[rounds];
         for (int round = 0; round < rounds; round++) {
             TestDaemon subscriber = daemons.get(round % daemons.size());
             String filter = "spread/" + name + "/" + round;
-            try (ForeignSubscription ignored = subscriber.client().subscribe(filter)) {
-                tookNs.add(untilAllKnow(daemons, subscriber, filter));
-            }
+            ForeignSubscription subscription = subscriber.client().subscribe(filter);
+            tookMs[round] = untilAllKnow(daemons, subscriber, filter);
+            subscription.close();
         }
-        tookNs.sort(null);
-        return tookNs.get(rounds / 2) / 1e6;
+        return Median.of(tookMs);
     }
 
     /** Queries the nodes in turn without a pause, to keep the error of the measurement small. */
-    private static long untilAllKnow(List<TestDaemon> daemons, TestDaemon subscriber, String filter) {
+    private static double untilAllKnow(List<TestDaemon> daemons, TestDaemon subscriber, String filter) {
         long startNs = System.nanoTime();
         List<TestDaemon> unaware = new ArrayList<>(daemons);
         unaware.remove(subscriber);
         while (!unaware.isEmpty()) {
             unaware.removeIf(daemon -> MeshState.interested(daemon, filter) == 1);
-            if (System.nanoTime() - startNs > PATIENCE.toNanos()) {
+            if (System.nanoTime() - startNs > Waiting.LIMIT.toNanos()) {
                 throw new IllegalStateException(filter + " is not known to " + unaware);
             }
         }
-        return System.nanoTime() - startNs;
+        return Waiting.millisSince(startNs);
     }
 
     /** Promise: an idle daemon in a mesh of three uses less than 1% of a core and less than 150 MiB, without any JVM option. */
     private void idle() {
-        List<TestDaemon> daemons = mesh(IDLE_NODES);
-        List<Long> pids = daemons.stream().map(TestDaemon::pid).toList();
-        try {
+        Table table = new Table("An idle daemon, mean of " + IDLE_NODES, "% of a core", "MiB resident");
+        try (Fleet fleet = mesh(IDLE_NODES)) {
             for (int i = 0; i < series; i++) {
-                ProcessUse before = ProcessUse.of(pids);
-                long startNs = System.nanoTime();
-                Pause.seconds(seconds);
-                ProcessUse used = ProcessUse.of(pids).since(before);
-                System.out.printf(
-                        "idle daemon: %.2f%% of a core, %d MiB resident (mean of %d)%n",
-                        used.cpuSeconds() * 1e11 / (System.nanoTime() - startNs) / IDLE_NODES,
-                        (used.residentBytes() >> 20) / IDLE_NODES,
-                        IDLE_NODES);
+                table.row(
+                        Usage.idle(fleet.pids(), seconds).percentOfACore() / IDLE_NODES,
+                        new Usage(fleet.pids()).residentBytes() / Usage.MIB / IDLE_NODES);
             }
-        } finally {
-            daemons.forEach(TestDaemon::close);
         }
+        table.print();
     }
 
-    private static List<TestDaemon> mesh(int nodes) {
-        int first = FreePort.tcp();
-        List<TestDaemon> daemons = new ArrayList<>();
-        for (int i = 0; i < nodes; i++) {
-            TestDaemon.Builder builder = TestDaemon.onLoopback("measured-" + i).javaOptions();
-            daemons.add((i == 0
-                            ? builder.environment("NEXUSD_MESH_PORT", String.valueOf(first))
-                            : builder.environment("NEXUSD_PEERS_STATIC", "127.0.0.1:" + first))
-                    .start());
-        }
-        daemons.forEach(TestDaemon::awaitReady);
-        MeshState.awaitFull(PATIENCE, daemons);
-        return daemons;
+private static Fleet mesh(int nodes) {
+        return Fleet.of("measured", nodes, TestDaemon.Builder::javaOptions).awaitMesh();
     }
 }
