@@ -8,12 +8,8 @@ import picocli.CommandLine.Command;
 
 /** The load of {@link NatsLoad} for a daemon, through the Java client with its default settings. */
 @Command(name = "java-client-load")
-final class JavaClientLoad extends ThreadedLoad  {
+final class JavaClientLoad extends ThreadedLoad {
     private final List<NexusdClient> clients = new ArrayList<>();
-
-
-
-
 
     @Override
     void subscribe(String server, SubscriberStats tally) {

@@ -15,7 +15,8 @@ public final class Loads {
 
     /** Runs a load in a process of its own. The arguments are its client and options; the result is printed as JSON. */
     public static void main(String[] args) {
-        System.out.println(run(args[0], List.of(args).subList(1, args.length), perSecond -> {}).encode());
+        System.out.println(run(args[0], List.of(args).subList(1, args.length), perSecond -> {})
+                .encode());
         System.exit(0);
     }
 
@@ -37,7 +38,8 @@ public final class Loads {
             ThreadedLoad load = CommandLine.populateCommand(of(client), arguments);
             return load.measure(progress).toJson(load.payloadBytes);
         }
-        CommandLine command = BenchCommand.commandLine(System.out, System.err).setCaseInsensitiveEnumValuesAllowed(true);
+        CommandLine command =
+                BenchCommand.commandLine(System.out, System.err).setCaseInsensitiveEnumValuesAllowed(true);
         command.parseArgs(arguments);
         BenchPlan plan = command.<BenchCommand>getCommand().plan();
         try (BenchRun run = new BenchRun(plan)) {

@@ -22,15 +22,11 @@ import picocli.CommandLine.Option;
 
 /** The load of {@code nexusd bench} for a NATS server, through its Java client. Core NATS does not acknowledge a publish. */
 @Command(name = "nats-load")
-final class NatsLoad extends ThreadedLoad  {
+final class NatsLoad extends ThreadedLoad {
     @Option(names = "--ca")
     private Path authorities;
 
     private final List<Connection> connections = new ArrayList<>();
-
-
-
-
 
     @Override
     void subscribe(String server, SubscriberStats tally) throws IOException, InterruptedException {

@@ -16,7 +16,9 @@ public final class Arrivals {
 
     /** Returns a payload of the given size that starts with the number. */
     public static byte[] payload(int number, int bytes) {
-        return ByteBuffer.allocate(Math.max(Integer.BYTES, bytes)).putInt(number).array();
+        return ByteBuffer.allocate(Math.max(Integer.BYTES, bytes))
+                .putInt(number)
+                .array();
     }
 
     public static int number(byte[] payload) {

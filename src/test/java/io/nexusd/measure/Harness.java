@@ -49,7 +49,8 @@ public final class Harness {
                         new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
         List<String> words = Stream.of(args).map(word -> word.split("=", 2)[0]).toList();
         Class<?> program = PROGRAMS.stream()
-                .filter(type -> words.containsAll(List.of(type.getAnnotation(Command.class).name().split(" ", -1))))
+                .filter(type -> words.containsAll(
+                        List.of(type.getAnnotation(Command.class).name().split(" ", -1))))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("the first argument must be the name of a script"));
         CommandLine command = new CommandLine(program)
@@ -57,14 +58,15 @@ public final class Harness {
                 .setExpandAtFiles(false)
                 .setUsageHelpAutoWidth(true);
         command.getCommandSpec().mixinStandardHelpOptions(true).usageMessage().sortOptions(false);
-        command.getSubcommands().values().forEach(part -> part.getCommandSpec().mixinStandardHelpOptions(true));
         System.exit(command.execute(Arrays.copyOfRange(args, 1, args.length)));
     }
 
     /** Clients would report every kill, and daemons in this process every link. */
     private static void logErrorsOnly() {
         Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
-        root.getLoggerContext().getLoggerList().stream().filter(log -> !log.equals(root)).forEach(log -> log.setLevel(null));
+        root.getLoggerContext().getLoggerList().stream()
+                .filter(log -> !log.equals(root))
+                .forEach(log -> log.setLevel(null));
         root.setLevel(Level.ERROR);
         root.iteratorForAppenders().forEachRemaining(appender -> {
             if (appender instanceof ConsoleAppender<?> console) {

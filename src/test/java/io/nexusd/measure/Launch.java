@@ -25,9 +25,11 @@ public final class Launch {
 
     /** Starts a daemon by {@code bin/nexusd}. */
     public static TestDaemon.Builder bin(TestDaemon.Builder daemon, String... arguments) {
-        List<String> command = new ArrayList<>(List.of(Path.of("bin/nexusd").toAbsolutePath().toString()));
+        List<String> command =
+                new ArrayList<>(List.of(Path.of("bin/nexusd").toAbsolutePath().toString()));
         command.addAll(List.of(arguments));
-        return daemon.command(command).environment("NEXUSD_JAR", TestDaemon.jar().toString());
+        return daemon.command(command)
+                .environment("NEXUSD_JAR", TestDaemon.jar().toString());
     }
 
     /** The resource limits of the default pod. */
@@ -42,7 +44,8 @@ public final class Launch {
 
     /** The command of a JVM, whose options are separated by spaces. */
     public static List<String> java(Path javaHome, String options, String... arguments) {
-        List<String> command = new ArrayList<>(List.of(javaHome.resolve("bin/java").toAbsolutePath().toString()));
+        List<String> command = new ArrayList<>(
+                List.of(javaHome.resolve("bin/java").toAbsolutePath().toString()));
         Stream.of(options.split(" ", -1)).filter(option -> !option.isEmpty()).forEach(command::add);
         command.addAll(List.of(arguments));
         return command;

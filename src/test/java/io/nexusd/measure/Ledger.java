@@ -21,7 +21,15 @@ public final class Ledger {
      * @param overtaken first arrivals after a later message with the same key
      */
     public record Balance(
-            String name, Promise promise, int confirmed, int failed, int lost, int excused, int repeated, int renamed, int overtaken) {
+            String name,
+            Promise promise,
+            int confirmed,
+            int failed,
+            int lost,
+            int excused,
+            int repeated,
+            int renamed,
+            int overtaken) {
         public boolean isKept() {
             return confirmed > 0 && lost == 0 && (promise == Promise.AT_LEAST_ONCE || repeated + overtaken == 0);
         }
@@ -42,9 +50,24 @@ public final class Ledger {
 
     public static Table table(String title, List<Balance> balances) {
         Table table = new Table(
-                title, "traffic", "confirmed", "not confirmed", "lost", "lost with a killed daemon", "repeated", "with another id", "overtaken");
+                title,
+                "traffic",
+                "confirmed",
+                "not confirmed",
+                "lost",
+                "lost with a killed daemon",
+                "repeated",
+                "with another id",
+                "overtaken");
         balances.forEach(one -> table.row(
-                one.name(), one.confirmed(), one.failed(), one.lost(), one.excused(), one.repeated(), one.renamed(), one.overtaken()));
+                one.name(),
+                one.confirmed(),
+                one.failed(),
+                one.lost(),
+                one.excused(),
+                one.repeated(),
+                one.renamed(),
+                one.overtaken()));
         return table;
     }
 

@@ -41,8 +41,6 @@ public final class Measure implements Runnable {
     @Option(names = "--seconds", defaultValue = "10", description = "Of idling or load; ${DEFAULT-VALUE}.")
     private int seconds;
 
-
-
     @Override
     public void run() {
         if (only.contains("interest")) {
@@ -57,7 +55,7 @@ public final class Measure implements Runnable {
         }
     }
 
-/** Promise: the median time until four other nodes hold a new filter is below 100 ms. */
+    /** Promise: the median time until four other nodes hold a new filter is below 100 ms. */
     private void interest() {
         Table table = new Table("A new filter at one of " + NODES + " nodes", "changes", "median ms until all know it");
         try (Fleet fleet = mesh(NODES)) {
@@ -108,7 +106,7 @@ public final class Measure implements Runnable {
         table.print();
     }
 
-private static Fleet mesh(int nodes) {
+    private static Fleet mesh(int nodes) {
         return Fleet.of("measured", nodes, TestDaemon.Builder::javaOptions).awaitMesh();
     }
 }

@@ -22,7 +22,8 @@ public final class CpuTicks {
     /** Returns the time of each thread whose name has the given prefix, in a fixed order. */
     public static List<Long> ofThreads(long pid, String name) {
         return byThread(pid).entrySet().stream()
-                .filter(thread -> thread.getKey().startsWith(name, thread.getKey().indexOf(' ') + 1))
+                .filter(thread ->
+                        thread.getKey().startsWith(name, thread.getKey().indexOf(' ') + 1))
                 .map(Map.Entry::getValue)
                 .toList();
     }
@@ -31,7 +32,8 @@ public final class CpuTicks {
     public static Map<String, Long> byThread(long pid) {
         Map<String, Long> ticks = new TreeMap<>();
         try (Stream<Path> threads = Files.list(process(pid).resolve("task"))) {
-            threads.forEach(thread -> ticks.put(thread.getFileName() + " " + read(thread.resolve("comm")).strip(), of(thread)));
+            threads.forEach(thread -> ticks.put(
+                    thread.getFileName() + " " + read(thread.resolve("comm")).strip(), of(thread)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

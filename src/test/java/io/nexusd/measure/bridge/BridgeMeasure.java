@@ -24,19 +24,23 @@ public final class BridgeMeasure {
         NATS,
         KAFKA;
 
-StoringEngine start() throws Exception {
+        StoringEngine start() throws Exception {
             Path directory = Launch.directory("engine");
             return this == NATS ? new NatsStore(directory) : new KafkaStore(directory);
         }
     }
 
-    /** The option of all commands. */
+    /** The options of all commands. */
     static final class Engines {
         @Option(names = "--engines", split = ",", defaultValue = "nats,kafka", description = "${DEFAULT-VALUE}.")
         List<Kind> kinds;
+
+        @Option(
+                names = {"-h", "--help"},
+                usageHelp = true,
+                description = "Show this help.")
+        boolean help;
     }
-
-
 
     @Command(description = "Carries messages both ways while bridge, daemon and engine are killed at random moments.")
     int crash(
@@ -63,7 +67,8 @@ StoringEngine start() throws Exception {
                     Table.progress("round %d, after %s: %s", round + 1, victims, run.ledgers());
                 }
                 List<Ledger.Balance> balances = List.of(run.outwards(), run.inwards());
-                Ledger.table(kind + ", seed " + used + ", " + run.kills() + " processes killed", balances).print();
+                Ledger.table(kind + ", seed " + used + ", " + run.kills() + " processes killed", balances)
+                        .print();
                 isComplete &= balances.stream().allMatch(balance -> balance.lost() == 0);
             }
         }
@@ -110,10 +115,20 @@ StoringEngine start() throws Exception {
         byte[] payload = new byte[size];
         new Random(1).nextBytes(payload);
         for (Kind kind : engines.kinds) {
-            try (Throughput run = new Throughput(new SinkRoute(kind.start(), "throughput", option, javaOptions), withHeaders)) {
+            try (Throughput run =
+                    new Throughput(new SinkRoute(kind.start(), "throughput", option, javaOptions), withHeaders)) {
                 Table table = new Table(
-                        kind + ", rounds", "", "own client, messages/s", "bridge", "ratio", "CPU µs a message: own client and engine",
-                        "everything with the bridge", "the daemon", "the bridge", "its busiest thread", "which is");
+                        kind + ", rounds",
+                        "",
+                        "own client, messages/s",
+                        "bridge",
+                        "ratio",
+                        "CPU µs a message: own client and engine",
+                        "everything with the bridge",
+                        "the daemon",
+                        "the bridge",
+                        "its busiest thread",
+                        "which is");
                 double[] ratios = new double[warmUp + rounds];
                 for (int round = 0; round < ratios.length; round++) {
                     if (round == warmUp && cpuMillis > 0) {
@@ -122,17 +137,33 @@ StoringEngine start() throws Exception {
                     Throughput.Round result = run.round(messages, payload);
                     ratios[round] = result.ratio();
                     table.row(
-                            round < warmUp ? "warm-up" : "", result.direct(), result.bridged(), result.ratio(), result.directUs(),
-                            result.bridgedUs(), result.daemonUs(), result.bridgeUs(), result.busiestUs(), result.busiest());
+                            round < warmUp ? "warm-up" : "",
+                            result.direct(),
+                            result.bridged(),
+                            result.ratio(),
+                            result.directUs(),
+                            result.bridgedUs(),
+                            result.daemonUs(),
+                            result.bridgeUs(),
+                            result.busiestUs(),
+                            result.busiest());
                 }
                 table.print();
                 Lag direct = run.directLag(rate * LAG_S, rate, payload);
                 Lag bridged = run.bridgedLag(rate * LAG_S, rate, payload);
                 Table result = new Table(
-                        kind.toString(), "ratio of the rates", "stored after, ms at " + rate + "/s: own client", "p99", "bridge", "p99");
+                        kind.toString(),
+                        "ratio of the rates",
+                        "stored after, ms at " + rate + "/s: own client",
+                        "p99",
+                        "bridge",
+                        "p99");
                 result.row(
                         Median.withRange(Arrays.copyOfRange(ratios, warmUp, ratios.length)),
-                        direct.medianMs(), direct.p99Ms(), bridged.medianMs(), bridged.p99Ms());
+                        direct.medianMs(),
+                        direct.p99Ms(),
+                        bridged.medianMs(),
+                        bridged.p99Ms());
                 result.print();
             }
         }
@@ -155,6 +186,4 @@ StoringEngine start() throws Exception {
         }
         return 0;
     }
-
-
 }

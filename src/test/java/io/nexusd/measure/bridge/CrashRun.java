@@ -49,7 +49,7 @@ final class CrashRun implements AutoCloseable {
     }
 
     private static final Duration RETRY = Duration.ofMillis(100);
-private static final int KEYS = 8;
+    private static final int KEYS = 8;
     /** The publishes on this key wait for the delivery. */
     private static final int ANSWERED_KEY = 0;
 
@@ -67,7 +67,7 @@ private static final int KEYS = 8;
     private final TestBridge seconds;
     private final NexusdClient client;
     private final Ledger inwards = new Ledger("to the mesh", Ledger.Promise.AT_LEAST_ONCE, 1);
-private final SourceMessages arrivals = new SourceMessages(inwards.receiver(0));
+    private final SourceMessages arrivals = new SourceMessages(inwards.receiver(0));
     private final List<CompletableFuture<Receipt>> receipts = new ArrayList<>();
     /** The rounds in which the daemon was killed, with the messages that it held. */
     private final BitSet withoutDaemon = new BitSet();
@@ -223,7 +223,9 @@ private final SourceMessages arrivals = new SourceMessages(inwards.receiver(0));
             engine.flush();
         } while (!arrivals.awaitEnds(KEYS));
         for (String route : List.of("out", "in")) {
-            Waiting.until("everything in flight on " + route, () -> ledger(bridge, route).getLong("in_flight") == 0);
+            Waiting.until(
+                    "everything in flight on " + route,
+                    () -> ledger(bridge, route).getLong("in_flight") == 0);
             long unaccounted = ledger(bridge, route).getLong("unaccounted");
             if (unaccounted != 0) {
                 throw new AssertionError("the ledger of " + route + " does not balance: " + ledger(bridge, route));

@@ -34,7 +34,7 @@ record Lag(double medianMs, double p99Ms) {
             // From the planned time, so that a writer that is late does not hide it.
             writer.write(number, () -> {
                 lagsMs[number] = Waiting.millisSince(dueNs);
-stored.release();
+                stored.release();
             });
         }
         Waiting.acquire(messages + " stored messages", stored, messages);

@@ -1,7 +1,5 @@
 package io.nexusd.measure.bridge;
 
-import static io.nexusd.testkit.TestBridge.ledger;
-
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.measure.Table;
@@ -40,8 +38,14 @@ final class Outage {
         }
         route.engine.start();
         double tookS = Waiting.until(
-                "an empty route", () -> route.bridge.status("/readyz") == 200 && route.ledger().getLong("in_flight") == 0);
-        table.row("carried on after the start of the engine", tookS, "", "", route.ledger().encode());
+                "an empty route",
+                () -> route.bridge.status("/readyz") == 200 && route.ledger().getLong("in_flight") == 0);
+        table.row(
+                "carried on after the start of the engine",
+                tookS,
+                "",
+                "",
+                route.ledger().encode());
         table.print();
     }
 

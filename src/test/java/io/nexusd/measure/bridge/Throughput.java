@@ -50,9 +50,6 @@ final class Throughput implements AutoCloseable {
 
     private final SinkRoute route;
 
-    
-    
-    
     private final boolean withHeaders;
     private final List<Cgroup> limits = new ArrayList<>();
 
@@ -107,7 +104,8 @@ final class Throughput implements AutoCloseable {
                 .orElseThrow();
         long ticks = used.values().stream().mapToLong(Long::longValue).sum();
         return new Round(
-                directRate, bridgedRate,
+                directRate,
+                bridgedRate,
                 directS * 1e6 / messages,
                 bridgedS * 1e6 / messages,
                 daemonS * 1e6 / messages,
@@ -150,8 +148,9 @@ final class Throughput implements AutoCloseable {
     private void publish(int messages, byte[] payload) {
         List<CompletableFuture<?>> receipts = new ArrayList<>();
         for (int i = 0; i < messages; i++) {
-            CompletableFuture<?> receipt =
-                    route.client.publishAsync(Message.of("out/" + i % KEYS, payload)).toCompletableFuture();
+            CompletableFuture<?> receipt = route.client
+                    .publishAsync(Message.of("out/" + i % KEYS, payload))
+                    .toCompletableFuture();
             if (i % 1000 == 0 || i == messages - 1) {
                 receipts.add(receipt);
             }
@@ -167,10 +166,6 @@ final class Throughput implements AutoCloseable {
         }
         return ledger.getLong("confirmed");
     }
-
-
-
-
 
     @Override
     public void close() throws IOException {

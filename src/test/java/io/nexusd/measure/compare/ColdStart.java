@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 /**
  * Measures servers that have just been started: time and CPU until they are ready, and messages and CPU in each second of full load after that.
  * The client is warm: it runs in this process, under load from another server before the first round. In each round the candidates are started one
- * after the other. 
+ * after the other.
  */
 @Command(name = "nexusd-compare --cold")
 public final class ColdStart implements Runnable {
@@ -82,17 +82,11 @@ public final class ColdStart implements Runnable {
     @Option(names = "--jar", defaultValue = "target/nexusd.jar", description = "${DEFAULT-VALUE}.")
     private Path jar;
 
-
-
-
     /** Figures of one second. */
     private record Second(double perSecond, double cpuSeconds) {}
 
-    private record Run(Servers.Start start,
-            long loadedBytes,
-            long missing,
-            List<Second> seconds,
-            List<Second> afterPause) {
+    private record Run(
+            Servers.Start start, long loadedBytes, long missing, List<Second> seconds, List<Second> afterPause) {
         /** The rate of the last seconds. */
         double warm() {
             return mean(seconds.size() - FIRST_SECONDS, seconds.size());
@@ -120,17 +114,17 @@ public final class ColdStart implements Runnable {
         }
     }
 
-
-
     @Override
     public void run() {
         List<Servers.Setup> all = new ArrayList<>();
         for (String name : candidates) {
-            Servers.Kind kind = Servers.Kind.valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_'));
+            Servers.Kind kind =
+                    Servers.Kind.valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_'));
             if (kind.isNats()) {
                 all.add(new Servers.Setup(kind, jar, ""));
             } else {
-                javaHomes.forEach(home -> javaOptions.forEach(options -> all.add(new Servers.Setup(kind, jar, home, options))));
+                javaHomes.forEach(
+                        home -> javaOptions.forEach(options -> all.add(new Servers.Setup(kind, jar, home, options))));
             }
         }
         if (settleS > 0) {
@@ -174,8 +168,20 @@ public final class ColdStart implements Runnable {
 
     private void printStarts(List<Servers.Setup> all, Turns<Servers.Setup, Run> runs) {
         Table table = new Table(
-                "Cold starts", "", "ready s", "CPU s to ready", "MiB idle", "loaded", "messages/s in the first 5 s", "seconds 6 to 10", "warm",
-                "first 5 s, % of warm", "seconds to 90%", "CPU s a million: first 5 s", "warm", "lost or dropped");
+                "Cold starts",
+                "",
+                "ready s",
+                "CPU s to ready",
+                "MiB idle",
+                "loaded",
+                "messages/s in the first 5 s",
+                "seconds 6 to 10",
+                "warm",
+                "first 5 s, % of warm",
+                "seconds to 90%",
+                "CPU s a million: first 5 s",
+                "warm",
+                "lost or dropped");
         all.forEach(one -> table.row(
                 one,
                 runs.median(one, run -> run.start().seconds()),
@@ -201,10 +207,16 @@ public final class ColdStart implements Runnable {
     private static void printSeconds(List<Servers.Setup> all, Turns<Servers.Setup, Run> runs) {
         Table table = new Table("Each second", "", "thousands of messages");
         for (Servers.Setup one : all) {
-            int shown = runs.of(one).stream().mapToInt(run -> run.seconds().size()).min().orElse(0);
-            table.row(one, IntStream.range(0, shown)
-                    .mapToObj(second -> Table.format("%.0f", runs.median(one, run -> run.mean(second, second + 1)) / 1000))
-                    .collect(Collectors.joining(" ")));
+            int shown = runs.of(one).stream()
+                    .mapToInt(run -> run.seconds().size())
+                    .min()
+                    .orElse(0);
+            table.row(
+                    one,
+                    IntStream.range(0, shown)
+                            .mapToObj(second ->
+                                    Table.format("%.0f", runs.median(one, run -> run.mean(second, second + 1)) / 1000))
+                            .collect(Collectors.joining(" ")));
         }
         table.print();
     }

@@ -82,10 +82,7 @@ public final class Compare implements Runnable {
     @Option(names = "--jar", defaultValue = "target/nexusd.jar", description = "${DEFAULT-VALUE}.")
     private Path jar;
 
-    @Option(
-            names = "--java-options",
-            defaultValue = "-Xmx512m",
-            description = "Of the daemons; ${DEFAULT-VALUE}.")
+    @Option(names = "--java-options", defaultValue = "-Xmx512m", description = "Of the daemons; ${DEFAULT-VALUE}.")
     private String javaOptions;
 
     @Option(names = "--results", description = "Also append every run's JSON to this file.")
@@ -117,8 +114,6 @@ public final class Compare implements Runnable {
             return shape.equals("one-to-eight") ? 8 : 1;
         }
     }
-
-
 
     @Override
     public void run() {
@@ -186,17 +181,23 @@ public final class Compare implements Runnable {
         List<String> command = isNats
                 ? Launch.program(Loads.class, LOAD_HEAP, NATS)
                 : bench(candidate.equals("java") ? "--client=java" : "--mode=" + candidate);
-        command.addAll((isNats ? nats : daemons).options(
-                each.isCrossNode() ? 2 : 1,
-                warmUp,
-                durationS,
-                "--size=" + each.payloadBytes(),
-                "--subscribers=" + each.subscribers(),
-                "--rate=" + each.ratePerSecond()));
+        command.addAll((isNats ? nats : daemons)
+                .options(
+                        each.isCrossNode() ? 2 : 1,
+                        warmUp,
+                        durationS,
+                        "--size=" + each.payloadBytes(),
+                        "--subscribers=" + each.subscribers(),
+                        "--rate=" + each.ratePerSecond()));
         Turn turn = new Turn(Launch.json(command));
         Table.progress("round %d  %s  %-7s %s", round, each, candidate, turn);
         if (results != null && round > 0) {
-            append(new JsonObject().put("round", round).put("shape", each.shape()).put("candidate", candidate).put("mode", candidate).mergeIn(turn.json()));
+            append(new JsonObject()
+                    .put("round", round)
+                    .put("shape", each.shape())
+                    .put("candidate", candidate)
+                    .put("mode", candidate)
+                    .mergeIn(turn.json()));
         }
         return turn;
     }
@@ -213,7 +214,15 @@ public final class Compare implements Runnable {
     }
 
     private List<String> bench(String client) {
-        return Launch.java(Launch.JAVA_HOME, LOAD_HEAP, "-jar", jar.toAbsolutePath().toString(), "bench", "--json", "--quiet", client);
+        return Launch.java(
+                Launch.JAVA_HOME,
+                LOAD_HEAP,
+                "-jar",
+                jar.toAbsolutePath().toString(),
+                "bench",
+                "--json",
+                "--quiet",
+                client);
     }
 
     private void append(JsonObject line) {
@@ -225,7 +234,16 @@ public final class Compare implements Runnable {
     }
 
     private void printRates(String shape) {
-        Table table = new Table(shape, "bytes", "", "messages/s received", "against NATS", "CPU s a million", "MiB resident", "lost", "dropped");
+        Table table = new Table(
+                shape,
+                "bytes",
+                "",
+                "messages/s received",
+                "against NATS",
+                "CPU s a million",
+                "MiB resident",
+                "lost",
+                "dropped");
         turns.forEach((each, of) -> {
             if (each.shape().equals(shape) && each.ratePerSecond() == 0) {
                 candidates.forEach(candidate -> table.row(
@@ -244,7 +262,15 @@ public final class Compare implements Runnable {
 
     private void printLatencies() {
         Table table = new Table(
-                "latency at " + ratePerSecond + "/s, 256 bytes", "", "", "p50 µs", "against NATS", "p99 µs", "against NATS", "p99.9 µs", "CPU s a million");
+                "latency at " + ratePerSecond + "/s, 256 bytes",
+                "",
+                "",
+                "p50 µs",
+                "against NATS",
+                "p99 µs",
+                "against NATS",
+                "p99.9 µs",
+                "CPU s a million");
         turns.forEach((each, of) -> {
             if (each.ratePerSecond() > 0) {
                 candidates.forEach(candidate -> table.row(
@@ -263,12 +289,17 @@ public final class Compare implements Runnable {
 
     private void printCalls() {
         Table table = new Table(
-                "unary calls, 64 in flight, 256 bytes, nobody subscribed", "", "calls/s", "against the echo", "CPU s a million");
+                "unary calls, 64 in flight, 256 bytes, nobody subscribed",
+                "",
+                "calls/s",
+                "against the echo",
+                "CPU s a million");
         CALLED.forEach(server -> table.row(
                 server,
                 calls.median(server, Compare::answered),
                 calls.ratio(server, ECHO, Compare::answered),
-                calls.median(server, turn -> turn.json().getDouble("server_cpu_seconds") * 1e6 / turn.count("published"))));
+                calls.median(
+                        server, turn -> turn.json().getDouble("server_cpu_seconds") * 1e6 / turn.count("published"))));
         table.print();
     }
 

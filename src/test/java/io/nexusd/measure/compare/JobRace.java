@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
 
 /**
  * Compares a work queue on daemons with one on as many JetStream servers, each with a replica. The publisher is at the first node, and the
- * workers are at the others, if there are any. 
+ * workers are at the others, if there are any.
  */
 @Command(name = "nexusd-compare --jobs")
 public final class JobRace implements Callable<Integer> {
@@ -49,9 +49,9 @@ public final class JobRace implements Callable<Integer> {
     private static final int ROUNDS = 5;
 
     @Option(names = "--jobs", hidden = true)
- boolean isSelected;
+    boolean isSelected;
 
-private final Semaphore done = new Semaphore(0);
+    private final Semaphore done = new Semaphore(0);
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
 
     private final int nodes;
@@ -60,15 +60,13 @@ private final Semaphore done = new Semaphore(0);
     private final Optional<Path> directory;
 
     JobRace() {
- this(3, Optional.empty());
-}
+        this(3, Optional.empty());
+    }
 
-JobRace(int nodes, Optional<Path> directory) {
+    JobRace(int nodes, Optional<Path> directory) {
         this.nodes = nodes;
         this.directory = directory;
     }
-
-
 
     @Override
     public Integer call() throws Exception {
@@ -92,11 +90,14 @@ JobRace(int nodes, Optional<Path> directory) {
                 .map(die -> die < 5 ? 1000 : die < 30 ? 200 : die < 60 ? 20 : 0)
                 .toArray();
         double ideal = IntStream.of(mixed).sum() / 1000.0 / WORKERS;
-        Table table = new Table("Jobs", "nodes", "NexusD, jobs/s", "JetStream, jobs/s", "ratio", "mixed durations, time to ideal");
+        Table table = new Table(
+                "Jobs", "nodes", "NexusD, jobs/s", "JetStream, jobs/s", "ratio", "mixed durations, time to ideal");
         table.row(
                 nodes,
-                Median.withRange(rates.of(nexusd).stream().mapToDouble(rate -> rate).toArray()),
-                Median.withRange(rates.of(jetStream).stream().mapToDouble(rate -> rate).toArray()),
+                Median.withRange(
+                        rates.of(nexusd).stream().mapToDouble(rate -> rate).toArray()),
+                Median.withRange(
+                        rates.of(jetStream).stream().mapToDouble(rate -> rate).toArray()),
                 rates.ratio(nexusd, jetStream, rate -> rate),
                 seconds(nexusd, mixed) / ideal);
         table.print();
@@ -107,15 +108,14 @@ JobRace(int nodes, Optional<Path> directory) {
         Deque<CompletionStage<?>> unconfirmed = new ArrayDeque<>();
         long startNs = System.nanoTime();
         for (int durationMs : durationsMs) {
-            unconfirmed.add(
-                    publish.apply(Arrivals.payload(durationMs, 256)));
+            unconfirmed.add(publish.apply(Arrivals.payload(durationMs, 256)));
             if (unconfirmed.size() == UNCONFIRMED) {
                 unconfirmed.remove().toCompletableFuture().join();
             }
         }
         unconfirmed.forEach(stage -> stage.toCompletableFuture().join());
         Waiting.acquire(durationsMs.length + " jobs", done, durationsMs.length);
- return Waiting.secondsSince(startNs);
+        return Waiting.secondsSince(startNs);
     }
 
     private void work(byte[] job) throws InterruptedException {
@@ -124,8 +124,17 @@ JobRace(int nodes, Optional<Path> directory) {
     }
 
     private Function<byte[], CompletionStage<?>> nexusd() {
-        Fleet fleet = keep(Fleet.of("race", nodes, node -> Launch.bin(node).environment(
-                "NEXUSD_DATA_DIR", directory.map(parent -> parent.resolve(UUID.randomUUID().toString()).toString()).orElse(""))));
+        Fleet fleet = keep(Fleet.of(
+                "race",
+                nodes,
+                node -> Launch.bin(node)
+                        .environment(
+                                "NEXUSD_DATA_DIR",
+                                directory
+                                        .map(parent -> parent.resolve(
+                                                        UUID.randomUUID().toString())
+                                                .toString())
+                                        .orElse(""))));
         fleet.awaitMesh();
         for (int i = 0; i < WORKERS; i++) {
             keep(NexusdClient.connect(fleet.address((1 + i % 2) % nodes)))
@@ -136,8 +145,7 @@ JobRace(int nodes, Optional<Path> directory) {
     }
 
     private Function<byte[], CompletionStage<?>> jetStream() throws Exception {
-        List<NatsServer> servers =
-                NatsServer.ofOtherVersion(Launch.directory("race"), nodes);
+        List<NatsServer> servers = NatsServer.ofOtherVersion(Launch.directory("race"), nodes);
         servers.forEach(open::push);
         Connection publisher = keep(servers.get(0).connect());
         StreamConfiguration stream = StreamConfiguration.builder()

@@ -58,13 +58,13 @@ public final class MqttRace implements Callable<Integer> {
             new Shape("retained, 1,000 devices to one, a topic each", DEVICES, DEVICES, 1, "bench/+", 1));
 
     @Option(names = "--mqtt", hidden = true)
- boolean isSelected;
+    boolean isSelected;
 
-@Override
-public Integer call() throws IOException {
-run(Optional.empty());
-return 0;
-}
+    @Override
+    public Integer call() throws IOException {
+        run(Optional.empty());
+        return 0;
+    }
 
     /** With a directory, both servers persist there, and only retained publishes are compared. */
     static void run(Optional<Path> directory) throws IOException {
@@ -80,7 +80,12 @@ return 0;
                                         + "\npersistence true\nautosave_interval 1\npersistence_location " + path
                                         + "/\n")
                                 .orElse(""));
-        try (TestDaemon own = Launch.bin(TestDaemon.onLoopback("mqtt-race"), "--mqtt-bind", Fleet.HOST, "--mqtt-port", String.valueOf(ownPort))
+        try (TestDaemon own = Launch.bin(
+                                TestDaemon.onLoopback("mqtt-race"),
+                                "--mqtt-bind",
+                                Fleet.HOST,
+                                "--mqtt-port",
+                                String.valueOf(ownPort))
                         .environment(
                                 "NEXUSD_DATA_DIR",
                                 directory
@@ -93,8 +98,14 @@ return 0;
                         .reachedAt("127.0.0.1", otherPort, 0)
                         .start()
                         .awaitServing()) {
-            Table table = new Table("MQTT", "", "NexusD, deliveries/s", "Mosquitto, deliveries/s", "ratio", "server CPU per delivery, ratio");
-Pattern wanted = Pattern.compile(System.getProperty("nexusd.shapes", ""));
+            Table table = new Table(
+                    "MQTT",
+                    "",
+                    "NexusD, deliveries/s",
+                    "Mosquitto, deliveries/s",
+                    "ratio",
+                    "server CPU per delivery, ratio");
+            Pattern wanted = Pattern.compile(System.getProperty("nexusd.shapes", ""));
             for (Shape shape : (directory.isPresent() ? RETAINED_SHAPES : SHAPES)
                     .stream().filter(one -> wanted.matcher(one.name()).find()).toList()) {
                 for (MqttQos qos : directory.isPresent()
@@ -102,7 +113,8 @@ Pattern wanted = Pattern.compile(System.getProperty("nexusd.shapes", ""));
                         : List.of(MqttQos.AT_MOST_ONCE, MqttQos.AT_LEAST_ONCE)) {
                     try (Load first = new Load(ownPort, own.pid(), shape, qos);
                             Load second = new Load(otherPort, other.pid(), shape, qos)) {
-                        Turns<Load, Rate> turns = Turns.take(List.of(first, second), WARM_UP_ROUNDS, ROUNDS, Load::turn);
+                        Turns<Load, Rate> turns =
+                                Turns.take(List.of(first, second), WARM_UP_ROUNDS, ROUNDS, Load::turn);
                         table.row(
                                 shape.name() + ", QoS " + qos.getCode(),
                                 turns.median(first, Rate::perSecond),
@@ -157,7 +169,7 @@ Pattern wanted = Pattern.compile(System.getProperty("nexusd.shapes", ""));
         }
 
         Rate turn() {
-Usage usage = new Usage(pid);
+            Usage usage = new Usage(pid);
             long startNs = System.nanoTime();
             long deliveries = 0;
             for (int i = 0; System.nanoTime() - startNs < TURN_NS; i++) {
@@ -172,8 +184,6 @@ Usage usage = new Usage(pid);
             ahead.release(AHEAD);
             return new Rate(deliveries / usage.seconds(), usage.cpuSeconds() / deliveries);
         }
-
-
 
         @Override
         public void close() {

@@ -138,7 +138,9 @@ final class Servers implements AutoCloseable {
     private static List<String> natsTls(TestCertificates files) {
         String tls = "tls { cert_file: '%s', key_file: '%s', ca_file: '%s' }"
                 .formatted(files.certificate(CERTIFICATE), files.key(CERTIFICATE), files.authorities());
-        return List.of("-c", files.write("nats.conf", tls + "\ncluster { " + tls + " }\n").toString());
+        return List.of(
+                "-c",
+                files.write("nats.conf", tls + "\ncluster { " + tls + " }\n").toString());
     }
 
     private void start(TestDaemon.Builder builder) {
@@ -155,7 +157,9 @@ final class Servers implements AutoCloseable {
         if (!server.isAlive()) {
             throw new IllegalStateException("a server has ended: " + server.logLines());
         }
-        int port = isNats() ? server.appPort() : Endpoint.parse(server.adminAddress()).port();
+        int port = isNats()
+                ? server.appPort()
+                : Endpoint.parse(server.adminAddress()).port();
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             if (isNats()) {
                 return socket.getInputStream().read() > 0;
@@ -191,7 +195,11 @@ final class Servers implements AutoCloseable {
         List<String> options = new ArrayList<>(List.of(
                 "--target=" + scheme + fleet.address(0),
                 "--target2=" + scheme + fleet.address(nodes - 1),
-                "--pid=" + fleet.pids().stream().limit(nodes).map(String::valueOf).collect(Collectors.joining(",")),
+                "--pid="
+                        + fleet.pids().stream()
+                                .limit(nodes)
+                                .map(String::valueOf)
+                                .collect(Collectors.joining(",")),
                 "--warm-up=" + warmUpS,
                 "--duration=" + seconds));
         tls.ifPresent(files -> options.add("--ca=" + files.authorities()));

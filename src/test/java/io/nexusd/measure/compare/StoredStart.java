@@ -23,11 +23,9 @@ final class StoredStart {
                 Map.of("NEXUSD_DATA_DIR", directory.toString(), "NEXUSD_JOBS_GROUPS", "workers/jobs");
         Table table = new Table("The start of a pod", "stored jobs", "MiB on disk", "ready s", "CPU s to ready");
         start(keys, directory, 0, table);
-        try (TestDaemon daemon = PodDaemon.builder("stored", 512)
-                .environment(keys)
-                
-                .start()
-                .awaitReady()) {
+        try (TestDaemon daemon =
+                PodDaemon.builder("stored", 512).environment(keys).start().awaitReady()) {
+
             for (int published = 0; published < JOBS; published += BURST) {
                 PodDaemon.publish(daemon, BURST, job -> Message.of("jobs", new byte[256]));
             }
@@ -39,8 +37,13 @@ final class StoredStart {
     }
 
     private static void start(Map<String, String> keys, Path directory, int jobs, Table table) throws IOException {
-        try (Servers pod = new Servers(new Servers.Setup(Servers.Kind.POD, TestDaemon.jar(), ""), 1, Optional.empty(), keys)) {
-            table.row(jobs, Files.size(directory.resolve("nexusd.db")) >> 20, pod.firstStart().seconds(), pod.firstStart().cpuSeconds());
+        try (Servers pod =
+                new Servers(new Servers.Setup(Servers.Kind.POD, TestDaemon.jar(), ""), 1, Optional.empty(), keys)) {
+            table.row(
+                    jobs,
+                    Files.size(directory.resolve("nexusd.db")) >> 20,
+                    pod.firstStart().seconds(),
+                    pod.firstStart().cpuSeconds());
         }
     }
 }

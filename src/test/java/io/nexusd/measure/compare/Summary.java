@@ -53,10 +53,8 @@ public final class Summary implements Callable<Integer> {
 
     private final SummaryTables tables = new SummaryTables();
     private Servers daemons;
- private Servers nats;
-private Optional<ZenohRouters> zenoh = Optional.empty();
-
-
+    private Servers nats;
+    private Optional<ZenohRouters> zenoh = Optional.empty();
 
     /** The exit code is 1 if a subscriber of NexusD has missed a message. */
     @Override
@@ -68,9 +66,15 @@ private Optional<ZenohRouters> zenoh = Optional.empty();
             nats = other;
             List<Candidate> candidates = candidates();
             for (Case each : cases) {
-                measure(each, candidates.stream().filter(candidate -> candidate.runs(each)).toList());
+                measure(
+                        each,
+                        candidates.stream()
+                                .filter(candidate -> candidate.runs(each))
+                                .toList());
             }
-            tables.memory("`bin/nexusd`, never loaded, at its start", idle.firstStart().residentBytes());
+            tables.memory(
+                    "`bin/nexusd`, never loaded, at its start",
+                    idle.firstStart().residentBytes());
             tables.memory("`bin/nexusd`, never loaded, at the end", idle.firstResidentBytes());
             measurePlainJar();
         } finally {
@@ -111,14 +115,17 @@ private Optional<ZenohRouters> zenoh = Optional.empty();
         }
         if (each == Case.THOUSAND_TOPICS) {
             double before = allocatedBytes();
-            long messages = load(each, Candidate.GRPC_JAVA, daemons, 0, durationS).count("published");
+            long messages =
+                    load(each, Candidate.GRPC_JAVA, daemons, 0, durationS).count("published");
             tables.allocation((allocatedBytes() - before) / messages);
         }
     }
 
     /** The counter advances only at a collection; what was allocated since is in eden. */
     private double allocatedBytes() {
-        return daemons.first().body("/metrics").lines()
+        return daemons.first()
+                .body("/metrics")
+                .lines()
                 .filter(line -> line.startsWith("jvm_gc_memory_allocated_bytes_total")
                         || (line.startsWith("jvm_memory_used_bytes") && line.contains("Eden")))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
@@ -146,7 +153,12 @@ private Optional<ZenohRouters> zenoh = Optional.empty();
 
     private static Turn load(Case each, Candidate candidate, Servers servers, double warmUpS, double seconds) {
         List<String> options = servers.options(
-                each.nodes, warmUpS, seconds, "--size=" + each.payloadBytes, "--subscribers=" + each.subscribers, "--rate=" + each.ratePerSecond);
+                each.nodes,
+                warmUpS,
+                seconds,
+                "--size=" + each.payloadBytes,
+                "--subscribers=" + each.subscribers,
+                "--rate=" + each.ratePerSecond);
         if (each.topics > 1) {
             options.add("--topics=" + each.topics);
         }

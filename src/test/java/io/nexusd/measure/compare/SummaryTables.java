@@ -99,8 +99,8 @@ final class SummaryTables {
         Table memory = new Table("resident memory, highest sample", "", "MB");
         highestMb.forEach((subject, mb) -> memory.row(subject, mb));
         memory.print();
-        allocatedBytes.ifPresent(bytes ->
-                System.out.println(Table.format("The daemon allocates %,.0f bytes of heap for a message of 256 bytes.", bytes)));
+        allocatedBytes.ifPresent(bytes -> System.out.println(
+                Table.format("The daemon allocates %,.0f bytes of heap for a message of 256 bytes.", bytes)));
         List<String> losses = Stream.of(Candidate.values())
                 .filter(candidate -> missing(candidate) > 0)
                 .map(candidate -> Table.format("%s: %,d messages missing.", candidate.title, missing(candidate)))
@@ -109,13 +109,17 @@ final class SummaryTables {
     }
 
     private void print(String title, int ratePerSecond, String natsFormat, ToDoubleFunction<Turn> figure) {
-        List<Case> cases = turns.keySet().stream().filter(each -> each.ratePerSecond == ratePerSecond).toList();
+        List<Case> cases = turns.keySet().stream()
+                .filter(each -> each.ratePerSecond == ratePerSecond)
+                .toList();
         List<Candidate> columns = Stream.of(Candidate.values())
-                .filter(candidate -> cases.stream().anyMatch(each -> !of(each).of(candidate).isEmpty()))
+                .filter(candidate ->
+                        cases.stream().anyMatch(each -> !of(each).of(candidate).isEmpty()))
                 .toList();
         Table table = new Table(
                 title + ", against NATS",
-                Stream.concat(Stream.of(""), columns.stream().map(candidate -> candidate.title)).toArray(String[]::new));
+                Stream.concat(Stream.of(""), columns.stream().map(candidate -> candidate.title))
+                        .toArray(String[]::new));
         for (Case each : cases) {
             Stream<String> cells = columns.stream()
                     .map(candidate -> candidate == Candidate.NATS

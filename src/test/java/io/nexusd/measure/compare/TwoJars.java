@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 
 /**
  * Compares two versions of the daemon. Two nodes of each run throughout, and one client in this process loads them in many short turns, so
- * that other activity on the machine affects both alike. 
+ * that other activity on the machine affects both alike.
  */
 @Command(name = "nexusd-compare --against")
 public final class TwoJars implements Runnable {
@@ -60,18 +60,21 @@ public final class TwoJars implements Runnable {
         }
     }
 
-
-
-
-
     @Override
     public void run() {
         Table table = new Table(
-                jar + " against " + against, "", "messages/s", "against the other jar", "CPU s a million", "against the other jar", "lost or dropped");
+                jar + " against " + against,
+                "",
+                "messages/s",
+                "against the other jar",
+                "CPU s a million",
+                "against the other jar",
+                "lost or dropped");
         try (Servers own = new Servers.Setup(Servers.Kind.JAR, jar, javaOptions).start(2);
                 Servers other = new Servers.Setup(Servers.Kind.JAR, against, javaOptions).start(2)) {
             for (Case each : cases) {
-                Turns<Servers, Turn> turns = Turns.take(List.of(own, other), settleRounds, rounds, servers -> load(each, servers));
+                Turns<Servers, Turn> turns =
+                        Turns.take(List.of(own, other), settleRounds, rounds, servers -> load(each, servers));
                 table.row(
                         each.name().toLowerCase(Locale.ROOT).replace('_', ' '),
                         turns.median(own, Turn::perSecond),
@@ -85,7 +88,8 @@ public final class TwoJars implements Runnable {
     }
 
     private Turn load(Case each, Servers servers) {
-        List<String> options = servers.options(each == Case.CROSS_NODE ? 2 : 1, WARM_UP_S, durationS, each.benchOptions.split(" ", -1));
+        List<String> options = servers.options(
+                each == Case.CROSS_NODE ? 2 : 1, WARM_UP_S, durationS, each.benchOptions.split(" ", -1));
         return new Turn(Loads.run("bench", options, perSecond -> {}));
     }
 }

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 
 /** Two linked Zenoh routers and their load, both from scripts/client-loads/zenoh/load.c. Closing it ends the routers. */
 final class ZenohRouters implements AutoCloseable {
-    private static final String PROGRAM = Path.of("target/zenoh-load").toAbsolutePath().toString();
+    private static final String PROGRAM =
+            Path.of("target/zenoh-load").toAbsolutePath().toString();
 
     private final Fleet routers = new Fleet();
 
@@ -26,8 +27,15 @@ final class ZenohRouters implements AutoCloseable {
     ZenohRouters(Path prefix) {
         Path libraries = prefix.resolve("lib").toAbsolutePath();
         ShellCommand.run(
-                "cc", "-O2", "-pthread", "-o" + PROGRAM, "scripts/client-loads/zenoh/load.c",
-                "-I" + prefix.resolve("include"), "-L" + libraries, "-Wl,-rpath," + libraries, "-lzenohc");
+                "cc",
+                "-O2",
+                "-pthread",
+                "-o" + PROGRAM,
+                "scripts/client-loads/zenoh/load.c",
+                "-I" + prefix.resolve("include"),
+                "-L" + libraries,
+                "-Wl,-rpath," + libraries,
+                "-lzenohc");
         startRouter();
         startRouter(endpoint(0));
     }
@@ -45,13 +53,24 @@ final class ZenohRouters implements AutoCloseable {
     Turn load(SummaryTables.Case each, double warmUpS, double durationS) {
         Usage usage = new Usage(routers.pids().subList(0, each.nodes));
         JsonObject result = Launch.json(Stream.<Object>of(
-                PROGRAM, "load", endpoint(0), endpoint(each.nodes - 1), each.subscribers, each.payloadBytes,
-                Loads.window(each.payloadBytes), each.ratePerSecond, warmUpS, durationS)
+                        PROGRAM,
+                        "load",
+                        endpoint(0),
+                        endpoint(each.nodes - 1),
+                        each.subscribers,
+                        each.payloadBytes,
+                        Loads.window(each.payloadBytes),
+                        each.ratePerSecond,
+                        warmUpS,
+                        durationS)
                 .map(String::valueOf)
                 .toList());
-        return new Turn(result
-                .put("server_cpu_seconds_per_million_received", usage.cpuSeconds() * 1e6 / result.getLong("received_with_warm_up"))
-                .put("latency_us", JsonObject.of("p50", result.getDouble("p50_us"), "p99", result.getDouble("p99_us"))));
+        return new Turn(result.put(
+                        "server_cpu_seconds_per_million_received",
+                        usage.cpuSeconds() * 1e6 / result.getLong("received_with_warm_up"))
+                .put(
+                        "latency_us",
+                        JsonObject.of("p50", result.getDouble("p50_us"), "p99", result.getDouble("p99_us"))));
     }
 
     long firstResidentBytes() {
@@ -71,6 +90,7 @@ final class ZenohRouters implements AutoCloseable {
         int port = FreePort.tcp();
         List<String> command = new ArrayList<>(List.of(PROGRAM, "router", "tcp/" + Fleet.HOST + ":" + port));
         command.addAll(List.of(peers));
-        routers.start(TestDaemon.builder("zenoh").command(command).reachedAt(Fleet.HOST, port, 0)).awaitServing();
+        routers.start(TestDaemon.builder("zenoh").command(command).reachedAt(Fleet.HOST, port, 0))
+                .awaitServing();
     }
 }

@@ -34,9 +34,9 @@ import java.util.function.Supplier;
 final class Applications implements AutoCloseable {
 
     /** The number of connections or subscriptions that are opened at a time. */
-static final int AT_A_TIME = 64;
+    static final int AT_A_TIME = 64;
 
-private static final String SERVICE = "/nexusd.sidecar.SidecarService/";
+    private static final String SERVICE = "/nexusd.sidecar.SidecarService/";
     private static final int MAX_MESSAGE_BYTES = 64 * 1024 * 1024;
     private static final int CALL_TIMEOUT_MS = 60_000;
     private static final int CONNECTION_WINDOW_BYTES = 16 * 1024 * 1024;
@@ -63,8 +63,6 @@ private static final String SERVICE = "/nexusd.sidecar.SidecarService/";
                 .setInitialSettings(new Http2Settings().setInitialWindowSize(1024 * 1024))
                 .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES));
     }
-
-
 
     Future<Connection> connect(Endpoint daemon) {
         return onLoop(() -> client.connect(
@@ -200,8 +198,6 @@ private static final String SERVICE = "/nexusd.sidecar.SidecarService/";
         loop.runOnContext(v -> action.get().onComplete(done));
         return done.future();
     }
-
-
 
     private Future<MessageSlice> unary(Connection connection, String method, com.google.protobuf.MessageLite request) {
         return onLoop(() -> new UnaryCalls(connection.http(), connection.daemon(), MAX_MESSAGE_BYTES)

@@ -40,9 +40,12 @@ final class ConnectionsScale {
     }
 
     private void measure(int count) {
-        try (Fleet fleet = Fleet.of("connections", 1, daemon -> daemon.environment("NEXUSD_LOG_LEVEL", "WARN")
-                .environment("NEXUSD_APP_MAX_SUBSCRIPTIONS", String.valueOf(count))
-                .javaOptions("-Xmx4g"))) {
+        try (Fleet fleet = Fleet.of(
+                "connections",
+                1,
+                daemon -> daemon.environment("NEXUSD_LOG_LEVEL", "WARN")
+                        .environment("NEXUSD_APP_MAX_SUBSCRIPTIONS", String.valueOf(count))
+                        .javaOptions("-Xmx4g"))) {
             Endpoint daemon = fleet.awaitMesh().endpoints().get(0);
             // Load all classes first, so that they are not attributed to the connections.
             fleet.heapAfterCollection();
@@ -51,7 +54,10 @@ final class ConnectionsScale {
             try (Applications applications = new Applications()) {
                 int[] received = {0};
                 Usage usage = new Usage(fleet.pids());
-                Waiting.await("connecting", applications.forEach(count, Applications.AT_A_TIME, i -> subscriber(applications, daemon, received)));
+                Waiting.await(
+                        "connecting",
+                        applications.forEach(
+                                count, Applications.AT_A_TIME, i -> subscriber(applications, daemon, received)));
                 double seconds = usage.seconds();
                 row.addAll(List.of(count, seconds, count / seconds, usage.cpuSeconds() * 1000 / count));
                 row.add((fleet.heapAfterCollection() - heapBefore) / 1000.0 / count);
@@ -60,7 +66,8 @@ final class ConnectionsScale {
                 row.add(toAll(applications, daemon, received, count));
             }
             row.add(Waiting.until(
-                    "the end of the subscriptions of closed connections", () -> fleet.node(0).metric("nexusd_active_subscriptions") == 0));
+                    "the end of the subscriptions of closed connections",
+                    () -> fleet.node(0).metric("nexusd_active_subscriptions") == 0));
             table.row(row.toArray());
         }
     }

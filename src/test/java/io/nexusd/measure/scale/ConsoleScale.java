@@ -59,12 +59,11 @@ final class ConsoleScale {
     void measure(int nodes) {
         try (FakeFleet fleet = FakeFleet.start(nodes, beaconIntervalMs);
                 Applications applications = new Applications(fleet.applications())) {
-            Applications.Connection connection = applications.connected(fleet.appEndpoints().get(0));
+            Applications.Connection connection =
+                    applications.connected(fleet.appEndpoints().get(0));
             Waiting.until(
-                    "a mesh of " + nodes,
-                    () -> Waiting.await("asking", applications.seesAlive(connection, nodes - 1)));
-            Waiting.await(
-                    "subscribing", applications.subscribe(connection, List.of("scale/#"), true, events -> {}));
+                    "a mesh of " + nodes, () -> Waiting.await("asking", applications.seesAlive(connection, nodes - 1)));
+            Waiting.await("subscribing", applications.subscribe(connection, List.of("scale/#"), true, events -> {}));
             ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
             try {
                 publish(applications, connection, clock);

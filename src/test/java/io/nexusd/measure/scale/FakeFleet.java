@@ -48,7 +48,7 @@ final class FakeFleet implements AutoCloseable {
     }
 
     /** Starts daemons of which only neighbours keep links, one after the other and without waiting for their links. */
-    static FakeFleet startSparse(int daemons,  int beaconIntervalMs) {
+    static FakeFleet startSparse(int daemons, int beaconIntervalMs) {
         FakeFleet fleet = new FakeFleet();
         for (int i = 0; i < daemons; i++) {
             fleet.startNext(Beacons.every(beaconIntervalMs));
@@ -114,7 +114,7 @@ final class FakeFleet implements AutoCloseable {
         return links() == hosts.size() * (hosts.size() - 1);
     }
 
-/** Observes the daemons for a time; each write counts as a packet. */
+    /** Observes the daemons for a time; each write counts as a packet. */
     Usage.Idle idle(int seconds) {
         return Usage.idle(
                 List.of(Usage.OWN_PID),
@@ -122,8 +122,6 @@ final class FakeFleet implements AutoCloseable {
                 () -> hosts.stream().mapToLong(FakeHost::sentBytes).sum(),
                 () -> hosts.stream().mapToLong(FakeHost::sentWrites).sum());
     }
-
-
 
     /** Separates the given number of daemons from the others. */
     void partition(int first) {

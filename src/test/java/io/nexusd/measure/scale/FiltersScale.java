@@ -51,13 +51,14 @@ final class FiltersScale {
     }
 
     private void measure(int count) {
-        try (Fleet fleet = Fleet.of("filters", 2, daemon -> daemon.environment("NEXUSD_LOG_LEVEL", "WARN").javaOptions("-Xmx2g"));
+        try (Fleet fleet = Fleet.of(
+                        "filters",
+                        2,
+                        daemon -> daemon.environment("NEXUSD_LOG_LEVEL", "WARN").javaOptions("-Xmx2g"));
                 Applications applications = new Applications()) {
             new Run(count, fleet.awaitMesh(), applications).measure();
         }
     }
-
-
 
     /** Measures one number of filters with two new daemons. */
     private final class Run {
@@ -75,7 +76,7 @@ final class FiltersScale {
             peer = fleet.node(1);
             this.applications = applications;
             atOwn = applications.connected(fleet.endpoints().get(0));
-atPeer = applications.connected(fleet.endpoints().get(1));
+            atPeer = applications.connected(fleet.endpoints().get(1));
         }
 
         void measure() {
@@ -91,8 +92,7 @@ atPeer = applications.connected(fleet.endpoints().get(1));
             long peerBefore = peer.heapAfterCollection();
             long startedNs = System.nanoTime();
             int subscriptions = (count + FILTERS_PER_SUBSCRIPTION - 1) / FILTERS_PER_SUBSCRIPTION;
-            Waiting.await(
-                    "subscribing", applications.forEach(subscriptions, SUBSCRIBING_AT_A_TIME, this::subscribe));
+            Waiting.await("subscribing", applications.forEach(subscriptions, SUBSCRIBING_AT_A_TIME, this::subscribe));
             double subscribedMs = Waiting.millisSince(startedNs);
             Waiting.await("the peer's knowledge", applications.untilWanted(atPeer, topic(count - 1)));
             double knownMs = Waiting.millisSince(startedNs);
@@ -150,7 +150,7 @@ atPeer = applications.connected(fleet.endpoints().get(1));
 
         private double rateOf(Applications.Connection at, List<String> topics, int total) {
             received.reset();
-            
+
             double seconds = Feed.run(
                     applications,
                     at,
@@ -165,8 +165,6 @@ atPeer = applications.connected(fleet.endpoints().get(1));
         }
     }
 
-
-
     private static String topic(int number) {
         return "scale/device-" + number + "/temperature";
     }
@@ -174,6 +172,4 @@ atPeer = applications.connected(fleet.endpoints().get(1));
     private static double residentMib(TestDaemon daemon) {
         return new Usage(daemon.pid()).residentBytes() / Usage.MIB;
     }
-
-
 }

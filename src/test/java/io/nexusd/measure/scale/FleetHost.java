@@ -36,7 +36,8 @@ public final class FleetHost {
             TestDaemon host = fleet.start(fleet.nextDaemon("fleet")
                     .environment(Beacons.inFullMesh(beaconIntervalMs))
                     .command(Launch.program(FleetHost.class, "-Xmx6g", String.valueOf(share))));
-            Waiting.until("the start of " + share + " daemons", () -> listening(host).size() == share);
+            Waiting.until(
+                    "the start of " + share + " daemons", () -> listening(host).size() == share);
             listening(host).stream()
                     .skip(1)
                     .map(line -> line.split(" ", -1))
@@ -47,7 +48,8 @@ public final class FleetHost {
 
     /** Both ends of a link are in these processes, and each is a file descriptor. */
     private static int processesFor(int daemons) {
-        long limit = ManagementFactory.getPlatformMXBean(UnixOperatingSystemMXBean.class).getMaxFileDescriptorCount();
+        long limit = ManagementFactory.getPlatformMXBean(UnixOperatingSystemMXBean.class)
+                .getMaxFileDescriptorCount();
         long perDaemon = 2L * (daemons - 1) + DESCRIPTORS_PER_DAEMON;
         return (int) Math.ceil((double) daemons * perDaemon / (limit - DESCRIPTORS_PER_PROCESS));
     }
@@ -57,7 +59,9 @@ public final class FleetHost {
         if (!host.isAlive()) {
             throw new IllegalStateException("the daemons ended; their log: " + host.log());
         }
-        return host.outputLines().stream().filter(line -> line.startsWith(LISTENING)).toList();
+        return host.outputLines().stream()
+                .filter(line -> line.startsWith(LISTENING))
+                .toList();
     }
 
     /** The argument is the number of daemons. */
@@ -67,7 +71,8 @@ public final class FleetHost {
         for (int i = 0; i < Integer.parseInt(args[0]); i++) {
             Node node = InProcess.start(List.of("--name", name + "-" + i), environment, Transport.NIO);
             int meshPort = node.listeners().get(ListenerRole.MESH).port();
-            System.out.println(LISTENING + node.listeners().get(ListenerRole.APP).port() + " " + meshPort);
+            System.out.println(
+                    LISTENING + node.listeners().get(ListenerRole.APP).port() + " " + meshPort);
             environment.putIfAbsent("NEXUSD_PEERS", Fleet.HOST + ":" + meshPort);
             environment.putAll(Map.of("NEXUSD_APP_PORT", "0", "NEXUSD_MESH_PORT", "0", "NEXUSD_ADMIN_PORT", "0"));
         }

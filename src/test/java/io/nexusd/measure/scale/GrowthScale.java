@@ -49,12 +49,16 @@ final class GrowthScale {
     }
 
     private void measure(int topics, int subscriptions, int connectionCount) {
-        try (Fleet fleet = Fleet.of("growth", 1, builder -> Launch.bin(builder)
-                        .environment("NEXUSD_LOG_LEVEL", "WARN")
-                        .environment("NEXUSD_APP_MAX_SUBSCRIPTIONS", String.valueOf(subscriptions)));
+        try (Fleet fleet = Fleet.of(
+                        "growth",
+                        1,
+                        builder -> Launch.bin(builder)
+                                .environment("NEXUSD_LOG_LEVEL", "WARN")
+                                .environment("NEXUSD_APP_MAX_SUBSCRIPTIONS", String.valueOf(subscriptions)));
                 Applications applications = new Applications()) {
             TestDaemon daemon = fleet.awaitMesh().node(0);
-            List<Applications.Connection> connections = applications.connectAll(connectionCount + 1, i -> fleet.endpoints().get(0));
+            List<Applications.Connection> connections = applications.connectAll(
+                    connectionCount + 1, i -> fleet.endpoints().get(0));
             Received received = new Received();
             double startUs = cpuUs(daemon);
             Waiting.await(

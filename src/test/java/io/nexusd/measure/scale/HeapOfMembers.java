@@ -47,16 +47,14 @@ final class HeapOfMembers {
                 flags, Beacons.every(BEACON_INTERVAL_MS), network.addHost(HOST).transport());
         try (Applications applications =
                 new Applications(network.addHost("10.9.0.2").transport())) {
-            Applications.Connection connection =
-                    applications.connected(new Endpoint(HOST, 5672));
+            Applications.Connection connection = applications.connected(new Endpoint(HOST, 5672));
             Waiting.await("publishing", applications.publish(connection, "warm-up"));
             long before = Usage.ownHeapAfterCollection();
             introduce(busOf(node), nodes - 1);
             for (int i = 0; i < nodes - 1; i += Math.max(1, nodes / 20)) {
                 Waiting.await("a route", applications.untilWanted(connection, topic(nodes - 2 - i, 0)));
             }
-            Waiting.until(
-                    "all members", () -> Waiting.await("asking", applications.seesAlive(connection, nodes - 1)));
+            Waiting.until("all members", () -> Waiting.await("asking", applications.seesAlive(connection, nodes - 1)));
             table.row(nodes, (Usage.ownHeapAfterCollection() - before) / 1e6);
         } finally {
             Waiting.await("the stop of the daemon", node.stop());

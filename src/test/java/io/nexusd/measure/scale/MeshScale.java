@@ -11,13 +11,13 @@ import java.util.function.Supplier;
 /** Meshes of increasing size: time until they are complete, spread of interest and messages, and usage while idle. */
 final class MeshScale {
     private final int beaconIntervalMs;
-private final int idleSeconds;
+    private final int idleSeconds;
     private final Table table;
 
     /** Runs the measurement with the given observation time of each idle mesh. */
     MeshScale(String title, int beaconIntervalMs, int idleSeconds) {
         this.beaconIntervalMs = beaconIntervalMs;
-this.idleSeconds = idleSeconds;
+        this.idleSeconds = idleSeconds;
         table = new Table(
                 title + ", a heartbeat every " + beaconIntervalMs + " ms",
                 "daemons",
@@ -59,7 +59,8 @@ this.idleSeconds = idleSeconds;
             MeshProbe probe = MeshProbe.connect(applications, fleet.endpoints());
             probe.awaitAllAlive();
             Waiting.until("all links", () -> fleet.links() == count * (count - 1));
-            row.addAll(List.of(Waiting.secondsSince(startedNs), fleet.links(), fleet.heapAfterCollection() / Usage.MB / count));
+            row.addAll(List.of(
+                    Waiting.secondsSince(startedNs), fleet.links(), fleet.heapAfterCollection() / Usage.MB / count));
 
             Usage.Idle idle = Usage.idle(fleet.pids(), idleSeconds);
             row.add(new Usage(fleet.pids()).residentBytes() / Usage.MB / count);

@@ -32,7 +32,8 @@ final class Received {
         if (message.getPayload().size() < Integer.BYTES) {
             return;
         }
-        int number = Arrivals.number(message.getPayload().substring(0, Integer.BYTES).toByteArray());
+        int number =
+                Arrivals.number(message.getPayload().substring(0, Integer.BYTES).toByteArray());
         if (!arrivals.add(number)) {
             trouble = "message " + number + " came twice";
         }
@@ -51,8 +52,11 @@ final class Received {
         count = 0;
     }
 
-/** Returns a request whose payload of the given size starts with the number. */
+    /** Returns a request whose payload of the given size starts with the number. */
     static PublishRequest request(String topic, int number, int bytes) {
-        return PublishRequest.newBuilder().setTopic(topic).setPayload(ByteString.copyFrom(Arrivals.payload(number, bytes))).build();
+        return PublishRequest.newBuilder()
+                .setTopic(topic)
+                .setPayload(ByteString.copyFrom(Arrivals.payload(number, bytes)))
+                .build();
     }
 }

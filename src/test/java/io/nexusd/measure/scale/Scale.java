@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 
 /**
  * Measures the limits of scale on this machine with many filters, subscribers, connections and daemons, counting each message.
- 
+ *
  */
 @Command(name = "nexusd-scale")
 public final class Scale implements Runnable {
@@ -120,8 +120,6 @@ public final class Scale implements Runnable {
     @Option(names = "--idle-seconds", defaultValue = "20", description = "${DEFAULT-VALUE}.")
     private int idleSeconds;
 
-
-
     @Override
     public void run() {
         if (only.contains("growth")) {
@@ -179,6 +177,4 @@ public final class Scale implements Runnable {
             scale.table().print();
         }
     }
-
-
 }

@@ -67,7 +67,9 @@ final class SimulationScale {
             row.addAll(List.of(idle.kilobytes() / count, idle.packets() / count, idle.percentOfACore()));
             row.addAll(probe.spreadMs());
             probe.assertMessagesCross();
-            row.add(Median.of(IntStream.range(0, TO_ALL_ROUNDS).mapToDouble(round -> probe.toAllMs(round % count)).toArray()));
+            row.add(Median.of(IntStream.range(0, TO_ALL_ROUNDS)
+                    .mapToDouble(round -> probe.toAllMs(round % count))
+                    .toArray()));
             row.add(disturbances.count());
             row.addAll(splitAndHeal(fleet, probe, count));
             table.row(row.toArray());
@@ -78,10 +80,6 @@ final class SimulationScale {
         probe.awaitAllAlive();
         Waiting.until("all links", fleet::isLinked);
     }
-
-
-
-
 
     /** Checks that messages stay in their half during the partition, and reach all nodes after it. */
     private static List<Double> splitAndHeal(FakeFleet fleet, MeshProbe probe, int count) {
@@ -102,8 +100,4 @@ final class SimulationScale {
         probe.assertMessagesCross();
         return List.of(apartS, linkedS, Waiting.secondsSince(healedNs));
     }
-
-
-
-
 }

@@ -66,7 +66,7 @@ final class SparseScale {
             row.add(progress("one mesh", startedNs));
             Waiting.until("the end of idle links", () -> fleet.links() <= (NEIGHBOURS + 1) * count);
             Usage.Idle idle = fleet.idle(idleSeconds);
-row.addAll(List.of(2.0 * fleet.links() / count, idle.kilobytes() / count, idle.percentOfACore()));
+            row.addAll(List.of(2.0 * fleet.links() / count, idle.kilobytes() / count, idle.percentOfACore()));
             row.add((Usage.ownHeapAfterCollection() - heapBefore) / 1e6 / count);
             Pairs pairs = new Pairs(applications, fleet.appEndpoints());
             pairs.awaitRoutes();
@@ -89,8 +89,6 @@ row.addAll(List.of(2.0 * fleet.links() / count, idle.kilobytes() / count, idle.p
             inMemory.row(row.toArray());
         }
     }
-
-
 
     void measureProcesses(int count) {
         long startedNs = System.nanoTime();

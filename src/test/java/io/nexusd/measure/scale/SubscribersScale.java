@@ -41,7 +41,10 @@ final class SubscribersScale {
     }
 
     private void measure(int subscribers, int connectionCount, boolean batches) {
-        try (Fleet fleet = Fleet.of("subscribers", 1, daemon -> daemon.environment("NEXUSD_LOG_LEVEL", "WARN").javaOptions("-Xmx2g"));
+        try (Fleet fleet = Fleet.of(
+                        "subscribers",
+                        1,
+                        daemon -> daemon.environment("NEXUSD_LOG_LEVEL", "WARN").javaOptions("-Xmx2g"));
                 Applications applications = new Applications()) {
             Endpoint daemon = fleet.awaitMesh().endpoints().get(0);
             Applications.Connection publisher = applications.connected(daemon);
@@ -89,8 +92,6 @@ final class SubscribersScale {
         counts.check(messages);
         return seconds;
     }
-
-
 
     /**
      * The number of messages of each subscriber. Single events are counted without being decoded, because of their large number.

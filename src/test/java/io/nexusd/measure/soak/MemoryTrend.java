@@ -28,9 +28,11 @@ final class MemoryTrend {
         return samplesMb.size() >= MIN_SAMPLES && quarter(3) <= TOLERATED_GROWTH * quarter(1);
     }
 
-Object[] row() {
-return Stream.concat(Stream.of(name), IntStream.range(0, 4).mapToObj(index -> Table.format("%.1f", quarter(index)))).toArray();
-}
+    Object[] row() {
+        return Stream.concat(
+                        Stream.of(name), IntStream.range(0, 4).mapToObj(index -> Table.format("%.1f", quarter(index))))
+                .toArray();
+    }
 
     private double quarter(int index) {
         int size = samplesMb.size();

@@ -169,8 +169,7 @@ final class MixedTraffic implements AutoCloseable {
     private void mqtt() {
         Ledger toDevice = ledger("from pod 0 to MQTT at pod 1", Promise.AT_LEAST_ONCE, 1);
         mqtt.publishes(
-                MqttGlobalPublishFilter.ALL,
-                message -> count(toDevice, 0, "commands", message.getPayloadAsBytes()));
+                MqttGlobalPublishFilter.ALL, message -> count(toDevice, 0, "commands", message.getPayloadAsBytes()));
         mqtt.connectWith().cleanSession(false).send().join();
         mqtt.subscribeWith()
                 .topicFilter("commands")
@@ -230,7 +229,7 @@ final class MixedTraffic implements AutoCloseable {
         }
     }
 
-private static MessageHandler counter(Ledger ledger, int receiver) {
+    private static MessageHandler counter(Ledger ledger, int receiver) {
         return message -> count(ledger, receiver, message.topic(), message.payload());
     }
 
@@ -242,6 +241,4 @@ private static MessageHandler counter(Ledger ledger, int receiver) {
     private static byte[] payload(int number) {
         return Arrivals.payload(number, PAYLOAD_BYTES);
     }
-
-
 }

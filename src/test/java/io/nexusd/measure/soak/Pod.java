@@ -81,9 +81,9 @@ final class Pod implements AutoCloseable {
                 .filter(other -> other != index)
                 .mapToObj(other -> HOST + ":" + port(other, Port.MESH))
                 .collect(Collectors.joining(","));
-        TestDaemon.Builder builder = Launch.bin(TestDaemon.builder("soak-" + index), "--config", configuration()).prefix(cgroup.prefix())
+        TestDaemon.Builder builder = Launch.bin(TestDaemon.builder("soak-" + index), "--config", configuration())
+                .prefix(cgroup.prefix())
                 .reachedAt(HOST, port(index, Port.APP), port(index, Port.ADMIN))
-                
                 .environment("NEXUSD_JAVA_OPTS", Launch.podOptions(cgroup))
                 .environment("NEXUSD_CLUSTER_ID", "soak-" + firstPort)
                 .environment("NEXUSD_NODE_NAME", "soak-" + index)

@@ -50,8 +50,6 @@ public final class Soak implements Callable<Integer> {
     private final MemoryTrend heap = new MemoryTrend("heap after a collection");
     private final MemoryTrend resident = new MemoryTrend("resident");
 
-
-
     @Override
     public Integer call() throws InterruptedException {
         if (intervalS < 1 || minutes * 60 / intervalS < MemoryTrend.MIN_SAMPLES) {
@@ -95,8 +93,8 @@ public final class Soak implements Callable<Integer> {
                 long stoppedNs = System.nanoTime();
                 pods.get(isKill ? 2 : 1).restart(isKill);
                 Table.progress(
-                        "%s and restarted in %.1f  s", isKill ? "pod 2 killed" : "pod 1 drained",
-                        Waiting.secondsSince(stoppedNs));
+                        "%s and restarted in %.1f  s",
+                        isKill ? "pod 2 killed" : "pod 1 drained", Waiting.secondsSince(stoppedNs));
             }
         }
         return intervals - 1;
@@ -105,23 +103,24 @@ public final class Soak implements Callable<Integer> {
     private void sample(int interval, MixedTraffic traffic) {
         TestDaemon staying = pods.get(0).daemon();
         Usage use = new Usage(staying.pid());
-double residentMb = use.residentBytes() / Usage.MB;
+        double residentMb = use.residentBytes() / Usage.MB;
         double heapMb = staying.heapAfterCollection() / Usage.MB;
         resident.add(residentMb);
         heap.add(heapMb);
         Table.progress(
                 "%,d s: pod 0 has %.1f MB resident, %.1f MB of heap, %.0f s of CPU; %,d confirmed, %,d not yet received",
                 interval * intervalS,
-                residentMb, heapMb, use.earlierCpuSeconds(),
+                residentMb,
+                heapMb,
+                use.earlierCpuSeconds(),
                 traffic.balances().stream().mapToLong(Ledger.Balance::confirmed).sum(),
                 traffic.balances().stream().mapToLong(Ledger.Balance::lost).sum());
     }
 
-
-
     private boolean report(MixedTraffic traffic, int restarts) {
         String limits = pods.get(0).isLimitedByTheKernel() ? "of control groups" : "only told to the JVMs";
-        Ledger.table(minutes + " minutes, " + restarts + " restarts, limits " + limits, traffic.balances()).print();
+        Ledger.table(minutes + " minutes, " + restarts + " restarts, limits " + limits, traffic.balances())
+                .print();
         Table memory = new Table("MB of pod 0, median of each quarter", "", "1", "2", "3", "4");
         memory.row(heap.row());
         memory.row(resident.row());
