@@ -32,7 +32,8 @@ final class MembershipScale {
                 "s until both halves know of a split",
                 "s from its end to one mesh",
                 "messages while all nodes are replaced",
-                "without a route");
+                "without a route",
+                "nodes declared dead meanwhile");
     }
 
     Table table() {
@@ -64,7 +65,8 @@ final class MembershipScale {
                 split.apartMs() / 1000.0,
                 split.healedMs() / 1000.0,
                 replacement.messages(),
-                replacement.unrouted());
+                replacement.unrouted(),
+                replacement.declaredDead());
     }
 
     /** Starts a mesh of its own, which has no former members to slow the longest scenario down. */

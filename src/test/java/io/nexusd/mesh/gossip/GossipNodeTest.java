@@ -3,8 +3,11 @@ package io.nexusd.mesh.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Links.KnownMember;
+import io.nexusd.bus.Links.LinkUp;
+import io.nexusd.bus.Links.NodeInterest;
 import io.nexusd.bus.Links.PeerConnected;
 import io.nexusd.mesh.gossip.MembershipEvent.InterestChanged;
+import io.nexusd.mesh.gossip.MembershipEvent.InterestFetchDue;
 import io.nexusd.mesh.gossip.MembershipEvent.Joined;
 import io.nexusd.mesh.gossip.MembershipEvent.Learned;
 import io.nexusd.mesh.gossip.MembershipEvent.Located;
@@ -16,17 +19,20 @@ import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Rumour;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A node with two members, which is the limit of its full mesh. */
 class GossipNodeTest {
+    private static final NodeIdentity SELF = identity("self", "c");
     private static final NodeIdentity A = identity("a", "c");
     private static final NodeIdentity B = identity("b", "c");
     private static final NodeIdentity C = identity("c", "c");
 
-    private final GossipNode node = new GossipNode(identity("self", "c"), new NoWaits(), new SplittableRandom(1));
+    private final GossipNode node = new GossipNode(SELF, new NoWaits(), new SplittableRandom(1));
     private long nowMs = 1_000_000;
 
     GossipNodeTest() {
@@ -54,14 +60,16 @@ class GossipNodeTest {
                 .toList();
     }
 
-    /** Lets time pass in which the first two members are heard. */
-    private void pass(int durationMs) {
+    /** Lets time pass in which the first two members are heard, and returns its events. */
+    private List<MembershipEvent> pass(int durationMs) {
+        List<MembershipEvent> events = new ArrayList<>();
         for (int i = 0; i < durationMs / 500; i++) {
             nowMs += 500;
-            hear();
-            node.onRumours(B.id(), List.of(), nowMs, 0);
-            node.tick(500, nowMs);
+            events.addAll(hear());
+            events.addAll(node.onRumours(B.id(), List.of(), nowMs, 0));
+            events.addAll(node.tick(500, nowMs));
         }
+        return events;
     }
 
     @Test
@@ -69,6 +77,54 @@ class GossipNodeTest {
         assertThat(hear(alive(C, 1)))
                 .extracting(event -> (Object) event.getClass())
                 .startsWith(NeighboursChanged.class, Located.class, Joined.class);
+    }
+
+    @Test
+    void shouldSendNoRumoursInAFullMesh() {
+        List<MembershipEvent> events = new ArrayList<>(node.onLocalInterest(interest(SELF.id(), "x"), nowMs));
+        events.addAll(pass(5_000));
+
+        assertThat(sent(events)).isEmpty();
+    }
+
+    @Test
+    void shouldKeepANodeThatDoesNotGossipAsANeighbourAndJudgeItAlone() {
+        hear(IntStream.range(0, 10)
+                .mapToObj(i -> alive(identity("m" + i, "c"), 1))
+                .toArray(Rumour[]::new));
+        NodeIdentity older =
+                new NodeIdentity(new NodeId("older"), "c", "older", new Endpoint("older", 5671), 0, 2, "", 1, 0);
+        NodeInterest ofOlder = interest(older.id(), "from the older");
+
+        List<MembershipEvent> events =
+                new ArrayList<>(node.onLinkUp(new LinkUp(older, older.mesh(), ofOlder.topicHash()), nowMs, 0));
+        assertThat(events)
+                .filteredOn(NeighboursChanged.class::isInstance)
+                .singleElement()
+                .satisfies(event -> {
+                    assertThat(((NeighboursChanged) event).neighbours().sparse())
+                            .isTrue();
+                    assertThat(((NeighboursChanged) event).neighbours().ids())
+                            .contains(older.id())
+                            .hasSize(3);
+                });
+        assertThat(events)
+                .anyMatch(event ->
+                        event instanceof InterestFetchDue due && due.id().equals(older.id()));
+        assertThat(node.onInterestFetched(ofOlder, nowMs, 0))
+                .contains(new InterestChanged(older.id(), ofOlder.filters()));
+
+        events.addAll(node.onLocalInterest(interest(SELF.id(), "to the older"), nowMs));
+        events.addAll(pass(5_500));
+        assertThat(sent(events)).isNotEmpty();
+        assertThat(events)
+                .noneMatch(
+                        event -> event instanceof Send send && send.receivers().contains(older.id()));
+        assertThat(node.members().contains(older.id())).isFalse();
+    }
+
+    private static NodeInterest interest(NodeId id, String filter) {
+        return new NodeInterest(id, List.of(filter), Crc64.ofLines(List.of(filter)), 1);
     }
 
     @Test

@@ -9,7 +9,10 @@ import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
-/** The measurements of a simulated mesh. Each begins with one whole mesh and leaves one. Times are simulated milliseconds. */
+/**
+ * The measurements of {@code nexusd-scale --only membership}, for meshes whose whole nodes would not fit into one process. They are in
+ * this package, whose state machines they run. Each begins with one whole mesh and leaves one. Times are simulated milliseconds.
+ */
 public final class MembershipScenarios {
     private static final int SETTLE_MS = 30_000;
     private static final int IDLE_SECONDS = 20;
@@ -34,7 +37,7 @@ public final class MembershipScenarios {
     private int subscriptions;
 
     public MembershipScenarios(long seed) {
-        mesh = new SimulatedMembership(seed, SimulatedMembership.DEFAULT_LIMIT);
+        mesh = new SimulatedMembership(seed);
         random = mesh.network.random;
     }
 

@@ -73,10 +73,6 @@ final class SimulatedLinks {
         return outbound.size() + inbound.size();
     }
 
-    Gossip.Neighbours neighbours() {
-        return neighbours;
-    }
-
     void setNeighbours(Gossip.Neighbours changed) {
         neighbours = changed;
         dialNeighbours();

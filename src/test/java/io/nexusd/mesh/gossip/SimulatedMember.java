@@ -24,7 +24,8 @@ import java.util.function.BiConsumer;
 
 /** The production {@link GossipNode} with the default times, driven as {@link GossipVerticle} does it, with a router that applies at once. */
 final class SimulatedMember implements Confirmations.Waits {
-    static final int INTERVAL_MS = 1_000;
+    private static final int FULL_MESH_LIMIT = 32;
+    private static final int INTERVAL_MS = 1_000;
 
     private static final int TIMEOUT_MS = 5_000;
     private static final int TICK_MS = INTERVAL_MS / 2;
@@ -39,10 +40,6 @@ final class SimulatedMember implements Confirmations.Waits {
     GossipNode node;
     /** Members reach each other while they are on the same side. */
     int side;
-    /** The fetches of a complete interest, and the frames, that this node has sent. */
-    int interestFetches;
-
-    int frames;
 
     private final SimulatedNetwork network;
     private final BiConsumer<NodeId, RemovalReason> onRemoved;
@@ -56,11 +53,8 @@ final class SimulatedMember implements Confirmations.Waits {
     private boolean isLeaving;
     private long ticks;
 
-    SimulatedMember(
-            NodeIdentity identity,
-            int fullMeshLimit,
-            SimulatedNetwork network,
-            BiConsumer<NodeId, RemovalReason> onRemoved) {
+    SimulatedMember(NodeIdentity identity, SimulatedNetwork network, BiConsumer<NodeId, RemovalReason> onRemoved) {
+
         this.identity = identity;
         this.network = network;
         this.onRemoved = onRemoved;
@@ -68,7 +62,7 @@ final class SimulatedMember implements Confirmations.Waits {
         node = new GossipNode(identity, this, network.random.split());
         links = new SimulatedLinks(this, network);
         network.listeners.put(identity.mesh(), this);
-        apply(node.configure(INTERVAL_MS, TIMEOUT_MS, fullMeshLimit, nowMs()));
+        apply(node.configure(INTERVAL_MS, TIMEOUT_MS, FULL_MESH_LIMIT, nowMs()));
     }
 
     NodeId id() {
@@ -245,7 +239,7 @@ final class SimulatedMember implements Confirmations.Waits {
         } else if (event instanceof MembershipEvent.LinkSilent silent) {
             later(() -> links.close(silent.id(), false));
         } else if (event instanceof MembershipEvent.InterestFetchDue due) {
-            interestFetches++;
+
             links.call(due.id(), peer -> {
                 NodeInterest state = peer.interest;
                 return () -> apply(node.onInterestFetched(state, nowMs(), nowMs()));
@@ -282,8 +276,8 @@ final class SimulatedMember implements Confirmations.Waits {
 
     /** One frame in a hundred is lost for good, as it is when a link breaks. */
     private void send(NodeId to, List<Rumour> rumours) {
-        frames++;
-        if (!network.losesFrames || !network.isLost()) {
+
+        if (!network.isLost()) {
             links.send(to, peer -> peer.apply(peer.node.onRumours(id(), rumours, nowMs(), nowMs())));
         }
     }

@@ -15,7 +15,6 @@ import java.util.stream.IntStream;
 
 /** A mesh of simulated members with 20 filters each. The same seed gives the same run. */
 final class SimulatedMembership {
-    static final int DEFAULT_LIMIT = 32;
 
     private static final int FILTERS = 20;
     private static final int SEEDS = 3;
@@ -28,13 +27,11 @@ final class SimulatedMembership {
     /** The nodes that any member has removed as dead. */
     final Set<NodeId> declaredDead = new HashSet<>();
 
-    private final int fullMeshLimit;
     private int created;
 
-    SimulatedMembership(long seed, int fullMeshLimit) {
+    SimulatedMembership(long seed) {
         network = new SimulatedNetwork(seed);
         clock = network.clock;
-        this.fullMeshLimit = fullMeshLimit;
     }
 
     /** Starts nodes within one second. Each knows the addresses of the first three. */
@@ -62,28 +59,12 @@ final class SimulatedMembership {
     }
 
     SimulatedMember create(List<String> filters) {
-        return create("pod-" + created, nextEndpoint(), filters);
-    }
-
-    /** A node without the capability, which therefore never counts a mesh as sparse. */
-    SimulatedMember createOlder() {
-        return create("older", nextEndpoint(), 0, Integer.MAX_VALUE, filtersOf(created));
-    }
-
-    private Endpoint nextEndpoint() {
         int number = created++;
-        return new Endpoint("10.0." + number / 250 + "." + (1 + number % 250), 5671);
-    }
-
-    SimulatedMember create(String name, Endpoint mesh, List<String> filters) {
-        return create(name, mesh, Capability.ALL, fullMeshLimit, filters);
-    }
-
-    private SimulatedMember create(String name, Endpoint mesh, long capabilities, int limit, List<String> filters) {
+        Endpoint mesh = new Endpoint("10.0." + number / 250 + "." + (1 + number % 250), 5671);
         NodeId id = new NodeId(new UUID(network.random.nextLong(), network.random.nextLong()).toString());
         NodeIdentity identity =
-                new NodeIdentity(id, "default", name, mesh, 5672, 2, "0.2.0", clock.nowMs(), capabilities);
-        SimulatedMember member = new SimulatedMember(identity, limit, network, (removed, reason) -> {
+                new NodeIdentity(id, "default", "pod-" + number, mesh, 5672, 2, "0.2.0", clock.nowMs(), Capability.ALL);
+        SimulatedMember member = new SimulatedMember(identity, network, (removed, reason) -> {
             if (reason == RemovalReason.DEAD) {
                 declaredDead.add(removed);
             }
@@ -92,7 +73,7 @@ final class SimulatedMembership {
         return member;
     }
 
-    static List<String> filtersOf(int service) {
+    private static List<String> filtersOf(int service) {
         return IntStream.range(0, FILTERS)
                 .mapToObj(i -> "services/service-" + service + "/events-" + i + "/#")
                 .toList();
@@ -117,8 +98,7 @@ final class SimulatedMembership {
             return false;
         }
         // The hashes only save the comparison while it is sure to fail.
-        if (side.get(0).node.members().isSparse()
-                && side.stream().allMatch(member -> member.identity.has(Capability.GOSSIP))) {
+        if (side.get(0).node.members().isSparse()) {
             Rumour.Digest first = side.get(0).node.digest();
             if (side.stream().anyMatch(member -> !member.node.digest().equals(first))) {
                 return false;
@@ -148,14 +128,11 @@ final class SimulatedMembership {
 
     /** Adds a filter, and returns the time until all members route by it. */
     long subscribe(SimulatedMember subscriber, String filter) {
-        return subscribe(subscriber, filter, members);
-    }
 
-    long subscribe(SimulatedMember subscriber, String filter, List<SimulatedMember> side) {
         List<String> filters = new ArrayList<>(subscriber.interest().filters());
         filters.add(filter);
         subscriber.setInterest(filters);
-        List<SimulatedMember> missing = new ArrayList<>(side);
+        List<SimulatedMember> missing = new ArrayList<>(members);
         missing.remove(subscriber);
         return clock.runUntil("the spread of " + filter, PATIENCE_MS, () -> {
             missing.removeIf(member -> member.routesTo(subscriber).contains(filter));

@@ -4,9 +4,7 @@ import io.nexusd.model.Endpoint;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
@@ -23,10 +21,6 @@ final class SimulatedNetwork {
     final Map<Endpoint, SimulatedMember> listeners = new HashMap<>();
     /** Whether frames are encoded and decoded, which counts their bytes but makes a large mesh slow. */
     boolean encodes;
-
-    boolean losesFrames = true;
-    /** Pairs of nodes between which nothing passes, although they are on the same side. */
-    final Set<Set<SimulatedMember>> brokenPaths = new HashSet<>();
 
     long sentBytes;
 
@@ -68,7 +62,7 @@ final class SimulatedNetwork {
         }
 
         private boolean isPassable() {
-            return from.side == to.side && (brokenPaths.isEmpty() || !brokenPaths.contains(Set.of(from, to)));
+            return from.side == to.side;
         }
 
         private void transmit(Runnable onArrival) {

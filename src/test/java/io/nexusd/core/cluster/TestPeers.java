@@ -1,0 +1,19 @@
+package io.nexusd.core.cluster;
+
+import io.nexusd.model.Endpoint;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
+
+/** Changes a table of peers as membership and links do. */
+public final class TestPeers {
+    private TestPeers() {}
+
+    /** Adds a member that is linked and has greeted. */
+    public static NodeId add(NotePeers peers, String name, long capabilities) {
+        NodeId id = new NodeId(name);
+        peers.onUp(new NodeIdentity(id, "c", name, new Endpoint(name, 5671), 0, 2, "", 1, capabilities));
+        peers.setLinked(id, true);
+        peers.onGreeted(id);
+        return id;
+    }
+}

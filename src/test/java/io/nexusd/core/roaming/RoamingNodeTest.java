@@ -1,0 +1,162 @@
+package io.nexusd.core.roaming;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.bus.Roaming;
+import io.nexusd.core.cluster.MeshClock;
+import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.cluster.TestPeers;
+import io.nexusd.model.Bytes;
+import io.nexusd.model.Capability;
+import io.nexusd.model.Envelope;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.note.Note;
+import io.nexusd.model.note.RoamingNote.Parcel;
+import io.nexusd.model.note.RoamingNote.Piece;
+import io.nexusd.model.note.RoamingNote.Testament;
+import io.nexusd.model.note.RoamingNote.Testaments;
+import io.nexusd.model.note.RoamingNote.Title;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** What one node sends and keeps. The simulations of whole nodes have neither older versions nor a view of memory that is shared. */
+class RoamingNodeTest {
+    private static final long NAMES_FLAG = 4096;
+    private static final NodeId SELF = new NodeId("self");
+    private static final Title CLIENT = new Title("a", "owner", 1);
+    private static final Title NAME = new Title(Title.NAME_PREFIX + "a", "owner", 2);
+
+    private record Sent(NodeId to, Note note) {}
+
+    /** Keeps what arrives; nothing else is expected of it. */
+    private static final class Frontend implements RoamingNode.Frontend {
+        final List<Parcel> arrived = new ArrayList<>();
+
+        @Override
+        public void onArrived(Parcel parcel) {
+            arrived.add(parcel);
+        }
+
+        @Override
+        public void onDecided(Roaming.Decided decided) {
+            throw new AssertionError(decided);
+        }
+
+        @Override
+        public void release(Roaming.Release release) {
+            throw new AssertionError(release);
+        }
+
+        @Override
+        public void onOutdated(Parcel parcel) {
+            throw new AssertionError(parcel);
+        }
+
+        @Override
+        public void onWillDue(Roaming.DueWill will) {
+            throw new AssertionError(will);
+        }
+
+        @Override
+        public void onWillSpent(Title title) {
+            throw new AssertionError(title);
+        }
+    }
+
+    private long nowNs;
+    private final List<Sent> sent = new ArrayList<>();
+    private final NotePeers peers = peers(SELF);
+    private final Frontend frontend = new Frontend();
+    private final RoamingNode node = new RoamingNode(peers, frontend);
+
+    private NotePeers peers(NodeId self) {
+        return new NotePeers(
+                self, new MeshClock(() -> nowNs, 1_000_000_000L), (to, note) -> sent.add(new Sent(to, note)));
+    }
+
+    private void pass(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            nowNs += 1_000_000_000L;
+            node.advance();
+        }
+    }
+
+    private <T> List<T> sentTo(NodeId member, Class<T> type) {
+        return sent.stream()
+                .filter(one -> one.to().equals(member))
+                .map(Sent::note)
+                .filter(type::isInstance)
+                .map(type::cast)
+                .toList();
+    }
+
+    @Test
+    void shouldGiveNamesAndTheirCopiesOnlyToNodesThatKnowThem() {
+        NodeId released = TestPeers.add(peers, "released", Capability.ALL & ~NAMES_FLAG);
+        List.of(CLIENT, NAME).forEach(node::onRestored);
+        node.onNameChanged(new Testament(NAME, Bytes.utf8("state"), 0));
+        pass(1);
+        peers.onDraining(SELF);
+        for (Title title : List.of(CLIENT, NAME)) {
+            node.onReleased(new Roaming.Released(
+                    title, Optional.of(new Parcel(title, Bytes.EMPTY, List.of())), Optional.empty()));
+        }
+        pass(1);
+
+        assertThat(sentTo(released, Piece.class))
+                .extracting(piece -> piece.content().title())
+                .containsExactly(CLIENT);
+        assertThat(sentTo(released, Testaments.class)).isEmpty();
+
+        NodeId current = TestPeers.add(peers, "current", Capability.ALL);
+        pass(1);
+        assertThat(sentTo(current, Piece.class))
+                .extracting(piece -> piece.content().title())
+                .containsExactly(NAME);
+    }
+
+    @Test
+    void shouldCountAWillAtItsNodeAndAtOneStandby() {
+        List.of("one", "other").forEach(name -> TestPeers.add(peers, name, Capability.ALL));
+        node.onWillChanged(new Testament(CLIENT, Bytes.utf8("offline"), 0));
+        pass(2);
+
+        assertThat(sent).hasSize(1);
+        NotePeers ofStandby = peers(sent.get(0).to());
+        TestPeers.add(ofStandby, SELF.value(), Capability.ALL);
+        RoamingNode standby = new RoamingNode(ofStandby, new Frontend());
+        standby.onNote(SELF, (Testaments) sent.get(0).note());
+        assertThat(standby.willBytes()).isPositive().isEqualTo(node.willBytes());
+    }
+
+    @Test
+    void shouldForgetTheMessagesOfEarlierMovesWhileOthersKeepArriving() {
+        NodeId from = TestPeers.add(peers, "from", Capability.ALL);
+        Envelope first = arrive(from, "shared");
+        assertThat(arrive(from, "shared")).isSameAs(first);
+        for (int i = 0; i < 8; i++) {
+            arrive(from, "other");
+            pass(1);
+        }
+
+        assertThat(arrive(from, "shared")).isNotSameAs(first);
+    }
+
+    /** Returns the message of a new session as the frontend gets it. */
+    private Envelope arrive(NodeId from, String messageId) {
+        int serial = frontend.arrived.size();
+        Envelope message =
+                new Envelope(messageId, "t", Bytes.EMPTY, "", 0, "n", false, "", 0, Map.of(), Envelope.NEVER);
+        node.onNote(
+                from,
+                new Piece(
+                        serial,
+                        0,
+                        true,
+                        new Parcel(new Title("a" + serial, "owner", 1), Bytes.EMPTY, List.of(message))));
+        return frontend.arrived.get(serial).messages().get(0);
+    }
+}

@@ -1,0 +1,94 @@
+package io.nexusd.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.sim.world.Journal;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** What the nodes of a simulation know of each other. */
+final class Members {
+    private static final Duration POLL = Duration.ofMillis(500);
+
+    private Members() {}
+
+    /** Starts a mesh whose nodes know the addresses of the first three. */
+    static Simulation mesh(long seed, int nodes, int fullMeshLimit) {
+        return machines(seed, nodes, fullMeshLimit).up();
+    }
+
+    static Simulation machines(long seed, int nodes, int fullMeshLimit) {
+        Simulation sim = new Simulation(seed, nodes).set("mesh.full-mesh-limit", fullMeshLimit);
+        sim.nodes().forEach(node -> node.peers(0, 1, 2));
+        return sim;
+    }
+
+    static List<SimNode> others(Simulation sim, SimNode node) {
+        return sim.nodes().stream()
+                .filter(other -> other != node && other.isUp())
+                .toList();
+    }
+
+    /** Whether each of these nodes has exactly the others as members, and suspects none. */
+    static boolean isWhole(List<SimNode> side) {
+        return side.stream()
+                .allMatch(node -> node.isStarted() && node.members() == side.size() - 1 && suspected(node) == 0);
+    }
+
+    static void awaitWhole(Simulation sim, List<SimNode> side, Duration limit) {
+        for (Duration end = sim.now().plus(limit); !isWhole(side); sim.run(POLL)) {
+            assertThat(sim.now()).as("the time at which %s are one mesh", side).isLessThan(end);
+        }
+    }
+
+    static int suspected(SimNode node) {
+        return (int) node.metric("nexusd_mesh_peers", "state", "suspected");
+    }
+
+    /** The entries of {@code /peerz}. */
+    static List<JsonObject> views(SimNode node) {
+        return node.view("/peerz").getJsonArray("peers").stream()
+                .map(JsonObject.class::cast)
+                .toList();
+    }
+
+    static SimNode neighbourOf(Simulation sim, SimNode node) {
+        String name = views(node).stream()
+                .filter(view -> !view.containsKey("on_demand"))
+                .findFirst()
+                .orElseThrow()
+                .getString("name");
+        return sim.nodes().stream()
+                .filter(other -> other.toString().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** The filters that a node knows of another. */
+    static List<String> interest(SimNode node, SimNode other) {
+        return node.client().peers().stream()
+                .filter(peer -> peer.getInstanceUuid().equals(other.id()))
+                .flatMap(peer -> peer.getTopicsList().stream())
+                .toList();
+    }
+
+    /** Subscribes to a topic, and checks that the other nodes route by it after the limit. */
+    static void assertSpreads(Simulation sim, SimNode subscriber, List<SimNode> others, String topic, Duration limit) {
+        subscriber.client().subscribe(topic);
+        sim.run(limit);
+        assertThat(others)
+                .allSatisfy(node -> assertThat(interest(node, subscriber)).contains(topic));
+    }
+
+    /** The names of the nodes that any daemon has removed as dead. */
+    static Set<String> declaredDead(Simulation sim) {
+        return sim.world.journal().lines().stream()
+                .map(Journal.Line::text)
+                .filter(text -> text.contains("peer removed") && text.contains("reason=DEAD"))
+                .map(text -> text.replaceAll(".* name=(\\S+) .*", "$1"))
+                .collect(Collectors.toSet());
+    }
+}
