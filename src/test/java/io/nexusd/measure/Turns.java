@@ -20,9 +20,10 @@ public final class Turns<C, R> {
 
     /** Runs rounds, after some that do not count. */
     public static <C, R> Turns<C, R> take(List<C> candidates, int warmUpRounds, int rounds, Function<C, R> turn) {
+        Turns<C, R> warmUp = new Turns<>();
         Turns<C, R> turns = new Turns<>();
         for (int round = 0; round < warmUpRounds; round++) {
-            candidates.forEach(turn::apply);
+            warmUp.round(candidates, turn);
         }
         for (int round = 0; round < rounds; round++) {
             turns.round(candidates, turn);

@@ -179,7 +179,7 @@ final class MixedTraffic implements AutoCloseable {
         repeat(toDevice, 4, number -> publish(0, "commands", number));
 
         Ledger fromDevice = ledger("from MQTT at pod 1 to pod 0", Promise.AT_LEAST_ONCE, 1);
-        subscribe(0, Subscribe.to("readings"), counter(fromDevice, 1));
+        subscribe(0, Subscribe.to("readings"), counter(fromDevice, 0));
         repeat(
                 fromDevice,
                 4,

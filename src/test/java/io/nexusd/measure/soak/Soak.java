@@ -93,7 +93,7 @@ public final class Soak implements Callable<Integer> {
                 long stoppedNs = System.nanoTime();
                 pods.get(isKill ? 2 : 1).restart(isKill);
                 Table.progress(
-                        "%s and restarted in %.1f  s",
+                        "%s and restarted in %.1f s",
                         isKill ? "pod 2 killed" : "pod 1 drained", Waiting.secondsSince(stoppedNs));
             }
         }
