@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Compares the MQTT port of a daemon with Mosquitto, through HiveMQ's client of version 3.1.1, in turns.  */
+/** Compares the MQTT port of a daemon with Mosquitto, through HiveMQ's client of version 3.1.1, in turns. */
 @Command(name = "nexusd-compare --mqtt")
 public final class MqttRace implements Callable<Integer> {
     private static final int UNCONFIRMED = 1000;

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/** Measures the start of a pod whose data directory has a million jobs, after a kill.  */
+/** Measures the start of a pod whose data directory has a million jobs, after a kill. */
 final class StoredStart {
     private static final int JOBS = 1_000_000;
     private static final int BURST = 5000;

@@ -6,7 +6,6 @@ import picocli.CommandLine.Option;
 
 /**
  * Measures the limits of scale on this machine with many filters, subscribers, connections and daemons, counting each message.
- *
  */
 @Command(name = "nexusd-scale")
 public final class Scale implements Runnable {

@@ -77,7 +77,7 @@ class ScaleIT {
                         "s from its end to one mesh", 30)
                 .forEach((head, limit) ->
                         assertThat(scale.table().number(0, head)).as(head).isLessThan(limit));
-        assertThat(scale.table().number(0, "idle: connections per node")).isLessThanOrEqualTo(16);
+        assertThat(scale.table().number(0, "idle: connections per node")).isLessThan(16);
         assertThat(scale.table().number(0, "messages while all nodes are replaced"))
                 .isPositive();
         for (String head : List.of("healthy nodes declared dead", "without a route", "nodes declared dead meanwhile")) {
