@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The wall clock of a host is changed while messages with short lifetimes are delivered. */
+/** The wall clock of a real JVM is changed while messages with short lifetimes are delivered. The simulation has all directions. */
 @ExtendWith(ShowLogs.class)
 @LongRun
 class SteppedClockLabIT {
@@ -35,7 +35,7 @@ class SteppedClockLabIT {
     private static final int STEP_S = 3_600;
 
     @ParameterizedTest
-    @CsvSource({"publisher,1", "publisher,-1", "receiver,1", "receiver,-1"})
+    @CsvSource({"publisher,-1", "receiver,1"})
     void shouldNotExpireFreshMessagesWhenTheClockChanges(String whose, int direction) {
         int port = FreePort.tcp();
         SteppedClock publishers = new SteppedClock();
@@ -78,30 +78,6 @@ class SteppedClockLabIT {
                 // With times from the wall clock each sample would be an hour.
                 assertThat(daemon.metric("nexusd_message_latency_seconds_sum")).isLessThan(STEP_S / 2.0);
                 awaitRetained(daemon);
-            }
-        }
-    }
-
-    /** Expired messages are never delivered, however the clock changes. */
-    @ParameterizedTest
-    @CsvSource({"publisher,1", "publisher,-1", "receiver,1", "receiver,-1"})
-    void shouldNotExtendLifetimesWhenTheClockChanges(String whose, int direction) {
-        int port = FreePort.tcp();
-        SteppedClock publishers = new SteppedClock();
-        SteppedClock receivers = new SteppedClock();
-        try (TestDaemon receiver = receivers
-                        .on(TestDaemon.onLoopback("receiver").environment("NEXUSD_MESH_PORT", String.valueOf(port)))
-                        .start();
-                TestDaemon publisher = publishers
-                        .on(TestDaemon.onLoopback("publisher").environment("NEXUSD_PEERS_STATIC", "127.0.0.1:" + port))
-                        .start()) {
-            MeshState.awaitFull(SOON, List.of(receiver, publisher));
-            awaitMeasured(receiver);
-            retain(publisher, "short", 10_000);
-            awaitRetained(receiver);
-            (whose.equals("publisher") ? publishers : receivers).setTo(direction * STEP_S);
-            for (TestDaemon daemon : List.of(publisher, receiver)) {
-                await().atMost(SOON).until(() -> daemon.metric("nexusd_retained_messages") == 0);
             }
         }
     }

@@ -1,14 +1,9 @@
 package io.nexusd.mesh;
 
 import static io.nexusd.mesh.SparseFleet.LIMIT;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
-import com.hivemq.client.mqtt.datatypes.MqttQos;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import io.nexusd.client.ForeignSubscription;
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
@@ -28,13 +23,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -118,122 +108,6 @@ class SparseDeliveryIT {
         awaitIdle();
         await().atMost(LIMIT).untilAsserted(() -> assertThat(received).containsOnly(List.of("first", "second")));
         assertThat(losses).isEmpty();
-    }
-
-    @Test
-    void shouldSpreadRetainedMessagesThroughNeighbours() {
-        awaitIdle();
-        List<String> live = subscribe(client(9), Subscribe.to("state/#").withRetained());
-        NexusdClient publisher = client(0);
-        List<String> versions = IntStream.range(0, 50).mapToObj(String::valueOf).toList();
-        versions.forEach(
-                version -> publisher.publish(Message.of("state/a", version).retained()));
-        Receipt receipt =
-                publisher.publish(Message.of("unwanted", "b").retained().awaitDelivery(Duration.ofSeconds(60)));
-
-        assertThat(receipt.nodes()).hasSizeLessThanOrEqualTo(1 + MAX_NEIGHBOURS);
-        await().atMost(LIMIT).until(() -> fleet.metric("nexusd_retained_messages") == 2 * NODES);
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(List.copyOf(live)).isEqualTo(versions));
-        List<String> late = subscribe(client(5), Subscribe.to("state/#").withRetained());
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(List.copyOf(late)).endsWith("49"));
-
-        publisher.publish(Message.clearing("state/a"));
-        publisher.publish(Message.clearing("unwanted"));
-        await().atMost(LIMIT).until(() -> fleet.metric("nexusd_retained_messages") == 0);
-    }
-
-    @Test
-    void shouldMoveAnMqttSessionToAnyNode() {
-        NexusdClient publisher = client(1);
-        for (int node = 0; node < NODES; node += 4) {
-            Mqtt5BlockingClient device = Mqtt5Client.builder()
-                    .identifier("device")
-                    .serverHost("127.0.0.1")
-                    .serverPort(fleet.mqttPort(node))
-                    .buildBlocking();
-            List<String> received = new CopyOnWriteArrayList<>();
-            device.toAsync()
-                    .publishes(
-                            MqttGlobalPublishFilter.ALL,
-                            message -> received.add(new String(message.getPayloadAsBytes(), UTF_8)));
-            boolean isPresent = device.connectWith()
-                    .cleanStart(false)
-                    .sessionExpiryInterval(600)
-                    .send()
-                    .isSessionPresent();
-            assertThat(isPresent).as("session on node %d", node).isEqualTo(node > 0);
-            if (isPresent) {
-                String expected = "after " + (node - 4);
-                await().atMost(LIMIT).until(() -> received.contains(expected));
-            } else {
-                device.subscribeWith()
-                        .topicFilter("commands")
-                        .qos(MqttQos.AT_LEAST_ONCE)
-                        .send();
-                await().atMost(LIMIT)
-                        .until(() -> publisher.publish("commands", "probe").receivers() > 0);
-            }
-            device.disconnect();
-            publisher.publish("commands", "after " + node);
-        }
-    }
-
-    @Test
-    void shouldLoseNoMessageAndNoJobWhileAQuarterOfTheNodesIsReplacedAtATime() {
-        List<List<String>> received = new ArrayList<>();
-        List<List<String>> done = new ArrayList<>();
-        List<NexusdClient> publishers = new ArrayList<>();
-        for (int i = 0; i < 4; i++) {
-            received.add(subscribe(client(i + 4, i + 9, i + 14), Subscribe.to("numbers/" + i)));
-            done.add(subscribe(
-                    client(i + 8, i + 13, i + 18),
-                    Subscribe.to("numbers/+").group("workers").acknowledged()));
-            publishers.add(client(i, i + 5, i + 10));
-        }
-        AtomicBoolean isRolling = new AtomicBoolean(true);
-        List<CompletableFuture<List<String>>> confirmed = IntStream.range(0, 4)
-                .mapToObj(i -> CompletableFuture.supplyAsync(
-                        () -> publishWhile(isRolling, publishers.get(i), i),
-                        task -> new Thread(task, "publisher").start()))
-                .toList();
-        try {
-            for (int quarter = 0; quarter < 4; quarter++) {
-                for (List<String> numbers : received) {
-                    int before = numbers.size();
-                    await().atMost(LIMIT).until(() -> numbers.size() > before + 5);
-                }
-                fleet.replace(Stream.iterate(quarter, node -> node < NODES, node -> node + 4)
-                        .toList());
-            }
-        } finally {
-            isRolling.set(false);
-        }
-
-        for (int i = 0; i < 4; i++) {
-            List<String> numbers = confirmed.get(i).join();
-            List<String> arrived = received.get(i);
-            await().atMost(LIMIT)
-                    .untilAsserted(() -> assertThat(List.copyOf(arrived)).isEqualTo(numbers));
-            await().atMost(LIMIT)
-                    .untilAsserted(() -> assertThat(done.stream()
-                                    .flatMap(jobs -> List.copyOf(jobs).stream())
-                                    .collect(Collectors.toSet()))
-                            .containsAll(numbers));
-        }
-        assertThat(losses).isEmpty();
-        fleet.awaitMembers(NODES - 1);
-        awaitIdle();
-    }
-
-    private static List<String> publishWhile(AtomicBoolean isRolling, NexusdClient publisher, int index) {
-        List<String> numbers = new ArrayList<>();
-        while (isRolling.get()) {
-            String number = index + "-" + numbers.size();
-            publisher.publish("numbers/" + index, number);
-            numbers.add(number);
-            LockSupport.parkNanos(20_000_000);
-        }
-        return numbers;
     }
 
     @Test

@@ -27,14 +27,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Daemons in this process that form a sparse mesh on loopback. Each has the addresses of all, and keeps its ports when it is replaced. */
+/** Daemons in this process that form a sparse mesh on loopback. Each has the addresses of all. */
 final class SparseFleet implements AutoCloseable {
     static final Duration LIMIT = Duration.ofMinutes(2);
 
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    private record Ports(int mesh, int app, int admin, int mqtt) {}
+    private record Ports(int mesh, int app, int admin) {}
 
     private final Path configuration;
     private final Map<String, String> environment;
@@ -45,14 +45,10 @@ final class SparseFleet implements AutoCloseable {
     SparseFleet(int size, Path directory, String yaml, Map<String, String> environment) throws IOException {
         this.environment = environment;
         configuration = Files.writeString(directory.resolve("nexusd.yaml"), yaml);
-        ports = Stream.generate(() -> new Ports(FreePort.tcp(), FreePort.tcp(), FreePort.tcp(), FreePort.tcp()))
+        ports = Stream.generate(() -> new Ports(FreePort.tcp(), FreePort.tcp(), FreePort.tcp()))
                 .limit(size)
                 .toList();
-        start(IntStream.range(0, size).boxed().toList());
-    }
-
-    private void start(List<Integer> indexes) {
-        indexes.forEach(index -> nodes.put(index, start(index)));
+        IntStream.range(0, size).forEach(index -> nodes.put(index, start(index)));
     }
 
     private Node start(int index) {
@@ -65,8 +61,6 @@ final class SparseFleet implements AutoCloseable {
             "--mesh-port", String.valueOf(own.mesh()),
             "--app-port", String.valueOf(own.app()),
             "--admin-port", String.valueOf(own.admin()),
-            "--mqtt-port", String.valueOf(own.mqtt()),
-            "--mqtt-bind", "127.0.0.1",
             "--multicast", "false",
             "--peers", IntStream.range(0, size()).mapToObj(this::meshAddress).collect(Collectors.joining(","))
         };
@@ -93,10 +87,6 @@ final class SparseFleet implements AutoCloseable {
         return "127.0.0.1:" + ports.get(index).mesh();
     }
 
-    int mqttPort(int index) {
-        return ports.get(index).mqtt();
-    }
-
     /** A client that prefers the first of these nodes. */
     NexusdClient client(int... indexes) {
         return NexusdClient.builder(IntStream.of(indexes)
@@ -105,19 +95,6 @@ final class SparseFleet implements AutoCloseable {
                         .toArray(String[]::new))
                 .timeout(LIMIT)
                 .connect();
-    }
-
-    /** Drains nodes at the same time, starts their successors, and waits until these are ready. */
-    void replace(List<Integer> indexes) {
-        stop(indexes);
-        start(indexes);
-        indexes.forEach(index ->
-                await().atMost(LIMIT).until(() -> get(index, "/readyz").statusCode() == 200));
-    }
-
-    private void stop(List<Integer> indexes) {
-        result(Future.all(
-                indexes.stream().map(index -> nodes.remove(index).stop()).toList()));
     }
 
     /** Waits until each node has this many members. */
@@ -153,6 +130,6 @@ final class SparseFleet implements AutoCloseable {
 
     @Override
     public void close() {
-        stop(List.copyOf(nodes.keySet()));
+        result(Future.all(nodes.values().stream().map(Node::stop).toList()));
     }
 }

@@ -1,0 +1,133 @@
+package io.nexusd.sim;
+
+import static io.nexusd.sim.GrpcClient.numbers;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.client.Message;
+import io.nexusd.client.Receipt;
+import io.nexusd.client.Subscribe;
+import io.nexusd.client.SubscriptionEvent;
+import io.nexusd.sim.load.Simulated;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** What applications get from twelve nodes on one ring. */
+@Simulated
+class SparseSimulationTest {
+    private static final int NODES = 12;
+    private static final int NEIGHBOURS = 2;
+
+    private Simulation sim;
+
+    private void begin() {
+        sim = new Simulation(1, NODES)
+                .set("mesh.full-mesh-limit", NEIGHBOURS)
+                .set("mqtt.port", SimNode.MQTT_PORT)
+                .up();
+    }
+
+    @Test
+    void shouldSpreadRetainedMessagesThroughNeighbours() {
+        begin();
+        awaitIdle();
+        List<String> live = subscribe(9);
+        Application publisher = sim.application(0);
+
+        numbers(0, 50)
+                .forEach(version ->
+                        publish(publisher, Message.of("state/a", version).retained()));
+        Receipt receipt =
+                publish(publisher, Message.of("unwanted", "b").retained().awaitDelivery(ofSeconds(60)));
+
+        assertThat(receipt.nodes()).hasSizeLessThanOrEqualTo(1 + NEIGHBOURS);
+        sim.await("both topics on each node", () -> sum("nexusd_retained_messages") == 2 * NODES);
+        List<String> late = subscribe(5);
+        sim.untilAsserted(() -> assertThat(live).isEqualTo(numbers(0, 50)));
+        sim.untilAsserted(() -> assertThat(late).endsWith("49"));
+        publish(publisher, Message.clearing("state/a"));
+        publish(publisher, Message.clearing("unwanted"));
+        sim.await("their removal", () -> sum("nexusd_retained_messages") == 0);
+        sim.check();
+    }
+
+    @Test
+    void shouldMoveAnMqttSessionToAnyNode() {
+        begin();
+        GrpcClient publisher = sim.node(1).client();
+
+        for (int node = 0; node < NODES; node += 4) {
+            MqttDevice device = sim.mqtt(node);
+            assertThat(device.connect("device").isSessionPresent())
+                    .as("session on node %d", node)
+                    .isEqualTo(node > 0);
+            if (node > 0) {
+                String expected = "after " + (node - 4);
+                sim.await(expected, () -> device.texts().contains(expected));
+            } else {
+                device.subscribe("commands");
+                sim.node(1).awaitInterest("commands", 1);
+            }
+            device.disconnect();
+            publisher.publish("commands", "after " + node);
+        }
+
+        sim.check();
+    }
+
+    @Test
+    void shouldLoseNoMessageAndNoJobWhileAQuarterOfTheNodesIsReplacedAtATime() {
+        begin();
+        List<Subscriber> subscribers = new ArrayList<>();
+        List<Publisher> publishers = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            subscribers.add(sim.subscriber("numbers/" + i, from(i + 4)));
+            sim.worker("workers", "numbers/+", from(i + 8));
+            publishers.add(sim.publisher(from(i)).every(ofMillis(100), "numbers/" + i));
+        }
+
+        for (int quarter = 0; quarter < 4; quarter++) {
+            sim.run(ofSeconds(1));
+            List<SimNode> replaced = sim.select(quarter, quarter + 4, quarter + 8);
+            replaced.forEach(SimNode::drain);
+            sim.await("their exits", () -> replaced.stream().noneMatch(SimNode::isUp));
+            replaced.forEach(SimNode::start);
+            sim.await("their readiness", () -> replaced.stream().allMatch(node -> node.isStarted() && node.isReady()));
+        }
+
+        sim.checkNothingLost();
+        publishers.forEach(Publisher::awaitConfirmed);
+        assertThat(subscribers)
+                .flatMap(Subscriber::events)
+                .allMatch(event ->
+                        event instanceof SubscriptionEvent.Interrupted || event instanceof SubscriptionEvent.Resumed);
+        awaitIdle();
+    }
+
+    /** Three nodes of different quarters. */
+    private static int[] from(int first) {
+        return IntStream.of(0, 5, 10).map(step -> (first + step) % NODES).toArray();
+    }
+
+    private List<String> subscribe(int node) {
+        List<String> received = new ArrayList<>();
+        Subscribe options = Subscribe.to("state/#").withRetained().awaitInterest(Subscriber.INTEREST_WAIT);
+        sim.application(node).await(client -> client.subscribeAsync(options, message -> received.add(message.text())));
+        return received;
+    }
+
+    private static Receipt publish(Application publisher, Message message) {
+        return publisher.await(client -> client.publishAsync(message));
+    }
+
+    private void awaitIdle() {
+        sim.untilAsserted(() -> assertThat(sum("nexusd_mesh_links")).isLessThanOrEqualTo(NODES * NEIGHBOURS));
+    }
+
+    private double sum(String metric) {
+        return sim.nodes().stream().mapToDouble(node -> node.metric(metric)).sum();
+    }
+}
