@@ -43,6 +43,8 @@ class KeysTouchTest {
     static void load() {
         production = new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())
+                // Generated classes are large, and use nothing of the daemon.
+                .withImportOption(location -> !location.contains("/io/nexusd/proto/"))
                 .importPackages("io.nexusd");
     }
 

@@ -10,11 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class TopicTrieTest {
+    private static final Map<String, Pattern> PATTERNS = new HashMap<>();
+
     @ParameterizedTest
     @CsvSource({
         "a/b, a/b, true",
@@ -78,11 +81,14 @@ class TopicTrieTest {
     }
 
     private static boolean plainMatch(String filter, String topic) {
-        String regex = filter.equals("#")
-                ? ".*"
-                : filter.replace("$", "\\$").replaceAll("/#$", "(/.*)?").replace("+", "[^/]*");
         boolean hidden = topic.startsWith("$") && (filter.startsWith("+") || filter.startsWith("#"));
-        return !hidden && topic.matches(regex);
+        return !hidden && PATTERNS.computeIfAbsent(filter, TopicTrieTest::pattern).matcher(topic).matches();
+    }
+
+    private static Pattern pattern(String filter) {
+        return Pattern.compile(filter.equals("#")
+                ? ".*"
+                : filter.replace("$", "\\$").replaceAll("/#$", "(/.*)?").replace("+", "[^/]*"));
     }
 
     private static String randomTopic(Random random) {

@@ -7,9 +7,13 @@ import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.BackpressurePolicy;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Settings for tests: the defaults with free ports, and the values that a test sets. */
 public final class TestSettings {
+    /** Random tests build settings at each step. */
+    private static final Map<String, Object> DEFAULTS = new ConcurrentHashMap<>();
+
     public int subscriberQueueLimit = 10_000;
     public long subscriberQueueBytes = 32 * 1024 * 1024;
     public BackpressurePolicy policy = BackpressurePolicy.DROP_OLDEST;
@@ -53,7 +57,7 @@ public final class TestSettings {
                 entry("retained.max-bytes", retainedMaxBytes));
         return SettingsFactory.from(key -> set.containsKey(key.path())
                 ? set.get(key.path())
-                : key.type().parse(key.defaultText()).value().orElseThrow());
+                : DEFAULTS.computeIfAbsent(key.path(), path -> key.type().parse(key.defaultText()).value().orElseThrow()));
     }
 
     /** The section {@code app} alone. */

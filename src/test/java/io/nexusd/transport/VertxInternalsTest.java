@@ -7,6 +7,11 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -46,14 +51,28 @@ class VertxInternalsTest {
     void shouldUseInternalClassesInTheAdaptersOnly() {
         assertThat(internalsByUser(new ClassFileImporter()
                         .withImportOption(new ImportOption.DoNotIncludeTests())
+                        .withImportOption(VertxInternalsTest::namesAnInternalClass)
                         .importPackages("io.nexusd")))
                 .isEqualTo(ADAPTERS);
     }
 
     @Test
     void shouldFindAnyOtherUser() {
-        assertThat(internalsByUser(new ClassFileImporter().importPackages("io.nexusd.fakenet")))
+        assertThat(internalsByUser(new ClassFileImporter().withImportOption(VertxInternalsTest::namesAnInternalClass).importPackages("io.nexusd.fakenet")))
                 .containsEntry("io.nexusd.fakenet.FakeHost", Set.of("io.vertx.core.impl.transports.TransportInternal"));
+    }
+
+    /** A class file has the names of all classes that it uses. To import the other files would take ten seconds. */
+    private static boolean namesAnInternalClass(Location location) {
+        if (!location.asURI().toString().endsWith(".class")) {
+            return true;
+        }
+        try (InputStream in = location.asURI().toURL().openStream()) {
+            String content = new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
+            return content.contains("/internal/") || content.contains("/impl/");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static Map<String, Set<String>> internalsByUser(JavaClasses classes) {

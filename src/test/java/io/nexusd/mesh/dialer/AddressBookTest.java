@@ -192,7 +192,7 @@ class AddressBookTest {
 
     @Test
     void shouldBoundUnverifiedEndpointsAndDials() {
-        for (int i = 0; i < 100_000; i++) {
+        for (int i = 0; i < 10 * AddressBook.MAX_UNVERIFIED; i++) {
             book.offer(new Endpoint("h" + i, 1), Source.MULTICAST, new NodeId("n" + i), 0, 0);
         }
         assertThat(book.size()).isEqualTo(AddressBook.MAX_UNVERIFIED);
