@@ -59,7 +59,7 @@ class AppApiIT {
     static void start() {
         // By default a full collection leaves up to 5% of the heap as dead space, which would count as a leak.
         daemon = TestDaemon.onLoopback("app-api")
-                .javaOptions("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:MarkSweepDeadRatio=0")
+                .quickWith("-Xmx128m", "-XX:MarkSweepDeadRatio=0")
                 .start()
                 .awaitReady();
         client = daemon.client();

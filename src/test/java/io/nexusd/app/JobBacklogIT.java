@@ -51,12 +51,7 @@ class JobBacklogIT {
         List<Worker> workers = new ArrayList<>();
         try (LoopbackMesh mesh = new LoopbackMesh(
                 "backlog",
-                node -> node.javaOptions(
-                                "-XX:MaxRAM=512m",
-                                "-XX:MaxRAMPercentage=50",
-                                "-XX:NewRatio=5",
-                                "-XX:+UseSerialGC",
-                                "-XX:TieredStopAtLevel=1")
+                node -> node.quickWith("-XX:MaxRAM=512m", "-XX:MaxRAMPercentage=50", "-XX:NewRatio=5")
                         .environment("NEXUSD_JOBS_GROUPS", "workers/jobs"))) {
             mesh.complete();
             awaitCopies(mesh);

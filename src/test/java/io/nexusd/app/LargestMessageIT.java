@@ -39,7 +39,7 @@ class LargestMessageIT {
     private static final Duration SOON = Duration.ofSeconds(60);
 
     /** In half of it, the history gives way to a full log, 25,000 filters and the queues, and keeps no message of this size. */
-    private static final String[] HEAP_OF_A_POD = {"-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"};
+    private static final String HEAP_OF_A_POD = "-Xmx256m";
 
     private static TestDaemon near;
     private static TestDaemon far;
@@ -50,12 +50,12 @@ class LargestMessageIT {
     static void start() {
         int port = FreePort.tcp();
         near = TestDaemon.onLoopback("near")
-                .javaOptions(HEAP_OF_A_POD)
+                .quickWith(HEAP_OF_A_POD)
                 .environment("NEXUSD_MESH_PORT", String.valueOf(port))
                 .start()
                 .awaitReady();
         far = TestDaemon.onLoopback("far")
-                .javaOptions(HEAP_OF_A_POD)
+                .quickWith(HEAP_OF_A_POD)
                 .environment("NEXUSD_PEERS_STATIC", "127.0.0.1:" + port)
                 .start()
                 .awaitReady();

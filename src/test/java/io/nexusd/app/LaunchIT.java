@@ -159,10 +159,10 @@ class LaunchIT {
     void shouldCreateNoTemporaryFiles(@TempDir Path directory) throws IOException {
         String option = "-Djava.io.tmpdir=" + directory;
         try (TestDaemon daemon =
-                TestDaemon.onLoopback("no-files").javaOptions(option).start().awaitReady()) {
+                TestDaemon.onLoopback("no-files").quickWith(option).start().awaitReady()) {
             assertThat(files(directory)).isEmpty();
             try (TestDaemon bench = TestDaemon.builder("no-files-bench")
-                    .javaOptions(option)
+                    .quickWith(option)
                     .arguments(
                             "bench",
                             "--target",
@@ -179,7 +179,7 @@ class LaunchIT {
             daemon.kill();
         }
         try (TestDaemon demo = TestDaemon.builder("no-files-demo")
-                .javaOptions(option)
+                .quickWith(option)
                 .arguments("demo")
                 .start()) {
             assertThat(demo.exitCode(LIMIT)).isZero();

@@ -195,8 +195,11 @@ class MeshTlsIT {
 
     private void awaitLinks(int withTls, int without) {
         for (TestDaemon daemon : daemons) {
+            // A link that found its peer without TLS is renewed only a minute later.
             await("links of " + daemon)
                     .atMost(LIMIT)
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(500))
                     .until(() -> daemon.metric("nexusd_mesh_links", "tls=\"true\"") == withTls
                             && daemon.metric("nexusd_mesh_links", "tls=\"false\"") == without);
         }

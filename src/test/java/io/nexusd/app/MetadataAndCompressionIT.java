@@ -84,7 +84,7 @@ class MetadataAndCompressionIT {
         int mesh = FreePort.tcp();
         daemon = TestDaemon.onLoopback("heads")
                 .environment("NEXUSD_MESH_PORT", String.valueOf(mesh))
-                .javaOptions("-Xmx160m")
+                .quickWith("-Xmx160m")
                 .start()
                 .awaitReady();
         meshChannel =

@@ -86,7 +86,7 @@ class ProbesIT {
     void shouldDetectABlockedEventLoop() {
         int debug = FreePort.tcp();
         try (TestDaemon daemon = TestDaemon.onLoopback("stuck")
-                        .javaOptions("-Xmx128m", "-XX:+UseSerialGC", Debugger.option(debug))
+                        .quickWith("-Xmx128m", Debugger.option(debug))
                         .start()
                         .awaitReady();
                 Debugger debugger = Debugger.attach(debug)) {

@@ -43,12 +43,7 @@ class RecoveryIT {
     static void start() {
         mesh = new LoopbackMesh(
                 "recovery",
-                node -> node.javaOptions(
-                        "-XX:MaxRAM=512m",
-                        "-XX:MaxRAMPercentage=50",
-                        "-XX:NewRatio=5",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1"));
+                node -> node.quickWith("-XX:MaxRAM=512m", "-XX:MaxRAMPercentage=50", "-XX:NewRatio=5"));
     }
 
     @AfterAll

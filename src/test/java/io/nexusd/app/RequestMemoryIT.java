@@ -58,12 +58,7 @@ class RequestMemoryIT {
         mesh = FreePort.tcp();
         daemon = TestDaemon.onLoopback("small")
                 .environment("NEXUSD_MESH_PORT", String.valueOf(mesh))
-                .javaOptions(
-                        "-Xmx160m",
-                        "-XX:MaxDirectMemorySize=64m",
-                        "-XX:+UseSerialGC",
-                        "-XX:+ExitOnOutOfMemoryError",
-                        "-XX:TieredStopAtLevel=1")
+                .quickWith("-Xmx160m", "-XX:MaxDirectMemorySize=64m", "-XX:+ExitOnOutOfMemoryError")
                 .start()
                 .awaitReady();
         innocent = ForeignClient.withDefaultSettings("127.0.0.1", daemon.appPort());

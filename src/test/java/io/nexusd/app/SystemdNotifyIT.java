@@ -77,7 +77,7 @@ class SystemdNotifyIT {
         try (NotifySocket manager = new NotifySocket(path());
                 // The event loops of the notifications, of the probes and of another verticle.
                 TestDaemon daemon = notifying("notify-stuck", path())
-                        .javaOptions("-XX:ActiveProcessorCount=3", Debugger.option(debug))
+                        .quickWith("-XX:ActiveProcessorCount=3", Debugger.option(debug))
                         .environment("WATCHDOG_USEC", "200000")
                         .start()
                         .awaitReady();

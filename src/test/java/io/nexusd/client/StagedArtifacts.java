@@ -98,9 +98,10 @@ final class StagedArtifacts implements AutoCloseable {
     }
 
     private static void maven(Path project, String... arguments) {
-        String options = System.getenv().getOrDefault("MAVEN_OPTS", "") + " -XX:TieredStopAtLevel=1";
+        // Also for the JVMs that Maven starts: javadoc, and those of tests.
+        String options = System.getenv().getOrDefault("JAVA_TOOL_OPTIONS", "") + " -XX:TieredStopAtLevel=1";
         List<String> command = new ArrayList<>(
-                List.of("env", "MAVEN_OPTS=" + options, "mvn", "-B", "-ntp", "-q", "-f", project.toString()));
+                List.of("env", "JAVA_TOOL_OPTIONS=" + options, "mvn", "-B", "-ntp", "-q", "-f", project.toString()));
         command.addAll(List.of(arguments));
         try (Program maven = new Program(command)) {
             maven.awaitSuccess();

@@ -320,7 +320,7 @@ public final class TestDaemon implements AutoCloseable {
         private final List<String> arguments = new ArrayList<>();
         private List<String> prefix = List.of();
         private List<String> command = List.of();
-        private List<String> javaOptions = quickStart();
+        private List<String> javaOptions = quickStart("-Xmx128m");
         private String address = "127.0.0.1";
         private int appPort = 5672;
         private int adminPort = 9090;
@@ -329,9 +329,10 @@ public final class TestDaemon implements AutoCloseable {
             this.name = name.replace(File.separatorChar, '_');
         }
 
-        /** Options for a small heap and a fast start, with the class archive of the build as in {@code bin/nexusd}. */
-        private static List<String> quickStart() {
-            List<String> options = new ArrayList<>(List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        /** Options for a fast start, with the class archive of the build as in {@code bin/nexusd}. */
+        private static List<String> quickStart(String... more) {
+            List<String> options = new ArrayList<>(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+            options.addAll(List.of(more));
             Path archive = jar().resolveSibling("nexusd.jsa");
             if (Files.isRegularFile(archive)) {
                 options.addAll(List.of(
@@ -377,6 +378,13 @@ public final class TestDaemon implements AutoCloseable {
             return arguments(List.of(more));
         }
 
+        /** Replaces the small heap by these options, and keeps those for a fast start. */
+        public Builder quickWith(String... options) {
+            javaOptions = quickStart(options);
+            return this;
+        }
+
+        /** Replaces all options, for tests of the compilers or of resident memory. */
         public Builder javaOptions(String... options) {
             javaOptions = List.of(options);
             return this;
