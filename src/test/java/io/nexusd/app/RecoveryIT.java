@@ -42,8 +42,7 @@ class RecoveryIT {
     @BeforeAll
     static void start() {
         mesh = new LoopbackMesh(
-                "recovery",
-                node -> node.quickWith("-XX:MaxRAM=512m", "-XX:MaxRAMPercentage=50", "-XX:NewRatio=5"));
+                "recovery", node -> node.quickWith("-XX:MaxRAM=512m", "-XX:MaxRAMPercentage=50", "-XX:NewRatio=5"));
     }
 
     @AfterAll

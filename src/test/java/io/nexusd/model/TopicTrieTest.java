@@ -82,13 +82,17 @@ class TopicTrieTest {
 
     private static boolean plainMatch(String filter, String topic) {
         boolean hidden = topic.startsWith("$") && (filter.startsWith("+") || filter.startsWith("#"));
-        return !hidden && PATTERNS.computeIfAbsent(filter, TopicTrieTest::pattern).matcher(topic).matches();
+        return !hidden
+                && PATTERNS.computeIfAbsent(filter, TopicTrieTest::pattern)
+                        .matcher(topic)
+                        .matches();
     }
 
     private static Pattern pattern(String filter) {
-        return Pattern.compile(filter.equals("#")
-                ? ".*"
-                : filter.replace("$", "\\$").replaceAll("/#$", "(/.*)?").replace("+", "[^/]*"));
+        return Pattern.compile(
+                filter.equals("#")
+                        ? ".*"
+                        : filter.replace("$", "\\$").replaceAll("/#$", "(/.*)?").replace("+", "[^/]*"));
     }
 
     private static String randomTopic(Random random) {

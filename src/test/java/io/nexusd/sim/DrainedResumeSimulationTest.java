@@ -25,8 +25,9 @@ class DrainedResumeSimulationTest {
     void shouldResumeAcrossADrainWithoutAPosition() {
         sim = new Simulation(1, 3).up();
         GrpcClient client = sim.node(0).client();
-        List<GrpcSubscription> before =
-                Stream.generate(() -> client.subscribe(awaiting("drain"))).limit(3).toList();
+        List<GrpcSubscription> before = Stream.generate(() -> client.subscribe(awaiting("drain")))
+                .limit(3)
+                .toList();
         SubscribeRequest.Builder acknowledged = awaiting("drain").setAckMode(AckMode.ACK_EXPLICIT);
         GrpcSubscription durable = client.subscribe(acknowledged);
         EventStream events = new EventStream(sim, sim.node(0), "drain", "");

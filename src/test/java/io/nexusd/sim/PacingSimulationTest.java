@@ -105,10 +105,12 @@ class PacingSimulationTest {
 
     private void publishNext() {
         if (sent++ < MESSAGES) {
-            GrpcCall<PublishResponse> call = sim.node(0).client().open("Publish", PublishResponse.parser(), response -> {
-                responses.add(response);
-                publishNext();
-            });
+            GrpcCall<PublishResponse> call = sim.node(0)
+                    .client()
+                    .open("Publish", PublishResponse.parser(), response -> {
+                        responses.add(response);
+                        publishNext();
+                    });
             call.send(List.of(request(MESSAGE_BYTES)));
             call.halfClose();
         }

@@ -57,7 +57,9 @@ public final class TestSettings {
                 entry("retained.max-bytes", retainedMaxBytes));
         return SettingsFactory.from(key -> set.containsKey(key.path())
                 ? set.get(key.path())
-                : DEFAULTS.computeIfAbsent(key.path(), path -> key.type().parse(key.defaultText()).value().orElseThrow()));
+                : DEFAULTS.computeIfAbsent(
+                        key.path(),
+                        path -> key.type().parse(key.defaultText()).value().orElseThrow()));
     }
 
     /** The section {@code app} alone. */

@@ -58,7 +58,9 @@ class VertxInternalsTest {
 
     @Test
     void shouldFindAnyOtherUser() {
-        assertThat(internalsByUser(new ClassFileImporter().withImportOption(VertxInternalsTest::namesAnInternalClass).importPackages("io.nexusd.fakenet")))
+        assertThat(internalsByUser(new ClassFileImporter()
+                        .withImportOption(VertxInternalsTest::namesAnInternalClass)
+                        .importPackages("io.nexusd.fakenet")))
                 .containsEntry("io.nexusd.fakenet.FakeHost", Set.of("io.vertx.core.impl.transports.TransportInternal"));
     }
 
