@@ -494,6 +494,7 @@
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <logback.configurationFile>logback-build.xml</logback.configurationFile>
+            <java.util.logging.config.file>${project.build.testOutputDirectory}/logging-build.properties</java.util.logging.config.file>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -514,6 +515,7 @@
           </additionalClasspathElements>
           <systemPropertyVariables>
             <logback.configurationFile>logback-build.xml</logback.configurationFile>
+            <java.util.logging.config.file>${project.build.testOutputDirectory}/logging-build.properties</java.util.logging.config.file>
             <nexusd.jar>${project.build.directory}/nexusd.jar</nexusd.jar>
             <nexusd.bridge.jar>${project.build.directory}/nexusd-bridge.jar</nexusd.bridge.jar>
           </systemPropertyVariables>

@@ -14,6 +14,7 @@ import io.nexusd.client.Subscribe;
 import io.nexusd.proto.sidecar.AckMode;
 import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
+import io.nexusd.testkit.Figures;
 import io.nexusd.testkit.LedgerCheck;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.LoopbackMesh;
@@ -86,7 +87,7 @@ class JobBacklogIT {
             await().atMost(LoopbackMesh.LIMIT)
                     .untilAsserted(() -> assertThat(done.size()).isEqualTo(JOBS));
             mesh.nodes().forEach(LedgerCheck::awaitBalance);
-            System.out.println("runs " + runs);
+            Figures.note("runs " + runs);
         } finally {
             workers.forEach(worker -> worker.client.close());
         }

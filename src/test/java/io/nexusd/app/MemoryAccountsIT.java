@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.nexusd.client.Message;
 import io.nexusd.k8s.cluster.app.Sockets;
 import io.nexusd.proto.sidecar.SubscribeRequest;
+import io.nexusd.testkit.Figures;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.LoopbackMesh;
@@ -182,7 +183,7 @@ class MemoryAccountsIT {
         charged += charged(daemon);
         ofHolder += PodDaemon.held(daemon, holder);
 
-        System.out.printf("%s: %d charged, %d of them to it; %d measured%n", holder, charged, ofHolder, heap);
+        Figures.note("%s: %d charged, %d of them to it; %d measured".formatted(holder, charged, ofHolder, heap));
         softly.assertThat(ofHolder).as(holder).isGreaterThan(MIN_BYTES);
         softly.assertThat((double) charged / heap)
                 .as("charged to measured, " + holder)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nexusd.k8s.cluster.app.Overload;
+import io.nexusd.testkit.Figures;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LedgerCheck;
 import io.nexusd.testkit.LongRun;
@@ -31,9 +32,9 @@ class OverloadIT {
                 .environment("NEXUSD_JOBS_GROUPS", "workers/jobs")
                 .start()
                 .awaitReady()) {
-            System.out.println(new Overload(daemon.appPort(), mqttPort).run(seed));
+            Figures.note(new Overload(daemon.appPort(), mqttPort).run(seed));
 
-            System.out.println("resident at most " + PodDaemon.peakMib(daemon) + " MiB");
+            Figures.note("resident at most " + PodDaemon.peakMib(daemon) + " MiB");
             assertThat(PodDaemon.peakMib(daemon)).isLessThan(limitMib);
             assertThat(daemon.metric("nexusd_memory_pressure_total", "dropped")).isPositive();
             assertThat(daemon.logLines()).noneMatch(line -> line.contains(" ERROR "));

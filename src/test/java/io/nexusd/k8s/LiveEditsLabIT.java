@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.nexusd.config.KeyValues;
+import io.nexusd.testkit.Figures;
 import io.nexusd.testkit.LiveFile;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
@@ -281,7 +282,7 @@ class LiveEditsLabIT {
     private static void assertUndisturbed() {
         load.awaitFlow();
         load.assertNothingLost("at the end");
-        System.out.println("published under edits: " + load.published());
+        Figures.note("published under edits: " + load.published());
         List<String> complaints = new ArrayList<>();
         for (Pod pod : cluster.pods()) {
             assertThat(pod.restarts()).as("restarts of %s", pod.name()).isZero();

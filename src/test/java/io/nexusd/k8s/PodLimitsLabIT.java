@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.nexusd.client.ForeignSubscription;
 import io.nexusd.lab.Flood;
 import io.nexusd.proto.sidecar.SubscribeRequest;
+import io.nexusd.testkit.Figures;
 import io.nexusd.testkit.LedgerCheck;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
@@ -56,15 +57,15 @@ class PodLimitsLabIT {
             for (Pod pod : pods) {
                 LedgerCheck.awaitBalance(pod.daemon());
             }
-            System.out.printf("received %d, dropped %d of %d%n", subscription.received(), dropped(pods), count);
+            Figures.note("received %d, dropped %d of %d".formatted(subscription.received(), dropped(pods), count));
             for (Pod pod : pods) {
                 long peakBytes = pod.files().peakBytes();
-                System.out.printf(
-                        "%s: peak %d MiB of %d MiB, limits enforced: %s%n",
-                        pod.name(),
-                        peakBytes >> 20,
-                        pod.memoryLimitBytes() >> 20,
-                        pod.files().isLimited());
+                Figures.note("%s: peak %d MiB of %d MiB, limits enforced: %s"
+                        .formatted(
+                                pod.name(),
+                                peakBytes >> 20,
+                                pod.memoryLimitBytes() >> 20,
+                                pod.files().isLimited()));
                 assertThat(pod.restarts()).as("restarts of %s", pod.name()).isZero();
                 assertThat(pod.isReady()).as("%s ready", pod.name()).isTrue();
                 assertThat(peakBytes).isLessThan(pod.memoryLimitBytes());

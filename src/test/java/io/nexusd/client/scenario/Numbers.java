@@ -2,6 +2,7 @@ package io.nexusd.client.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.testkit.Figures;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -74,7 +75,7 @@ final class Numbers implements AutoCloseable {
         }
         subscribers.forEach(
                 (subscriber, indexes) -> indexes.forEach(index -> assertReceived(subscriber, publishers.get(index))));
-        System.out.println(topic + ": longest pauses in ms "
+        Figures.note(topic + ": longest pauses in ms "
                 + subscribers.keySet().stream()
                         .map(subscriber -> subscriber + "=" + longestPauseMs(subscriber))
                         .toList());

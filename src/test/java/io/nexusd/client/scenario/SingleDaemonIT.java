@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.testkit.CliRun;
+import io.nexusd.testkit.Figures;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -226,7 +227,7 @@ class SingleDaemonIT {
             publisher.publish(filler);
             for (int i = 0; i < applications.size(); i++) {
                 long growthMib = (applications.get(i).residentBytes() - before.get(i)) / MIB;
-                System.out.println(stalled.get(i) + " has grown by " + growthMib + " MiB");
+                Figures.note(stalled.get(i) + " has grown by " + growthMib + " MiB");
                 assertThat(growthMib).as("growth of %s in MiB", stalled.get(i)).isLessThan(80);
             }
         }
