@@ -7,6 +7,7 @@ import io.nexusd.client.ForeignClient;
 import io.nexusd.client.ForeignSubscription;
 import io.nexusd.testkit.CliRun;
 import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.Program;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.io.BufferedReader;
@@ -147,14 +148,7 @@ class CliOutputIT {
     }
 
     private static ProcessBuilder command(List<String> arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-jar",
-                TestDaemon.jar().toString()));
-        command.addAll(arguments);
-        return new ProcessBuilder(command);
+        return new ProcessBuilder(Program.ofJar(arguments));
     }
 
     private static ProcessBuilder.Redirect errors() throws IOException {

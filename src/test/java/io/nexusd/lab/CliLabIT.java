@@ -7,10 +7,10 @@ import io.nexusd.lab.Host.Options;
 import io.nexusd.testkit.CliRun;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
+import io.nexusd.testkit.Program;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.core.json.JsonObject;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,12 +24,7 @@ class CliLabIT {
     private static final Duration SOON = Duration.ofSeconds(60);
 
     private static List<JsonObject> cli(Host host, String... arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-jar",
-                TestDaemon.jar().toString(),
-                "cli"));
+        List<String> command = new ArrayList<>(Program.ofJar(List.of("cli")));
         command.addAll(List.of(arguments));
         return host.output(command).lines().map(JsonObject::new).toList();
     }

@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -44,6 +45,20 @@ public final class Program implements AutoCloseable {
                         Stream.of(java, "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
                         Stream.of(arguments))
                 .toList();
+    }
+
+    /** Returns the command for the built jar, with the class archive of the command line client as in {@code bin/nexusd-cli}. */
+    public static List<String> ofJar(List<String> arguments) {
+        Path jar = TestDaemon.jar();
+        List<String> command = new ArrayList<>(java(
+                "-XX:SharedArchiveFile=" + jar.resolveSibling("nexusd-cli.jsa"),
+                "-Xshare:auto",
+                "-Xlog:disable",
+                "-Xlog:all=error,cds*=off:stderr",
+                "-jar",
+                jar.toString()));
+        command.addAll(arguments);
+        return command;
     }
 
     public void send(String line) {
