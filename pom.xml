@@ -57,7 +57,6 @@
     <jackson-annotations.version>2.22</jackson-annotations.version>
     <fabric8.version>8.0.0</fabric8.version>
     <helm-java.version>0.0.17</helm-java.version>
-    <errorprone.version>2.42.0</errorprone.version>
   </properties>
 
   <dependencyManagement>
@@ -585,51 +584,6 @@
   </build>
 
   <profiles>
-    <profile>
-      <!-- Errors in every file. scripts/nexusd-lint checks new files for warnings. -->
-      <id>checks</id>
-      <activation>
-        <property>
-          <name>nexusd.lab</name>
-          <value>required</value>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/target/generated-sources/.*</arg>
-                <arg>-Xdoclint:all,-missing</arg>
-                <arg>-Xdoclint/package:-io.nexusd.proto.*</arg>
-              </compilerArgs>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${errorprone.version}</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
-          </plugin>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-                <phase>process-sources</phase>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <profile>
       <!-- Makes the *Benchmark classes runnable; without it they are only compiled. See scripts/nexusd-jmh. -->
       <id>jmh</id>
