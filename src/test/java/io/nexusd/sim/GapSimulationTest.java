@@ -62,6 +62,7 @@ class GapSimulationTest {
         Simulation sim = new Simulation(1, 3).up();
         Subscriber subscriber = sim.subscriber("m", 0, 2);
         Publisher publisher = sim.publisher(1).every(ofMillis(500), "m");
+        sim.publisher(0).every(ofMillis(500), "m");
         sim.isolate(2);
         sim.run(ofSeconds(40));
 
@@ -71,9 +72,7 @@ class GapSimulationTest {
         sim.node(1).kill();
 
         sim.check();
-        assertThat(subscriber.reported)
-                .extracting(Subscriber.Gap::source)
-                .contains(sim.node(1).id());
+        assertThat(subscriber.reported).extracting(Subscriber.Gap::reporter).contains(sim.node(2).daemon());
     }
 
     @Test
