@@ -102,7 +102,7 @@ public final class Recovery {
      *
      * @param topics filters that cover these messages
      * @param intactThrough the last number that this node has received from it, 0 for none
-     * @param absentSince where it returns after the floor may have passed its messages, the clock before it was lost; otherwise the largest number
+     * @param absentSince the clock before it was lost, or 0 if it is new, since the floor may have passed its messages; otherwise the largest number
      * @param isNewTopic whether the origin has only begun to publish on these topics. It may not yet have known a subscription that has just
      *     resumed, whose survey passed over it
      */

@@ -42,6 +42,54 @@ class GapSimulationTest {
     }
 
     @Test
+    void shouldReportWhatANodePublishedLongBeforeItCouldReachTheSubscriber() {
+        Simulation sim = new Simulation(1, 3).up(1, 2);
+        Subscriber subscriber = sim.subscriber("m", 2);
+        Fault cut = sim.cut(sim.select(0), sim.select(2));
+        sim.node(0).start();
+        sim.publisher(0).publish("m", 1).awaitConfirmed();
+
+        cut.last(ofSeconds(100));
+
+        sim.check();
+        assertThat(subscriber.gaps()).singleElement().asString().contains("evicted");
+    }
+
+    @Test
+    void shouldReportWhatAMemberCouldNotSendForLong() {
+        Simulation sim = new Simulation(1, 2).up();
+        Subscriber subscriber = sim.subscriber("m", 1);
+        Publisher publisher = sim.publisher(0).publish("m", 1).awaitConfirmed();
+        sim.after(ofSeconds(1), () -> publisher.publish("m", 1));
+
+        Fault oneWay = sim.blockDials(sim.select(0), sim.select(1));
+        sim.isolate(0).last(ofSeconds(15));
+        oneWay.last(ofSeconds(85));
+
+        sim.check();
+        assertThat(subscriber.gaps()).last().asString().contains("evicted");
+    }
+
+    @Test
+    void shouldReportWhatAMemberOfASparseMeshCouldNotSendForLong() {
+        Simulation sim = new Simulation(1, 7).set("mesh.full-mesh-limit", 2).up();
+        for (int i = 4; i < 7; i++) {
+            sim.subscriber("m", i);
+        }
+        Publisher publisher = sim.publisher(0).publish("m", 1).awaitConfirmed();
+        sim.after(ofSeconds(48), () -> publisher.publish("m", 1));
+
+        Fault oneWay = sim.blockDials(sim.select(0), sim.select(4, 5, 6));
+        sim.isolate(0).last(ofSeconds(50));
+        oneWay.last(ofSeconds(110));
+
+        sim.check();
+        assertThat(sim.ledger.subscribers)
+                .allSatisfy(subscriber ->
+                        assertThat(subscriber.gaps()).last().asString().contains("evicted"));
+    }
+
+    @Test
     void shouldReportTheLastMessagesOfANodeThatLeavesWithoutALink() {
         Simulation sim = new Simulation(1, 2).up();
         Subscriber subscriber = sim.subscriber("m", 1);
@@ -72,7 +120,9 @@ class GapSimulationTest {
         sim.node(1).kill();
 
         sim.check();
-        assertThat(subscriber.reported).extracting(Subscriber.Gap::reporter).contains(sim.node(2).daemon());
+        assertThat(subscriber.reported)
+                .extracting(Subscriber.Gap::reporter)
+                .contains(sim.node(2).daemon());
     }
 
     @Test

@@ -129,6 +129,7 @@ final class LogReads {
                         ? NotePeers.PATIENCE_NS
                         : limits.get().floorLagNs());
         if (isOver) {
+            origins.setMute(pending.askedOf, true);
             pending.reply.accept(unreachable(pending.read.awayNs() + stalledNs));
         }
         return isOver;

@@ -25,11 +25,10 @@ final class Origin {
     long sealedAt;
     /** The clock of the mesh when it lost its last holder, 0 while it has one. */
     long lostAt;
-    /** See {@link io.nexusd.bus.Recovery.Interrupted#absentSince}. */
-    long absentSince = Long.MAX_VALUE;
-
-    /** The value of {@link #absentSince} when it became a member again. It may announce topics of that time a moment later. */
-    long returnedSince = Long.MAX_VALUE;
+    /** See {@link io.nexusd.bus.Recovery.Interrupted#absentSince}. A node of which this one hears for the first time may have run for long. */
+    long absentSince;
+    /** When its log was last out of reach. */
+    long absentNs;
 
     long endedNs;
     /** When it last gained or lost a holder. */
@@ -51,6 +50,9 @@ final class Origin {
     /** Whether its host has refused a connection, so that its process has probably ended. */
     boolean isRefused;
 
+    /** Whether it has not answered a fetch, nor sent a note since. Its own link to this node may be down although this node reaches it. */
+    boolean isMute;
+
     boolean isGivenUp;
 
     /** Whether its log has been kept from its start, because it was late in joining the mesh. */
@@ -60,6 +62,7 @@ final class Origin {
 
     Origin(String id, long nowNs) {
         this.id = id;
+        absentNs = nowNs;
         changedNs = nowNs;
         expectedUntilNs = nowNs;
         checkedUntilNs = nowNs;
@@ -69,11 +72,6 @@ final class Origin {
     /** A number that its messages are taken not to exceed; the largest one while it runs. */
     long end() {
         return sealedAt > 0 ? sealedAt : isGivenUp ? lostAt : Long.MAX_VALUE;
-    }
-
-    /** The number after which messages of it may be missing although the floors of subscriptions have passed them. */
-    long missingSince(long nowNs) {
-        return outdatedUntilNs - nowNs > 0 ? Math.min(absentSince, returnedSince) : absentSince;
     }
 
     boolean hasUnknownTopics() {

@@ -51,9 +51,7 @@ final class Origins {
 
     private final Origin own;
     private long forgottenThrough;
-
-    /** The earliest time from which messages of a forgotten origin may be missing. It may return, and is then taken for a new one. */
-    private long forgottenAbsentSince = Long.MAX_VALUE;
+    private long tickedNs;
 
     /** The time after the end of an origin from which a change of its holder no longer concerns subscriptions. */
     private long settledNs = Long.MAX_VALUE;
@@ -62,6 +60,7 @@ final class Origins {
         this.peers = peers;
         this.clock = peers.clock();
         this.interruptions = interruptions;
+        tickedNs = clock.nowNs();
         spread = new Spread<>(peers, Integer.MAX_VALUE, Origins::union, news -> List.of(news(news)));
         briefings = new Briefings<>(peers);
         own = obtain(peers.self().value());
@@ -78,11 +77,14 @@ final class Origins {
     }
 
     private Origin obtain(String id) {
-        return origins.computeIfAbsent(id, unknown -> {
-            Origin origin = new Origin(id, clock.nowNs());
-            origin.absentSince = forgottenAbsentSince;
-            return origin;
-        });
+        return origins.computeIfAbsent(id, unknown -> new Origin(id, clock.nowNs()));
+    }
+
+    void setMute(NodeId id, boolean isMute) {
+        Origin origin = origins.get(id.value());
+        if (origin != null) {
+            origin.isMute = isMute;
+        }
     }
 
     /** Announces a topic of this node, unless the members know it. After a kill, they can then tell who may have lost something. */
@@ -228,6 +230,7 @@ final class Origins {
         if (fact.isLate() && !origin.isLate && origin.received == 0) {
             // Its messages may be older than the floors of the subscriptions.
             origin.absentSince = 0;
+            origin.absentNs = clock.nowNs();
         }
         origin.isLate = isOfSender ? fact.isLate() : origin.isLate || fact.isLate();
         List<String> added = fact.topics().stream()
@@ -296,8 +299,7 @@ final class Origins {
         if (isInterrupted) {
             interrupt(origin);
         } else if (!newTopics.isEmpty() && (origin.isRemoved || origin.outdatedUntilNs - clock.nowNs() > 0)) {
-            interruptions.accept(
-                    new Interrupted(origin.id, newTopics, origin.received, origin.missingSince(clock.nowNs())));
+            interruptions.accept(new Interrupted(origin.id, newTopics, origin.received, origin.absentSince));
         } else if (!newTopics.isEmpty() && isPassedOver(origin)) {
             interruptions.accept(new Interrupted(origin.id, newTopics, origin.received, origin.absentSince, true));
         }
@@ -346,10 +348,7 @@ final class Origins {
             return;
         }
         List<String> topics = origin.isGivenUp && origin.hasUnknownTopics() ? List.of("#") : origin.topics.filters();
-        interruptions.accept(new Interrupted(origin.id, topics, origin.received, origin.missingSince(clock.nowNs())));
-        if (!origin.holders.isEmpty()) {
-            origin.absentSince = Long.MAX_VALUE;
-        }
+        interruptions.accept(new Interrupted(origin.id, topics, origin.received, origin.absentSince));
     }
 
     /**
@@ -378,7 +377,6 @@ final class Origins {
         if (origin.isRemoved) {
             // It does not know the subscriptions that began meanwhile, and they did not await it.
             origin.isRemoved = false;
-            origin.returnedSince = origin.absentSince;
             origin.outdatedUntilNs = clock.nowNs() + 2 * NotePeers.PATIENCE_NS;
             if (peers.isOnDemand(peer.id())) {
                 interrupt(origin);
@@ -437,9 +435,6 @@ final class Origins {
         origin.isGivenUp = true;
         origin.expectedUntilNs = clock.nowNs();
         interrupt(origin);
-        if (origin.sealedAt == 0) {
-            origin.absentSince = Math.min(origin.absentSince, origin.lostAt - ReplayLimits.DETECTION_NS);
-        }
     }
 
     /** Gives up the logs that have stayed out of reach, and forgets origins that ended long ago. */
@@ -448,12 +443,10 @@ final class Origins {
         briefings.trim();
         settledNs = limits.memoryNs() / 2;
         for (Origin origin : List.copyOf(origins.values())) {
+            noteAbsence(origin, nowNs - tickedNs);
             long unchangedNs = nowNs - origin.changedNs;
             if (origin.end() != Long.MAX_VALUE && origin != own && nowNs - origin.endedNs > limits.memoryNs()) {
                 origins.remove(origin.id);
-                if (origin.sealedAt == 0 && !origin.isRefused) {
-                    forgottenAbsentSince = Math.min(forgottenAbsentSince, origin.absentSince);
-                }
                 forgottenThrough = Math.max(
                         forgottenThrough, origin.hasUnknownTopics() || !origin.topics.isEmpty() ? origin.end() : 0);
             } else if (origin.holders.isEmpty()) {
@@ -467,6 +460,24 @@ final class Origins {
                     lose(origin);
                 }
             }
+        }
+        tickedNs = nowNs;
+    }
+
+    /** Remembers since when messages may be missing, until the origin has had the time to greet this node and to name its topics. */
+    private void noteAbsence(Origin origin, long sinceTickNs) {
+        // Members remove a node that was stopped for long.
+        boolean isInReach = sinceTickNs < NotePeers.PATIENCE_NS
+                && !origin.isMute
+                && (origin.holders.contains(peers.self())
+                        || origin.holders.stream().anyMatch(peers::isReachable));
+        if (!isInReach) {
+            origin.absentNs = clock.nowNs();
+            if (origin.sealedAt == 0) {
+                origin.absentSince = Math.min(origin.absentSince, clock.ago(sinceTickNs + ReplayLimits.DETECTION_NS));
+            }
+        } else if (clock.nowNs() - origin.absentNs > 2 * NotePeers.PATIENCE_NS) {
+            origin.absentSince = Long.MAX_VALUE;
         }
     }
 

@@ -258,6 +258,7 @@ public final class ReplayNode {
     }
 
     public void onNote(NodeId from, ReplayNote note) {
+        origins.setMute(from, false);
         if (note instanceof Status status) {
             origins.onStatus(from, status);
             if (status.facts().stream()
