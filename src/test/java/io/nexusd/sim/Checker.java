@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.event.Level;
 
-/** Compares what the applications got with what was confirmed to them, after the mesh has recovered. {@link Causes} has the exceptions. */
+/** Compares what the applications got with what was confirmed to them, after the mesh has recovered. {@link Causes} and {@link JobCauses} have the exceptions. */
 final class Checker {
     /** The time to notice a failure and to react to it: twice {@code discovery.peer-timeout-ms}. */
     static final Duration SETTLE = Duration.ofSeconds(10);
@@ -26,11 +26,14 @@ final class Checker {
 
     private final Simulation sim;
     private final Causes causes;
+    private final JobCauses jobCauses;
     private final List<String> violations = new ArrayList<>();
 
     Checker(Simulation sim) {
         this.sim = sim;
-        causes = new Causes(sim);
+        Reach reach = new Reach(sim);
+        causes = new Causes(sim, reach);
+        jobCauses = new JobCauses(sim, reach);
     }
 
     /** Whether nothing is missing that has yet to arrive or to be reported. */
@@ -44,7 +47,9 @@ final class Checker {
         sim.ledger.subscribers.forEach(this::checkLosses);
         sim.ledger.devices.forEach(this::checkLosses);
         for (Ledger.Group group : sim.ledger.groups.values()) {
-            report("jobs lost for " + group.name, sim.ledger.undone(group).filter(job -> !causes.explainUndone(job)));
+            report(
+                    "jobs lost for " + group.name,
+                    sim.ledger.undone(group).filter(job -> !jobCauses.explainUndone(job)));
         }
     }
 
@@ -141,7 +146,7 @@ final class Checker {
                 "jobs done twice without a failure for " + group.name,
                 group.done.entrySet().stream()
                         .filter(runs -> runs.getValue().size() > 1
-                                && !causes.explainRepetition(
+                                && !jobCauses.explainRepetition(
                                         runs.getValue().get(0), runs.getValue().get(1))));
     }
 
@@ -150,7 +155,7 @@ final class Checker {
         boolean reportsLeftovers = daemon != null
                 && line.thrown() == null
                 && line.atNs() >= daemon.stopNs
-                && causes.explainLeftovers(daemon);
+                && jobCauses.explainLeftovers(daemon);
         return line.level() == Level.ERROR && !reportsLeftovers;
     }
 

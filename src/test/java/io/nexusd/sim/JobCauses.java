@@ -1,0 +1,93 @@
+package io.nexusd.sim;
+
+import static io.nexusd.sim.Reach.DRAIN_NS;
+
+import io.nexusd.sim.Timeline.Kind;
+import io.nexusd.sim.Timeline.Period;
+import java.util.Collection;
+
+/** The limits of the promises in docs/jobs.md, as questions to the timeline. */
+final class JobCauses {
+    private final Simulation sim;
+    private final Timeline timeline;
+    private final Collection<Daemon> daemons;
+    private final Reach reach;
+
+    JobCauses(Simulation sim, Reach reach) {
+        this.sim = sim;
+        this.reach = reach;
+        timeline = sim.timeline;
+        daemons = sim.daemons.values();
+    }
+
+    /** Both holders of a job ended before another copy could be made, or a drain had nowhere to put it. */
+    boolean explainUndone(Publication job) {
+        long ends = daemons.stream()
+                .filter(daemon -> daemon.end != null && daemon.endNs >= job.sentNs)
+                .count();
+        for (Daemon last : daemons) {
+            if (last.end == null || last.endNs < job.sentNs || (last != job.origin && job.origin.stopNs > last.endNs)) {
+                continue;
+            }
+            boolean hadNoCopy = !reach.hasHadCompany(last, last.endNs - Checker.SETTLE.toNanos(), last.endNs)
+                    || hasLostAnotherBefore(last);
+            if (last.wasKilled()
+                    ? hadNoCopy && ends >= job.receipt.copies()
+                    : reach.hasDrainedAlone(last) || lacksRoom(last)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Without failures, a job is done exactly once. */
+    boolean explainRepetition(Period one, Period other) {
+        Period first = one.fromNs() <= other.fromNs() ? one : other;
+        Period second = one.fromNs() <= other.fromNs() ? other : one;
+        return reach.disturbed.stream().anyMatch(period -> period.overlaps(first.fromNs(), second.fromNs()))
+                && timeline.any(
+                        span -> span.kind != Kind.START, first.fromNs() - Checker.SETTLE.toNanos(), second.fromNs());
+    }
+
+    /** Whether a drain was unable to place what it had, or the copies of a node that was killed meanwhile, so that it must log an error. */
+    boolean explainLeftovers(Daemon daemon) {
+        return daemon.stopNs != Timeline.OPEN
+                && (reach.hasDrainedAlone(daemon)
+                        || lacksRoom(daemon)
+                        || timeline.any(span -> span.kind == Kind.SLOW, daemon.stopNs + DRAIN_NS / 2, daemon.endNs)
+                        || daemons.stream()
+                                .anyMatch(other -> other.wasKilled()
+                                        && other.endNs >= daemon.stopNs
+                                        && other.endNs <= daemon.endNs
+                                        && reach.isAloneFrom(other.endNs, daemon)));
+    }
+
+    private boolean hasLostAnotherBefore(Daemon daemon) {
+        return daemons.stream()
+                .anyMatch(other -> other != daemon
+                        && other.wasKilled()
+                        && other.endNs <= daemon.endNs
+                        && daemon.endNs - other.endNs <= Checker.SETTLE.toNanos());
+    }
+
+    /** Whether the open jobs exceeded the backlogs of the daemons that stayed in reach. */
+    private boolean lacksRoom(Daemon daemon) {
+        long openBytes = sim.ledger.groups.values().stream()
+                .flatMap(group -> sim.ledger
+                        .all()
+                        .filter(job -> job.isConfirmed()
+                                && job.sentNs <= daemon.endNs
+                                && group.isOwed(job)
+                                && (!group.done.containsKey(job)
+                                        || group.done.get(job).get(0).toNs() > daemon.stopNs)))
+                .mapToLong(job -> job.bytes + 300L)
+                .sum();
+        long heirs = daemons.stream()
+                .filter(other -> other != daemon
+                        && other.startNs <= daemon.stopNs
+                        && other.stopNs > daemon.endNs
+                        && !timeline.any(span -> span.separates(daemon.ip, other.ip), daemon.stopNs, daemon.endNs))
+                .count();
+        return openBytes > Math.max(1, heirs) * daemon.backlogBytes();
+    }
+}

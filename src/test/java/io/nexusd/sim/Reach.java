@@ -1,0 +1,109 @@
+package io.nexusd.sim;
+
+import io.nexusd.sim.Timeline.Kind;
+import io.nexusd.sim.Timeline.Period;
+import io.nexusd.sim.world.World;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Which daemons could talk to each other and when, by the faults of a run. It believes nothing that a daemon says. */
+final class Reach {
+    static final long SECOND = 1000 * World.MS;
+    static final long DRAIN_NS = 10 * SECOND;
+
+    /** The time to dial again, at the default {@code peers.retry-interval-ms}, and to exchange something. */
+    static final long REDIAL_NS = 3 * SECOND;
+
+    /** The time for which a message is on its way in a healthy mesh. */
+    static final long IN_TRANSIT_NS = SECOND / 10;
+
+    /** The faults with the reactions to them. Faults in different periods must not add up. */
+    final List<Period> disturbed;
+
+    private final Simulation sim;
+    private final Timeline timeline;
+    private final Collection<Daemon> daemons;
+
+    Reach(Simulation sim) {
+        this.sim = sim;
+        timeline = sim.timeline;
+        daemons = sim.daemons.values();
+        disturbed = timeline.periods(span -> true, Checker.SETTLE.toNanos());
+    }
+
+    /** Whether two machines had no time to talk between two moments. */
+    boolean isApart(String one, String other, long fromNs, long toNs) {
+        return timeline.periods(span -> span.separates(one, other), REDIAL_NS).stream()
+                .anyMatch(period -> period.contains(fromNs + IN_TRANSIT_NS) && period.contains(toNs));
+    }
+
+    /** Whether a fault has kept two daemons apart from the start of the later one. */
+    boolean isStranger(Daemon one, Daemon other, long atNs) {
+        return isApart(one.ip, other.ip, Math.max(one.startNs, other.startNs), atNs);
+    }
+
+    /** Whether two daemons ran in each other's reach for a while after some time. */
+    private boolean haveTalked(Daemon one, Daemon other, long afterNs) {
+        long lastNs = Math.min(Math.min(one.stopNs, other.stopNs), sim.world.nowNs()) - REDIAL_NS;
+        for (long fromNs = Math.max(afterNs, Math.max(one.startNs, other.startNs));
+                fromNs <= lastNs;
+                fromNs += SECOND) {
+            if (!timeline.any(span -> span.separates(one.ip, other.ip), fromNs - REDIAL_NS, fromNs + REDIAL_NS)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether what one daemon knew when it stopped may not have reached another one, directly or through others. */
+    boolean mayNotKnow(Daemon reporter, Daemon source) {
+        Set<Daemon> informed = new HashSet<>(Set.of(source));
+        boolean hasGrown = source.end != null;
+        while (hasGrown) {
+            hasGrown = informed.addAll(daemons.stream()
+                    .filter(other ->
+                            informed.stream().anyMatch(one -> haveTalked(one, other, source.stopNs - REDIAL_NS)))
+                    .toList());
+        }
+        return source.end != null && !informed.contains(reporter);
+    }
+
+    /** Whether, throughout a time, every other running daemon was in reach, and there was one. */
+    boolean hasHadCompany(Daemon daemon, long fromNs, long toNs) {
+        return daemons.stream()
+                        .anyMatch(other -> other != daemon
+                                && other.startNs <= Math.max(fromNs, daemon.startNs)
+                                && other.stopNs > toNs)
+                && !timeline.any(
+                        span -> (span.silences() || span.kind == Kind.SLOW)
+                                && (span.kind == Kind.PAUSE || span.touches(daemon.ip)),
+                        fromNs,
+                        toNs);
+    }
+
+    /** Whether no daemon that stayed was in reach for long enough during the time that a drain may take. */
+    boolean hasDrainedAlone(Daemon daemon) {
+        return isAloneFrom(daemon.stopNs, daemon);
+    }
+
+    boolean isAloneFrom(long sinceNs, Daemon daemon) {
+        for (long fromNs = sinceNs; fromNs + REDIAL_NS <= daemon.stopNs + DRAIN_NS - SECOND; fromNs += SECOND / 4) {
+            long beginNs = fromNs;
+            long endNs = fromNs + REDIAL_NS;
+            if (daemons.stream()
+                    .anyMatch(other -> other != daemon
+                            && other.startNs <= beginNs
+                            && other.stopNs > endNs
+                            && !timeline.any(span -> span.separates(daemon.ip, other.ip), beginNs, endNs))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    boolean isSamePeriod(long oneNs, long otherNs) {
+        return disturbed.stream().anyMatch(period -> period.contains(oneNs) && period.contains(otherNs));
+    }
+}
