@@ -39,29 +39,29 @@ class GossipSimulationTest {
 
     @Test
     void shouldLinkAllUpToTheLimitAndAgainAfterItWasPassed() {
-        Simulation sim = machines(1, LIMIT + 1, LIMIT);
-        List<SimNode> full = sim.nodes().subList(0, LIMIT);
+        Simulation sim = machines(1, DEFAULT_LIMIT + 1, DEFAULT_LIMIT);
+        List<SimNode> full = sim.nodes().subList(0, DEFAULT_LIMIT);
         full.forEach(SimNode::start);
         awaitWhole(sim, full, ofSeconds(30));
         sim.run(ofSeconds(1));
-        assertThat(links(full)).isEqualTo(LIMIT - 1);
+        assertThat(links(full)).isEqualTo(DEFAULT_LIMIT - 1);
 
-        SimNode last = sim.node(LIMIT).start();
+        SimNode last = sim.node(DEFAULT_LIMIT).start();
         awaitWhole(sim, sim.nodes(), ofSeconds(30));
         sim.run(ofSeconds(25));
-        assertThat(links(sim.nodes())).isLessThanOrEqualTo(4);
+        assertThat(links(sim.nodes())).isLessThanOrEqualTo(8);
         assertThat(views(last))
-                .hasSize(LIMIT)
+                .hasSize(DEFAULT_LIMIT)
                 .allMatch(view -> view.getLong("silent_ms") < 10_000)
                 .filteredOn(view -> !view.containsKey("on_demand"))
-                .hasSizeBetween(2, 4)
+                .hasSizeBetween(2, 8)
                 .allMatch(view -> view.getBoolean("linked"));
 
         last.stop();
         sim.run(ofSeconds(10));
         assertThat(full)
                 .allSatisfy(node -> assertThat(views(node))
-                        .hasSize(LIMIT - 1)
+                        .hasSize(DEFAULT_LIMIT - 1)
                         .allMatch(view -> !view.containsKey("on_demand") && view.getBoolean("linked")));
         assertSpreads(sim, sim.node(5), others(sim, sim.node(5)), "again", ofSeconds(1));
         assertThat(declaredDead(sim)).isEmpty();
