@@ -79,6 +79,12 @@ final class Causes {
 
     private boolean isGone(Subscriber subscriber, Daemon source, Gap gap) {
         boolean isUnknown = reach.mayNotKnow(gap.reporter(), source);
+        if (source.stopNs <= gap.atNs()
+                && !source.wasKilled()
+                && reach.isApart(source.ip, gap.reporter().ip, source.stopNs, gap.atNs())) {
+            // Its heir may be behind the same cut.
+            return true;
+        }
         boolean mayMatch = isUnknown
                 || hasEndedSilently(source)
                 || sim.ledger

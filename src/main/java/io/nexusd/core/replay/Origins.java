@@ -411,12 +411,13 @@ final class Origins {
                 origin.expectedUntilNs = clock.nowNs() + NotePeers.PATIENCE_NS;
             } else if (!hasFailed) {
                 origin.isGivenUp = true;
-                if (peers.isOnDemand(id)) {
-                    // Its seal has taken another way than its departure.
+                boolean lacksSeal = reason == RemovalReason.LEFT && origin == member && !origin.isOlder;
+                if (lacksSeal || peers.isOnDemand(id)) {
+                    // Its seal may take another way than its departure.
                     origin.expectedUntilNs = clock.nowNs() + NotePeers.PATIENCE_NS;
                 }
-                if (origin == member && !origin.isOlder && origin.sealedAt == 0) {
-                    // Its seal has not arrived, so its last messages may not have either.
+                if (lacksSeal) {
+                    // Its last messages may not have arrived either.
                     interrupt(origin);
                 }
             } else if (reason == RemovalReason.REPLACED || member.isRefused || member.isOlder) {
