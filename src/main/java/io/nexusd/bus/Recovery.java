@@ -79,7 +79,8 @@ public final class Recovery {
      * The result of a read.
      *
      * @param through the number up to which the log was read; for a lost one the clock of the mesh, or 0 if the loss may recur
-     * @param lostThrough with an eviction, the last matching number that has left the log
+     * @param lostThrough with an eviction, the last matching number that has left the log; for a lost log, the clock before which a report
+     *     concerned an earlier loss
      */
     public record Found(
             Progress progress, List<Envelope> messages, long through, Optional<Loss> loss, long lostThrough) {
@@ -93,7 +94,11 @@ public final class Recovery {
         }
 
         public static Found lost(Loss loss, long clock) {
-            return new Found(Progress.LOST, List.of(), clock, Optional.of(loss), 0);
+            return lost(loss, clock, 0);
+        }
+
+        public static Found lost(Loss loss, long clock, long since) {
+            return new Found(Progress.LOST, List.of(), clock, Optional.of(loss), since);
         }
     }
 

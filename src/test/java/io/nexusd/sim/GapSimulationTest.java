@@ -90,6 +90,23 @@ class GapSimulationTest {
     }
 
     @Test
+    void shouldReportASecondLossOfANodeThatWasHeardInBetween() {
+        Simulation sim = new Simulation(1, 2).up();
+        Subscriber subscriber = sim.subscriber("m", 1);
+        Publisher publisher = sim.publisher(0).publish("m", 1).awaitConfirmed();
+        sim.after(ofSeconds(45), () -> publisher.publish("m", 1));
+
+        Fault oneWay = sim.blockDials(sim.select(1), sim.select(0));
+        sim.isolate(0).last(ofSeconds(50));
+        sim.run(ofSeconds(100));
+        publisher.publish("m", 1);
+        oneWay.last(ofSeconds(1));
+
+        sim.check();
+        assertThat(subscriber.gaps()).hasSizeGreaterThan(1);
+    }
+
+    @Test
     void shouldReportTheLastMessagesOfANodeThatLeavesWithoutALink() {
         Simulation sim = new Simulation(1, 2).up();
         Subscriber subscriber = sim.subscriber("m", 1);

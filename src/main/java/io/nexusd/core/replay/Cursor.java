@@ -75,9 +75,9 @@ public final class Cursor {
         return Math.max(own, event.intactThrough());
     }
 
-    /** Whether the loss of an origin was reported. */
-    public boolean isReported(String source) {
-        return reported.containsKey(source);
+    /** Whether the loss of an origin was reported after this reading of the clock. */
+    public boolean isReported(String source, long since) {
+        return reported.containsKey(source) && reported.get(source) > since;
     }
 
     /** Notes the report of a lost origin at this reading of the clock, or with 0 that it has returned. */

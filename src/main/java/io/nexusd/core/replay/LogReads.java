@@ -159,14 +159,17 @@ final class LogReads {
         if (isReachable || (isExpected && origin.mayMatch(read.filters()))) {
             return Optional.empty();
         }
+        // Members notice the same loss some moments apart.
         return Optional.of(
                 origin.isGivenUp && !isExpected
-                        ? Found.lost(Loss.NODE_LOST, clock.next())
+                        ? Found.lost(Loss.NODE_LOST, clock.next(), origin.lostAt - NotePeers.PATIENCE_NS)
                         : unreachable(read.awayNs()));
     }
 
     private Found unreachable(long awayNs) {
-        return awayNs > limits.get().floorLagNs() ? Found.lost(Loss.NODE_LOST, 0) : Found.nothing(Progress.AWAY, 0);
+        return awayNs > limits.get().floorLagNs()
+                ? Found.lost(Loss.NODE_LOST, 0, clock.ago(awayNs))
+                : Found.nothing(Progress.AWAY, 0);
     }
 
     private Fetch fetch(Read read) {
