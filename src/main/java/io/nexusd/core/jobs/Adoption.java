@@ -152,7 +152,7 @@ final class Adoption {
         confirm(owner, parcel.serial());
     }
 
-    /** An owner that is in reach has its jobs without these copies, and looks for another standby. */
+    /** An owner that is in reach has its jobs without these copies, and looks for another standby. The fewest copies go first. */
     private boolean makeRoom(long bytes, long roomBytes, NodeId sender) {
         if (bytes == 0 || bytes <= roomBytes) {
             return true;
@@ -160,7 +160,8 @@ final class Adoption {
         long allowed = copies.bytes() - (bytes - roomBytes);
         List<NodeId> owners = copies.owners().stream()
                 .filter(peers::isReachable)
-                .sorted(Comparator.comparing(owner -> !owner.equals(sender)))
+                .sorted(Comparator.comparing((NodeId owner) -> !owner.equals(sender))
+                        .thenComparingInt(copies::count))
                 .toList();
         for (NodeId owner : owners) {
             if (allowed >= 0 && copies.bytes() > allowed) {

@@ -88,6 +88,10 @@ final class StandbyCopies {
         return byOwner.containsKey(owner) ? byOwner.get(owner).storedThrough : 0;
     }
 
+    int count(NodeId owner) {
+        return byOwner.containsKey(owner) ? byOwner.get(owner).jobs.size() : 0;
+    }
+
     boolean has(NodeId owner, JobId job) {
         return byOwner.containsKey(owner) && byOwner.get(owner).jobs.containsKey(job);
     }
