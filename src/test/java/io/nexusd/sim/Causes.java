@@ -78,22 +78,21 @@ final class Causes {
     }
 
     private boolean isGone(Subscriber subscriber, Daemon source, Gap gap) {
-        boolean isUnknown = reach.mayNotKnow(gap.reporter(), source);
-        if (source.stopNs <= gap.atNs()
-                && !source.wasKilled()
-                && reach.isApart(source.ip, gap.reporter().ip, source.stopNs, gap.atNs())) {
-            // Its heir may be behind the same cut.
-            return true;
+        if (source.stopNs > gap.atNs()) {
+            return false;
         }
-        boolean mayMatch = isUnknown
-                || hasEndedSilently(source)
-                || sim.ledger
-                        .all()
-                        .anyMatch(
-                                message -> message.origin == source && Topic.matches(subscriber.filter, message.topic));
-        return source.stopNs <= gap.atNs()
-                && (isUnknown
-                        || (mayMatch && lossesOfLog(source).stream().anyMatch(lost -> lost.stopNs <= gap.atNs())));
+        List<String> topics = sim.ledger
+                .all()
+                .filter(message -> message.origin == source)
+                .map(message -> message.topic)
+                .toList();
+        // The heir of a log tells of the drain as soon as it is in reach. An origin without a log has none.
+        long untoldUntilNs = topics.isEmpty() ? Math.min(source.endNs, gap.atNs()) : gap.atNs();
+        boolean mayMatch =
+                hasEndedSilently(source) || topics.stream().anyMatch(topic -> Topic.matches(subscriber.filter, topic));
+        return reach.mayNotKnow(gap.reporter(), source)
+                || (!source.wasKilled() && reach.isApart(source.ip, gap.reporter().ip, source.stopNs, untoldUntilNs))
+                || (mayMatch && lossesOfLog(source).stream().anyMatch(lost -> lost.stopNs <= gap.atNs()));
     }
 
     /** Whether a message was published during an MQTT session, and no fault kept it from there until the session ended. */

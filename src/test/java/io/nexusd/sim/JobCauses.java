@@ -1,6 +1,7 @@
 package io.nexusd.sim;
 
 import static io.nexusd.sim.Reach.DRAIN_NS;
+import static io.nexusd.sim.Reach.SECOND;
 
 import io.nexusd.sim.Timeline.Kind;
 import io.nexusd.sim.Timeline.Period;
@@ -54,6 +55,9 @@ final class JobCauses {
         return daemon.stopNs != Timeline.OPEN
                 && (reach.hasDrainedAlone(daemon)
                         || lacksRoom(daemon)
+                        // Logs and sessions leave after the last deliveries, which may take two thirds of the time.
+                        || (daemon.endNs - daemon.stopNs > DRAIN_NS - SECOND
+                                && reach.isAloneFrom(daemon.stopNs + DRAIN_NS * 6 / 10, daemon))
                         || timeline.any(span -> span.kind == Kind.SLOW, daemon.stopNs + DRAIN_NS / 2, daemon.endNs)
                         || daemons.stream()
                                 .anyMatch(other -> other.wasKilled()
@@ -65,7 +69,7 @@ final class JobCauses {
     private boolean hasLostAnotherBefore(Daemon daemon) {
         return daemons.stream()
                 .anyMatch(other -> other != daemon
-                        && other.wasKilled()
+                        && (other.wasKilled() || (other.end != null && lacksRoom(other)))
                         && other.endNs <= daemon.endNs
                         && daemon.endNs - other.endNs <= Checker.SETTLE.toNanos());
     }

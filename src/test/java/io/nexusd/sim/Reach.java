@@ -35,7 +35,8 @@ final class Reach {
 
     /** Whether two machines had no time to talk between two moments. */
     boolean isApart(String one, String other, long fromNs, long toNs) {
-        return timeline.periods(span -> span.separates(one, other), REDIAL_NS).stream()
+        long redialNs = redialNs(one, toNs - 2 * REDIAL_NS, toNs);
+        return timeline.periods(span -> span.separates(one, other), redialNs).stream()
                 .anyMatch(period -> period.contains(fromNs + IN_TRANSIT_NS) && period.contains(toNs));
     }
 
@@ -91,7 +92,7 @@ final class Reach {
     boolean isAloneFrom(long sinceNs, Daemon daemon) {
         for (long fromNs = sinceNs; fromNs + REDIAL_NS <= daemon.stopNs + DRAIN_NS - SECOND; fromNs += SECOND / 4) {
             long beginNs = fromNs;
-            long endNs = fromNs + REDIAL_NS;
+            long endNs = fromNs + redialNs(daemon.ip, fromNs, fromNs + REDIAL_NS);
             if (daemons.stream()
                     .anyMatch(other -> other != daemon
                             && other.startNs <= beginNs
@@ -101,6 +102,11 @@ final class Reach {
             }
         }
         return true;
+    }
+
+    /** A dial and an exchange take about ten round trips, which count on a slow link. */
+    private long redialNs(String ip, long fromNs, long toNs) {
+        return (timeline.any(span -> span.kind == Kind.SLOW && span.touches(ip), fromNs, toNs) ? 3 : 1) * REDIAL_NS;
     }
 
     boolean isSamePeriod(long oneNs, long otherNs) {
