@@ -119,12 +119,10 @@ final class Causes {
 
     /** A publisher that leaves a node which is frozen, cut off or killed can overtake the messages that wait there or on a slow link. */
     boolean explainOvertaking(Publication late, long arrivalNs, Publication early) {
-        return late.origin != early.origin
-                && timeline.any(
-                        span -> (span.silences() || (span.kind == Kind.SLOW && late.origin.wasKilled()))
-                                && span.touches(late.origin.ip),
-                        late.sentNs - Checker.SETTLE.toNanos(),
-                        arrivalNs);
+        Predicate<Span> delays = span -> span.separates(late.origin.ip, early.origin.ip)
+                || (span.touches(late.origin.ip)
+                        && (span.silences() || (span.kind == Kind.SLOW && late.origin.wasKilled())));
+        return late.origin != early.origin && timeline.any(delays, late.sentNs - Checker.SETTLE.toNanos(), arrivalNs);
     }
 
     /** The ends by which the log of an origin may have been lost: its own, or after its drain that of any possible heir. */
