@@ -97,7 +97,10 @@ final class Causes {
 
     /** Whether a message was published during an MQTT session, and no fault kept it from there until the session ended. */
     boolean isDueWithin(Period session, Publication message) {
+        boolean mayPrecedeInterest = message.sentNs - session.fromNs() < REDIAL_NS
+                && timeline.any(span -> span.kind == Kind.SLOW, session.fromNs(), message.sentNs);
         return session.contains(message.sentNs)
+                && !mayPrecedeInterest
                 && message.answeredNs + IN_TRANSIT_NS < session.toNs()
                 && !reach.isSamePeriod(message.answeredNs, session.toNs());
     }
@@ -118,8 +121,11 @@ final class Causes {
     }
 
     /** A publisher that leaves a node which is frozen, cut off or killed can overtake the messages that wait there or on a slow link. */
-    boolean explainOvertaking(Publication late, long arrivalNs, Publication early) {
+    boolean explainOvertaking(Receiver subscriber, Publication late, long arrivalNs, Publication early) {
         Predicate<Span> delays = span -> span.separates(late.origin.ip, early.origin.ip)
+                || (span.kind == Kind.PAUSE
+                        && late.origin.wasKilled()
+                        && subscriber.machines.stream().anyMatch(span::touches))
                 || (span.touches(late.origin.ip)
                         && (span.silences() || (span.kind == Kind.SLOW && late.origin.wasKilled())));
         return late.origin != early.origin && timeline.any(delays, late.sentNs - Checker.SETTLE.toNanos(), arrivalNs);

@@ -91,7 +91,7 @@ final class Checker {
                         List.of(message.publisher, message.topic), message, (a, b) -> a.number > b.number ? a : b);
                 if (last != message
                         && !subscriber.hasStartedOver(message.sentNs, arrival.atNs())
-                        && !causes.explainOvertaking(message, arrival.atNs(), last)) {
+                        && !causes.explainOvertaking(subscriber, message, arrival.atNs(), last)) {
                     overtaken.add(message + " after " + last);
                 }
             }

@@ -31,7 +31,8 @@ final class JobCauses {
                 continue;
             }
             boolean hadNoCopy = !reach.hasHadCompany(last, last.endNs - Checker.SETTLE.toNanos(), last.endNs)
-                    || hasLostAnotherBefore(last);
+                    || hasLostAnotherBefore(last)
+                    || lacksRoomForCopies(last);
             if (last.wasKilled()
                     ? hadNoCopy && ends >= job.receipt.copies()
                     : reach.hasDrainedAlone(last) || lacksRoom(last)) {
@@ -69,14 +70,24 @@ final class JobCauses {
     private boolean hasLostAnotherBefore(Daemon daemon) {
         return daemons.stream()
                 .anyMatch(other -> other != daemon
-                        && (other.wasKilled() || (other.end != null && lacksRoom(other)))
+                        && other.wasKilled()
                         && other.endNs <= daemon.endNs
                         && daemon.endNs - other.endNs <= Checker.SETTLE.toNanos());
     }
 
     /** Whether the open jobs exceeded the backlogs of the daemons that stayed in reach. */
     private boolean lacksRoom(Daemon daemon) {
-        long openBytes = sim.ledger.groups.values().stream()
+        return openBytes(daemon) > Math.max(1, heirs(daemon)) * daemon.backlogBytes();
+    }
+
+    /** A node has room for about two backlogs, its own and a copy. */
+    private boolean lacksRoomForCopies(Daemon daemon) {
+        return openBytes(daemon) > (heirs(daemon) + 1) * daemon.backlogBytes();
+    }
+
+    /** The jobs of the mesh that were open at the end of a daemon. */
+    private long openBytes(Daemon daemon) {
+        return sim.ledger.groups.values().stream()
                 .flatMap(group -> sim.ledger
                         .all()
                         .filter(job -> job.isConfirmed()
@@ -86,12 +97,14 @@ final class JobCauses {
                                         || group.done.get(job).get(0).toNs() > daemon.stopNs)))
                 .mapToLong(job -> job.bytes + 300L)
                 .sum();
-        long heirs = daemons.stream()
+    }
+
+    private long heirs(Daemon daemon) {
+        return daemons.stream()
                 .filter(other -> other != daemon
                         && other.startNs <= daemon.stopNs
                         && other.stopNs > daemon.endNs
                         && !timeline.any(span -> span.separates(daemon.ip, other.ip), daemon.stopNs, daemon.endNs))
                 .count();
-        return openBytes > Math.max(1, heirs) * daemon.backlogBytes();
     }
 }
