@@ -43,7 +43,9 @@ class DeliveryIT {
 
     @BeforeAll
     static void start() {
+        // One test has 20 MB in the history and in several queues at once. In a smaller heap the history gives way.
         daemon = TestDaemon.onLoopback("delivery")
+                .quickWith("-Xmx256m")
                 .environment("NEXUSD_HISTORY_MESSAGES_PER_TOPIC", "50")
                 .start()
                 .awaitReady();
