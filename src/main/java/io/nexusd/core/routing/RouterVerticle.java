@@ -203,14 +203,15 @@ public final class RouterVerticle extends VerticleBase {
     }
 
     private void balance() {
+        long nowNs = System.nanoTime();
         if (notes.peers().joining().isMissingItsMesh()) {
-            startupReplay.extend(System.nanoTime());
+            startupReplay.extend(nowNs);
         }
-        if (startupReplay.bytes(System.nanoTime()) > 0) {
+        if (startupReplay.bytes(nowNs) > 0) {
             long ofQueues = bus.memory().held(Holder.LINKS) - startupMemory.bytes();
             startupReplay.shrinkTo(bus.memory().allowance(Holder.LINKS) - ofQueues);
         }
-        startupMemory.set(startupReplay.bytes(System.nanoTime()));
+        startupMemory.set(startupReplay.bytes(nowNs));
         storeMemory.balance();
     }
 
