@@ -54,8 +54,8 @@ final class Causes {
     boolean explainSilence(Subscriber subscriber, Publication message) {
         Daemon origin = message.origin;
         long firstNs = sim.ledger
-                .all()
-                .filter(any -> any.origin == origin && any.isConfirmed() && Topic.matches(subscriber.filter, any.topic))
+                .from(origin)
+                .filter(any -> any.isConfirmed() && Topic.matches(subscriber.filter, any.topic))
                 .mapToLong(any -> any.answeredNs)
                 .min()
                 .orElseThrow();
@@ -81,11 +81,8 @@ final class Causes {
         if (source.stopNs > gap.atNs()) {
             return false;
         }
-        List<String> topics = sim.ledger
-                .all()
-                .filter(message -> message.origin == source)
-                .map(message -> message.topic)
-                .toList();
+        List<String> topics =
+                sim.ledger.from(source).map(message -> message.topic).toList();
         // The heir of a log tells of the drain as soon as it is in reach. An origin without a log has none.
         long untoldUntilNs = topics.isEmpty() ? Math.min(source.endNs, gap.atNs()) : gap.atNs();
         boolean mayMatch =
@@ -162,11 +159,6 @@ final class Causes {
     }
 
     private boolean mayOverflowLog(Daemon origin) {
-        return sim.ledger
-                        .all()
-                        .filter(message -> message.origin == origin)
-                        .mapToLong(message -> message.bytes + 90L)
-                        .sum()
-                > origin.logBytes();
+        return sim.ledger.from(origin).mapToLong(message -> message.bytes + 90L).sum() > origin.logBytes();
     }
 }

@@ -63,6 +63,11 @@ final class Ledger {
         return byText.values().stream();
     }
 
+    /** The publishes that a daemon has answered. */
+    Stream<Publication> from(Daemon origin) {
+        return all().filter(message -> message.origin == origin);
+    }
+
     /** What was published for a subscriber and has not arrived, confirmed or not. */
     Stream<Publication> absent(Receiver subscriber) {
         return all().filter(message -> !subscriber.received.contains(message) && subscriber.isOwed(message));
