@@ -79,18 +79,23 @@ public final class Recovery {
      * The result of a read.
      *
      * @param through the number up to which the log was read; for a lost one the clock of the mesh, or 0 if the loss may recur
-     * @param lostThrough with an eviction, the last matching number that has left the log; for a lost log, the clock before which a report
-     *     concerned an earlier loss
+     * @param evictedThrough the last matching number that has left the log, or 0
+     * @param lostSince for a lost log, the clock before which a report concerned an earlier loss
      */
     public record Found(
-            Progress progress, List<Envelope> messages, long through, Optional<Loss> loss, long lostThrough) {
+            Progress progress,
+            List<Envelope> messages,
+            long through,
+            Optional<Loss> loss,
+            long evictedThrough,
+            long lostSince) {
         public Found {
             messages = List.copyOf(messages);
         }
 
         /** A result without messages and without a loss. */
         public static Found nothing(Progress progress, long through) {
-            return new Found(progress, List.of(), through, Optional.empty(), 0);
+            return new Found(progress, List.of(), through, Optional.empty(), 0, 0);
         }
 
         public static Found lost(Loss loss, long clock) {
@@ -98,7 +103,7 @@ public final class Recovery {
         }
 
         public static Found lost(Loss loss, long clock, long since) {
-            return new Found(Progress.LOST, List.of(), clock, Optional.of(loss), since);
+            return new Found(Progress.LOST, List.of(), clock, Optional.of(loss), 0, since);
         }
     }
 

@@ -36,7 +36,7 @@ public final class Lanes {
         private State state = State.BEHIND;
         private long through;
         private long pageBytes;
-        private long lostThrough;
+        private long evictedThrough;
         private boolean isReading;
         /** Whether live messages went missing during the read, so that its answer cannot end the lane. */
         private boolean isOutdated;
@@ -150,9 +150,9 @@ public final class Lanes {
         boolean isNewLoss = found.loss().isPresent();
         boolean isFinal = !lane.isOutdated;
         if (found.progress() != Progress.AWAY && found.progress() != Progress.LOST) {
-            isNewLoss &= found.lostThrough() > lane.lostThrough;
+            isNewLoss &= found.evictedThrough() > lane.evictedThrough;
             isFinal &= lane.state != State.AWAY && found.progress() != Progress.MORE;
-            lane.lostThrough = found.lostThrough();
+            lane.evictedThrough = found.evictedThrough();
             lane.skips |= isNewLoss || found.progress() == Progress.SEALED;
             lane.page.addAll(found.messages());
             found.messages().forEach(message -> lane.pageBytes += message.memoryBytes());

@@ -190,6 +190,6 @@ final class LogReads {
                     : messages.get(messages.size() - 1).number();
             through = Math.min(through, Math.max(Math.max(last, origin.sealedAt), page.evictedThrough()));
         }
-        return new Found(progress, messages, through, loss, page.evictedThrough());
+        return new Found(progress, messages, through, loss, page.evictedThrough(), 0);
     }
 }

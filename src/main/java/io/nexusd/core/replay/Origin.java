@@ -5,11 +5,14 @@ import io.nexusd.model.TopicCover;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
-/** What this node knows about one origin. {@link Origins} changes it. */
+/** What this node knows about one origin. {@link Origins} and {@link OriginMerge} change it. */
 final class Origin {
     /** Each new element of the cover costs a note to every member. */
     private static final int ANNOUNCED_TOPICS = 128;
+
+    private static final int MAX_HEIRS = 64;
 
     final String id;
     final TopicCover topics = new TopicCover(ANNOUNCED_TOPICS);
@@ -67,6 +70,15 @@ final class Origin {
         expectedUntilNs = nowNs;
         checkedUntilNs = nowNs;
         outdatedUntilNs = nowNs;
+    }
+
+    /** Returns whether it was added. */
+    boolean addHeir(NodeId heir) {
+        boolean isNew = !heirs.contains(heir) && heirs.size() < MAX_HEIRS;
+        if (isNew) {
+            heirs = Stream.concat(heirs.stream(), Stream.of(heir)).toList();
+        }
+        return isNew;
     }
 
     /** A number that its messages are taken not to exceed; the largest one while it runs. */

@@ -2,19 +2,13 @@ package io.nexusd.core.replay;
 
 import io.nexusd.bus.Recovery.Interrupted;
 import io.nexusd.bus.Recovery.Surveyed;
-import io.nexusd.core.cluster.Briefings;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
-import io.nexusd.core.cluster.Spread;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Position;
 import io.nexusd.model.RemovalReason;
-import io.nexusd.model.note.ReplayNote.Fact;
-import io.nexusd.model.note.ReplayNote.Occasion;
-import io.nexusd.model.note.ReplayNote.Status;
-import io.nexusd.model.note.ReplayNote.Whereabouts;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -24,31 +18,21 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
- * The directory of origins, this node included: who holds their logs, on which topics they have published, and how they ended. Neighbours
- * exchange it when they meet, so that a new node can judge a position from before its start, and spread its changes.
+ * The directory of origins, this node included: who holds their logs, on which topics they have published, and how they ended.
  * Reports each origin of which messages may be missing. Does no I/O. Not thread-safe.
  */
 final class Origins {
     private static final int MAX_ORIGINS = 8192;
     private static final int MAX_UNKNOWN = 16;
-    private static final int MAX_HEIRS = 64;
-    /** Well within the memory of origins, so that one which some nodes have forgotten does not circulate. */
-    private static final long MAX_RELAYED_AGE_MS = 300_000;
-
     private static final long CHECK_INTERVAL_NS = 1_000_000_000L;
 
     private final NotePeers peers;
     private final MeshClock clock;
     private final Consumer<Interrupted> interruptions;
     private final Map<String, Origin> origins = new LinkedHashMap<>();
-    /** Origins that have changed, each with its new topics. */
-    private final Spread<Origin, Set<String>> spread;
-    /** Bounded by the cover of the topics of this node. */
-    private final Briefings<Origin, String> briefings;
-
+    private final OriginNews news;
     private final Origin own;
     private long forgottenThrough;
     private long tickedNs;
@@ -61,8 +45,7 @@ final class Origins {
         this.clock = peers.clock();
         this.interruptions = interruptions;
         tickedNs = clock.nowNs();
-        spread = new Spread<>(peers, Integer.MAX_VALUE, Origins::union, news -> List.of(news(news)));
-        briefings = new Briefings<>(peers);
+        news = new OriginNews(peers, this);
         own = obtain(peers.self().value());
         own.holders.add(peers.self());
     }
@@ -76,7 +59,28 @@ final class Origins {
         return origins.get(id);
     }
 
-    private Origin obtain(String id) {
+    Collection<Origin> all() {
+        return origins.values();
+    }
+
+    OriginNews news() {
+        return news;
+    }
+
+    boolean isFull() {
+        return origins.size() >= MAX_ORIGINS;
+    }
+
+    /** The clock up to which origins may have published that this node or a member no longer knows. */
+    long forgottenThrough() {
+        return forgottenThrough;
+    }
+
+    void onForgotten(long through) {
+        forgottenThrough = Math.max(forgottenThrough, through);
+    }
+
+    Origin obtain(String id) {
         return origins.computeIfAbsent(id, unknown -> new Origin(id, clock.nowNs()));
     }
 
@@ -91,8 +95,7 @@ final class Origins {
     void onOwnTopic(String topic) {
         String added = own.topics.add(topic, 1);
         if (added != null) {
-            briefings.addLasting(own, List.of(added));
-            announce(List.of(fact(own, List.of(added))));
+            news.announceTopic(added);
         }
     }
 
@@ -100,7 +103,7 @@ final class Origins {
     void seal() {
         own.sealedAt = clock.next();
         own.endedNs = clock.nowNs();
-        announce(List.of(fact(own)));
+        news.announce(List.of(own));
     }
 
     /** Announces that this node has inherited logs. */
@@ -109,94 +112,10 @@ final class Origins {
                 ids.stream().map(origins::get).filter(Objects::nonNull).toList();
         for (Origin origin : inherited) {
             hold(origin, peers.self());
-            addHeir(origin, peers.self());
+            origin.addHeir(peers.self());
             interrupt(origin);
         }
-        announce(inherited.stream().map(this::fact).toList());
-    }
-
-    void announce(List<Fact> facts) {
-        spread.announce(status(Occasion.NEWS, facts));
-    }
-
-    private Status status(Occasion occasion, List<Fact> facts) {
-        return new Status(clock.next(), occasion, facts, forgottenThrough);
-    }
-
-    /** What this node says about itself. */
-    Status ownStatus(Occasion occasion) {
-        return status(occasion, List.of(fact(own)));
-    }
-
-    /** Tells a member that messages are forwarded to it from now on. */
-    void greet(NodeId member) {
-        briefings.forget(member);
-        peers.send(
-                member,
-                peers.wantsAll(member)
-                        ? status(
-                                Occasion.GREETING,
-                                origins.values().stream().map(this::fact).toList())
-                        : ownStatus(Occasion.INTRODUCTION));
-    }
-
-    /** False if {@link #brief} has nothing for any member. */
-    boolean mayBrief() {
-        return briefings.mayHaveAny();
-    }
-
-    /** Sends a member the news that has to precede the next message. */
-    void brief(NodeId member) {
-        Map<Origin, Set<String>> news = briefings.take(member);
-        if (!news.isEmpty()) {
-            peers.send(member, news(news));
-        }
-    }
-
-    /** Passes on what this node has learned since the last call. */
-    void relay() {
-        spread.flush();
-    }
-
-    private static Set<String> union(Set<String> topics, Set<String> further) {
-        topics.addAll(further);
-        return topics;
-    }
-
-    private Status news(Map<Origin, Set<String>> news) {
-        return status(
-                Occasion.NEWS,
-                news.entrySet().stream()
-                        .map(one -> fact(one.getKey(), List.copyOf(one.getValue())))
-                        .toList());
-    }
-
-    private Fact fact(Origin origin) {
-        return fact(origin, origin.topics.filters());
-    }
-
-    private Fact fact(Origin origin, List<String> topics) {
-        Whereabouts whereabouts;
-        if (origin.holders.contains(peers.self())) {
-            whereabouts = Whereabouts.HELD;
-        } else if (origin.holders.stream().anyMatch(peers::isReachable) || isExpected(origin)) {
-            whereabouts = Whereabouts.REACHABLE;
-        } else {
-            whereabouts = origin.isGivenUp ? Whereabouts.LOST : Whereabouts.AWAY;
-        }
-        long agoMs = origin.sealedAt > 0 || origin.lostAt > 0 ? (clock.nowNs() - origin.endedNs) / 1_000_000 : 0;
-        return new Fact(
-                origin.id,
-                whereabouts,
-                topics,
-                origin.sealedAt,
-                origin.lostAt,
-                agoMs,
-                origin.isSilent,
-                origin.isOlder,
-                origin.isRefused,
-                origin.heirs,
-                origin.isLate);
+        news.announce(inherited);
     }
 
     /** Whether the log will probably be within reach in a moment. */
@@ -205,134 +124,12 @@ final class Origins {
                 || origin.holders.stream().anyMatch(peers::isArriving);
     }
 
-    void onStatus(NodeId from, Status status) {
-        clock.observe(status.clock());
-        forgottenThrough = Math.max(forgottenThrough, status.forgottenThrough());
-        if (status.occasion() == Occasion.GREETING) {
-            peers.onGreeted(from);
-        }
-        for (Fact fact : status.facts()) {
-            if (origins.size() >= MAX_ORIGINS && !origins.containsKey(fact.origin())) {
-                forgottenThrough = clock.next();
-            } else if (!fact.origin().equals(own.id)) {
-                merge(from, fact, status);
-            }
-        }
-    }
-
-    private void merge(NodeId from, Fact fact, Status status) {
-        boolean isGreeting = status.occasion() == Occasion.GREETING || status.occasion() == Occasion.INTRODUCTION;
-        boolean isRelayed = spread.isRelayed(status);
-        boolean isNew = !origins.containsKey(fact.origin());
-        boolean isOfSender = fact.origin().equals(from.value());
-        Origin origin = obtain(fact.origin());
-        boolean isInterrupted = isGreeting && isOfSender;
-        if (fact.isLate() && !origin.isLate && origin.received == 0) {
-            // Its messages may be older than the floors of the subscriptions.
-            origin.absentSince = 0;
-            origin.absentNs = clock.nowNs();
-        }
-        origin.isLate = isOfSender ? fact.isLate() : origin.isLate || fact.isLate();
-        List<String> added = fact.topics().stream()
-                .map(topic -> origin.topics.add(topic, 1))
-                .filter(Objects::nonNull)
-                .toList();
-        isInterrupted |= !added.isEmpty() && origin.isGivenUp;
-        boolean isNews = !added.isEmpty() || (isNew && fact.lostAt() > 0);
-        long endedNs = clock.nowNs() - fact.endedAgoMs() * 1_000_000;
-        if (fact.whereabouts() == Whereabouts.HELD) {
-            isInterrupted |= hold(origin, from);
-        } else if (isNew) {
-            origin.isOlder = fact.isOlder();
-            origin.isSilent = fact.isSilent();
-            origin.isGivenUp = fact.whereabouts() == Whereabouts.LOST;
-            origin.lostAt = fact.lostAt() > 0 ? fact.lostAt() : clock.next();
-            origin.endedNs = endedNs;
-            isInterrupted = origin.isGivenUp;
-        }
-        for (NodeId heir : fact.heirs()) {
-            if (addHeir(origin, heir)) {
-                isNews = true;
-                isInterrupted |= peers.isMember(heir) && hold(origin, heir);
-            }
-        }
-        if (isRelayed && !isNew) {
-            isNews |= mergeEnd(origin, fact);
-        }
-        if (isGreeting && fact.whereabouts() == Whereabouts.REACHABLE && fact.sealedAt() == 0 && !fact.isOlder()) {
-            peers.joining().onAnnounced(status, new NodeId(origin.id));
-        }
-        if (fact.whereabouts() == Whereabouts.REACHABLE && origin.holders.isEmpty() && !origin.isVouchedFor) {
-            // A publisher may have moved from there to the sender, whose messages must not overtake the earlier ones.
-            origin.isVouchedFor = true;
-            origin.changedNs = clock.nowNs();
-            origin.lostAt = clock.next();
-            origin.expectedUntilNs = clock.nowNs() + NotePeers.PATIENCE_NS;
-            isInterrupted = true;
-        }
-        if (fact.sealedAt() > 0 && (isOfSender || isRelayed)) {
-            peers.onDraining(new NodeId(origin.id));
-        }
-        if (fact.sealedAt() > origin.sealedAt) {
-            origin.sealedAt = fact.sealedAt();
-            origin.endedNs = endedNs;
-            isInterrupted = true;
-            isNews = true;
-            if (fact.whereabouts() != Whereabouts.LOST
-                    && fact.endedAgoMs() * 1_000_000 < NotePeers.PATIENCE_NS
-                    && !origin.topics.isEmpty()) {
-                // Its publishers may come to this node next. This note precedes their messages on every link.
-                origin.expectedUntilNs = clock.nowNs() + NotePeers.PATIENCE_NS;
-                briefings.addPassing(origin, origin.topics.filters());
-                announce(List.of(fact(origin)));
-                isNews = false;
-            } else if (isOfSender && !isRelayed) {
-                // A node that is cut off from it would take its silence for a loss.
-                announce(List.of(fact(origin)));
-            }
-        }
-        if (isNews && fact.endedAgoMs() < MAX_RELAYED_AGE_MS) {
-            spread.relay(origin, new LinkedHashSet<>(added), status);
-        }
-        // The sender's own note precedes its messages, even if the topics are known by another way.
-        List<String> newTopics = isOfSender ? fact.topics() : added;
-        if (isInterrupted) {
-            interrupt(origin);
-        } else if (!newTopics.isEmpty() && (origin.isRemoved || origin.outdatedUntilNs - clock.nowNs() > 0)) {
-            interruptions.accept(new Interrupted(origin.id, newTopics, origin.received, origin.absentSince));
-        } else if (!newTopics.isEmpty() && isPassedOver(origin)) {
-            interruptions.accept(new Interrupted(origin.id, newTopics, origin.received, origin.absentSince, true));
-        }
-    }
-
-    /** Takes from the neighbours of an origin what only its link could tell. Returns whether that is news. */
-    private boolean mergeEnd(Origin origin, Fact fact) {
-        boolean isNews = (fact.isSilent() && !origin.isSilent) || (fact.isRefused() && !origin.isRefused);
-        if (!isNews || origin.sealedAt > 0 || peers.isReachable(new NodeId(origin.id))) {
-            return false;
-        }
-        origin.isSilent |= fact.isSilent();
-        origin.isRefused |= fact.isRefused();
-        if (origin.holders.isEmpty() && (origin.isRefused || origin.isGivenUp)) {
-            giveUp(origin);
-        }
-        return true;
-    }
-
-    private static boolean addHeir(Origin origin, NodeId heir) {
-        boolean isNew = !origin.heirs.contains(heir) && origin.heirs.size() < MAX_HEIRS;
-        if (isNew) {
-            origin.heirs = Stream.concat(origin.heirs.stream(), Stream.of(heir)).toList();
-        }
-        return isNew;
-    }
-
     /** Whether the log of a running origin is read only for the topics that it has announced, since each read may open a link. */
     boolean isPassedOver(Origin origin) {
         return origin.sealedAt == 0 && peers.isOnDemand(new NodeId(origin.id));
     }
 
-    private boolean hold(Origin origin, NodeId holder) {
+    boolean hold(Origin origin, NodeId holder) {
         origin.changedNs = clock.nowNs();
         origin.lostAt = 0;
         origin.isGivenUp = false;
@@ -397,9 +194,9 @@ final class Origins {
         boolean hasFailed = reason == RemovalReason.DEAD || reason == RemovalReason.REPLACED;
         Origin member = obtain(id.value());
         member.isRemoved = hasFailed;
-        briefings.forget(id);
+        news.briefings.forget(id);
         if (hasFailed && (member.isSilent || member.isRefused)) {
-            spread.relay(member, new LinkedHashSet<>());
+            news.spread.relay(member, new LinkedHashSet<>());
         }
         for (Origin origin : List.copyOf(origins.values())) {
             if (!origin.holders.remove(id) || !origin.holders.isEmpty()) {
@@ -432,7 +229,7 @@ final class Origins {
         origin.endedNs = origin.sealedAt > 0 ? origin.endedNs : origin.changedNs;
     }
 
-    private void giveUp(Origin origin) {
+    void giveUp(Origin origin) {
         origin.isGivenUp = true;
         origin.expectedUntilNs = clock.nowNs();
         interrupt(origin);
@@ -441,15 +238,14 @@ final class Origins {
     /** Gives up the logs that have stayed out of reach, and forgets origins that ended long ago. */
     void tick(ReplayLimits limits) {
         long nowNs = clock.nowNs();
-        briefings.trim();
+        news.briefings.trim();
         settledNs = limits.memoryNs() / 2;
         for (Origin origin : List.copyOf(origins.values())) {
             noteAbsence(origin, nowNs - tickedNs);
             long unchangedNs = nowNs - origin.changedNs;
             if (origin.end() != Long.MAX_VALUE && origin != own && nowNs - origin.endedNs > limits.memoryNs()) {
                 origins.remove(origin.id);
-                forgottenThrough = Math.max(
-                        forgottenThrough, origin.hasUnknownTopics() || !origin.topics.isEmpty() ? origin.end() : 0);
+                onForgotten(origin.hasUnknownTopics() || !origin.topics.isEmpty() ? origin.end() : 0);
             } else if (origin.holders.isEmpty()) {
                 if (!origin.isGivenUp && unchangedNs > limits.lingerNs() && !isExpected(origin)) {
                     giveUp(origin);

@@ -52,6 +52,8 @@ public final class ReplayNode {
     private final MeshClock clock;
     private final ClockReadings readings;
     private final Origins origins;
+    private final OriginNews news;
+    private final OriginMerge merge;
     private final LogStore logs;
     private final LogReads reads;
     private final Annex annex;
@@ -94,6 +96,8 @@ public final class ReplayNode {
         this.limits = limits;
         cluster = clusterId.hashCode();
         origins = new Origins(peers, interruptions);
+        news = origins.news();
+        merge = new OriginMerge(peers, origins, interruptions);
         logs = new LogStore(peers, store, isRouted);
         reads = new LogReads(peers, origins, logs, () -> this.limits);
         this.annex = annex;
@@ -225,12 +229,12 @@ public final class ReplayNode {
 
     /** False if {@link #beforeForward} has nothing to do for any member. */
     public boolean mayPrecedeMessages() {
-        return origins.mayBrief();
+        return news.mayBrief();
     }
 
     /** To be called before messages are forwarded to a member. */
     public void beforeForward(NodeId id) {
-        origins.brief(id);
+        news.brief(id);
     }
 
     /** The routes to a member have changed. To be called before messages are forwarded by them. */
@@ -242,7 +246,7 @@ public final class ReplayNode {
         // one.
         if (ungreeted.containsKey(id) && (peers.wantsAll(id) || origins.own().mayMatch(filters))) {
             ungreeted.remove(id);
-            origins.greet(id);
+            news.greet(id);
         }
         logs.onInterest(id);
     }
@@ -251,7 +255,7 @@ public final class ReplayNode {
     public void onReset(NodeId id) {
         if (routed.contains(id)) {
             ungreeted.remove(id);
-            origins.greet(id);
+            news.greet(id);
         }
         reads.onReset(id);
         estates.onReset(id);
@@ -260,7 +264,7 @@ public final class ReplayNode {
     public void onNote(NodeId from, ReplayNote note) {
         origins.setMute(from, false);
         if (note instanceof Status status) {
-            origins.onStatus(from, status);
+            merge.onStatus(from, status);
             if (status.facts().stream()
                     .anyMatch(fact -> fact.sealedAt() > 0
                             && fact.origin().equals(peers.self().value()))) {
@@ -279,7 +283,7 @@ public final class ReplayNode {
                 trim();
             }
             if (peers.isMember(from)) {
-                origins.brief(from);
+                news.brief(from);
             }
             logs.onFetch(from, fetch);
         } else if (note instanceof Page page) {
@@ -297,7 +301,7 @@ public final class ReplayNode {
         origins.seal();
         if (!origins.own().topics.isEmpty()) {
             unaware.addAll(peers.reachable());
-            peers.waves().confirmAnnouncement(() -> origins.ownStatus(Occasion.SEAL), unaware::contains);
+            peers.waves().confirmAnnouncement(() -> news.ownStatus(Occasion.SEAL), unaware::contains);
         }
     }
 
@@ -347,7 +351,7 @@ public final class ReplayNode {
             }
             return isDue;
         });
-        origins.relay();
+        news.relay();
         if (readings.isUrgent()) {
             announceClock();
         }
@@ -392,7 +396,7 @@ public final class ReplayNode {
 
     private void announceClock() {
         readings.onSent();
-        origins.announce(List.of());
+        news.announce(List.of());
     }
 
     /** How far back the log of this node is complete for every topic. */

@@ -111,7 +111,8 @@ final class ReplayService implements NoteExchange.Protocol {
                 meters.refused(Meters.Refused.OVERSIZED);
             }
         }
-        return new Found(found.progress(), fitting, found.through(), found.loss(), found.lostThrough());
+        return new Found(
+                found.progress(), fitting, found.through(), found.loss(), found.evictedThrough(), found.lostSince());
     }
 
     /** Sends the notes that have to precede these messages. */

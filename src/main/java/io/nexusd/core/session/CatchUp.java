@@ -203,8 +203,9 @@ final class CatchUp {
 
     private void onFound(String origin, long after, Found found, boolean isNewLoss) {
         boolean isLost = found.progress() == Progress.LOST;
-        if (isNewLoss && !(isLost && cursor.isReported(origin, found.lostThrough()))) {
-            unreported.add(found.loss().orElseThrow(), origin, after, isLost ? found.through() : found.lostThrough());
+        if (isNewLoss && !(isLost && cursor.isReported(origin, found.lostSince()))) {
+            unreported.add(
+                    found.loss().orElseThrow(), origin, after, isLost ? found.through() : found.evictedThrough());
             cursor.setReported(origin, isLost ? found.through() : 0);
         } else if (!found.messages().isEmpty()) {
             cursor.setReported(origin, 0);

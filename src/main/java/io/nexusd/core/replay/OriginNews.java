@@ -1,0 +1,133 @@
+package io.nexusd.core.replay;
+
+import io.nexusd.core.cluster.Briefings;
+import io.nexusd.core.cluster.MeshClock;
+import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.cluster.Spread;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.note.ReplayNote.Fact;
+import io.nexusd.model.note.ReplayNote.Occasion;
+import io.nexusd.model.note.ReplayNote.Status;
+import io.nexusd.model.note.ReplayNote.Whereabouts;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What this node tells the members about origins. Neighbours exchange the whole directory when they meet, so that a new node can judge a
+ * position from before its start, and then spread its changes. Does no I/O. Not thread-safe.
+ */
+final class OriginNews {
+    /** Origins that have changed, each with its new topics. */
+    final Spread<Origin, Set<String>> spread;
+    /** Bounded by the cover of the topics of this node. */
+    final Briefings<Origin, String> briefings;
+
+    private final NotePeers peers;
+    private final MeshClock clock;
+    private final Origins origins;
+
+    OriginNews(NotePeers peers, Origins origins) {
+        this.peers = peers;
+        this.clock = peers.clock();
+        this.origins = origins;
+        spread = new Spread<>(peers, Integer.MAX_VALUE, OriginNews::union, news -> List.of(news(news)));
+        briefings = new Briefings<>(peers);
+    }
+
+    void announce(List<Origin> changed) {
+        spread.announce(status(Occasion.NEWS, changed.stream().map(this::fact).toList()));
+    }
+
+    /** Announces a topic of this node, which also precedes the next message to each member. */
+    void announceTopic(String filter) {
+        briefings.addLasting(origins.own(), List.of(filter));
+        spread.announce(status(Occasion.NEWS, List.of(fact(origins.own(), List.of(filter)))));
+    }
+
+    /** Announces the seal of an origin whose publishers may come to this node next. It precedes their messages on every link. */
+    void announceAhead(Origin sealed) {
+        briefings.addPassing(sealed, sealed.topics.filters());
+        announce(List.of(sealed));
+    }
+
+    private Status status(Occasion occasion, List<Fact> facts) {
+        return new Status(clock.next(), occasion, facts, origins.forgottenThrough());
+    }
+
+    /** What this node says about itself. */
+    Status ownStatus(Occasion occasion) {
+        return status(occasion, List.of(fact(origins.own())));
+    }
+
+    /** Tells a member that messages are forwarded to it from now on. */
+    void greet(NodeId member) {
+        briefings.forget(member);
+        peers.send(
+                member,
+                peers.wantsAll(member)
+                        ? status(
+                                Occasion.GREETING,
+                                origins.all().stream().map(this::fact).toList())
+                        : ownStatus(Occasion.INTRODUCTION));
+    }
+
+    /** False if {@link #brief} has nothing for any member. */
+    boolean mayBrief() {
+        return briefings.mayHaveAny();
+    }
+
+    /** Sends a member the news that has to precede the next message. */
+    void brief(NodeId member) {
+        Map<Origin, Set<String>> news = briefings.take(member);
+        if (!news.isEmpty()) {
+            peers.send(member, news(news));
+        }
+    }
+
+    /** Passes on what this node has learned since the last call. */
+    void relay() {
+        spread.flush();
+    }
+
+    private static Set<String> union(Set<String> topics, Set<String> further) {
+        topics.addAll(further);
+        return topics;
+    }
+
+    private Status news(Map<Origin, Set<String>> news) {
+        return status(
+                Occasion.NEWS,
+                news.entrySet().stream()
+                        .map(one -> fact(one.getKey(), List.copyOf(one.getValue())))
+                        .toList());
+    }
+
+    private Fact fact(Origin origin) {
+        return fact(origin, origin.topics.filters());
+    }
+
+    private Fact fact(Origin origin, List<String> topics) {
+        Whereabouts whereabouts;
+        if (origin.holders.contains(peers.self())) {
+            whereabouts = Whereabouts.HELD;
+        } else if (origin.holders.stream().anyMatch(peers::isReachable) || origins.isExpected(origin)) {
+            whereabouts = Whereabouts.REACHABLE;
+        } else {
+            whereabouts = origin.isGivenUp ? Whereabouts.LOST : Whereabouts.AWAY;
+        }
+        long agoMs = origin.sealedAt > 0 || origin.lostAt > 0 ? (clock.nowNs() - origin.endedNs) / 1_000_000 : 0;
+        return new Fact(
+                origin.id,
+                whereabouts,
+                topics,
+                origin.sealedAt,
+                origin.lostAt,
+                agoMs,
+                origin.isSilent,
+                origin.isOlder,
+                origin.isRefused,
+                origin.heirs,
+                origin.isLate);
+    }
+}
