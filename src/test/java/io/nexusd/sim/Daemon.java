@@ -2,6 +2,7 @@ package io.nexusd.sim;
 
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.nexusd.bus.Address;
 import io.nexusd.bus.Bus;
 import io.nexusd.config.ConfigLoader;
 import io.nexusd.config.EffectiveConfig;
@@ -18,6 +19,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** One process of a node, from its start to its end. */
 final class Daemon {
@@ -86,6 +88,11 @@ final class Daemon {
 
     Node node() {
         return started.result();
+    }
+
+    /** Listens on its event bus, from the end of its start. */
+    <T> void on(Address<T> address, Consumer<T> listener) {
+        started.onSuccess(node -> host.execute(() -> part(node, Bus.class).on(address, listener)));
     }
 
     boolean hasId(String id) {

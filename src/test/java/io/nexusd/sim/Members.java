@@ -85,7 +85,12 @@ final class Members {
 
     /** The names of the nodes that any daemon has removed as dead. */
     static Set<String> declaredDead(Simulation sim) {
+        return declaredDead(sim, Duration.ZERO);
+    }
+
+    static Set<String> declaredDead(Simulation sim, Duration since) {
         return sim.world.journal().lines().stream()
+                .filter(line -> line.atNs() >= since.toNanos())
                 .map(Journal.Line::text)
                 .filter(text -> text.contains("peer removed") && text.contains("reason=DEAD"))
                 .map(text -> text.replaceAll(".* name=(\\S+) .*", "$1"))

@@ -1,6 +1,7 @@
 package io.nexusd.measure.scale;
 
 import java.util.List;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -58,14 +59,13 @@ public final class Scale implements Runnable {
     @Option(
             names = "--membership",
             split = ",",
-            defaultValue = "100,1000",
-            description = "Nodes on a simulated clock and network, and for the heap of one daemon; ${DEFAULT-VALUE}.")
+            description = "Nodes in the simulation (48), and members for the heap of one daemon (100,1000).")
     private List<Integer> membership;
 
     @Option(names = "--seed", defaultValue = "1", description = "Of the simulated network; ${DEFAULT-VALUE}.")
     private long seed;
 
-    @Option(names = "--starved-minutes", defaultValue = "60", description = "By the simulated clock; ${DEFAULT-VALUE}.")
+    @Option(names = "--starved-minutes", defaultValue = "2", description = "By the simulated clock; ${DEFAULT-VALUE}.")
     private int starvedMinutes;
 
     @Option(
@@ -137,12 +137,12 @@ public final class Scale implements Runnable {
         }
         if (only.contains("membership")) {
             MembershipScale scale = new MembershipScale(seed, starvedMinutes);
-            membership.forEach(scale::measure);
+            Objects.requireNonNullElse(membership, List.of(48)).forEach(scale::measure);
             scale.table().print();
         }
         if (only.contains("heap")) {
             HeapOfMembers heap = new HeapOfMembers();
-            membership.forEach(heap::measure);
+            Objects.requireNonNullElse(membership, List.of(100, 1000)).forEach(heap::measure);
             heap.table().print();
         }
         if (only.contains("sparse")) {

@@ -1,5 +1,6 @@
 package io.nexusd.sim.world;
 
+import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,10 +20,11 @@ public final class Network {
     /** The longest time until TCP sends again after a cut. */
     private static final long RETRANSMIT_NS = 200 * World.MS;
 
+    private record Route(InetAddress from, InetAddress to) {}
+
     /** A fault of the packets from one address to another. */
     public static final class Rule {
-        private final String from;
-        private final String to;
+        private final Route route;
         private final boolean dropsAll;
         private final boolean dropsDials;
         private final long delayNs;
@@ -33,8 +35,9 @@ public final class Network {
         private long busyUntilNs;
 
         private Rule(String from, String to, boolean dropsAll, boolean dropsDials, long delayNs) {
-            this.from = from;
-            this.to = to;
+            route = new Route(
+                    NetUtil.createInetAddressFromIpAddressString(from),
+                    NetUtil.createInetAddressFromIpAddressString(to));
             this.dropsAll = dropsAll;
             this.dropsDials = dropsDials;
             this.delayNs = delayNs;
@@ -64,7 +67,7 @@ public final class Network {
     private final World world;
     private final Map<InetAddress, Host> hosts = new HashMap<>();
     private final Set<InetAddress> turnedOff = new HashSet<>();
-    private final Map<String, List<Rule>> rulesBySender = new HashMap<>();
+    private final Map<Route, List<Rule>> rules = new HashMap<>();
     private final List<Runnable> stalled = new ArrayList<>();
     private int ports;
 
@@ -73,11 +76,11 @@ public final class Network {
     }
 
     public void add(Rule rule) {
-        rulesBySender.computeIfAbsent(rule.from, from -> new ArrayList<>()).add(rule);
+        rules.computeIfAbsent(rule.route, route -> new ArrayList<>()).add(rule);
     }
 
     public void remove(Rule rule) {
-        rulesBySender.get(rule.from).remove(rule);
+        rules.get(rule.route).remove(rule);
         retransmit();
     }
 
@@ -129,12 +132,7 @@ public final class Network {
     }
 
     private List<Rule> rules(InetAddress from, InetAddress to) {
-        List<Rule> rules = rulesBySender.getOrDefault(from.getHostAddress(), List.of());
-        if (rules.isEmpty()) {
-            return rules;
-        }
-        String ip = to.getHostAddress();
-        return rules.stream().filter(rule -> rule.to.equals(ip)).toList();
+        return rules.getOrDefault(new Route(from, to), List.of());
     }
 
     private void retransmit() {
