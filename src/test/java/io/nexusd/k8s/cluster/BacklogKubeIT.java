@@ -17,7 +17,7 @@ class BacklogKubeIT {
             Workloads.installMesh(kube);
             kube.run("""
                     kubectl set env statefulset nexusd NEXUSD_JOBS_GROUPS=workers/jobs
-                    kubectl delete pods -l app.kubernetes.io/name=nexusd --now
+                    kubectl delete pods -l app.kubernetes.io/name=nexusd --now --wait=false
                     """);
             Workloads.install(kube, "traffic");
             kube.run("kubectl rollout status --timeout=4m deployment traffic");
