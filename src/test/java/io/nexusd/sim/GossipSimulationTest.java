@@ -21,7 +21,6 @@ import io.nexusd.sim.load.Simulated;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,12 +98,8 @@ class GossipSimulationTest {
     @Test
     void shouldRemoveNoHealthyNodeWhileAnotherIsStarved() {
         Simulation sim = mesh(3, SPARSE, LIMIT);
-        Random random = Seeds.random(3);
-        for (Duration end = sim.now().plusSeconds(60); sim.now().compareTo(end) < 0; ) {
-            sim.node(5).pause().last(ofMillis(1 + random.nextInt(8_000)));
-            sim.run(ofMillis(1 + random.nextInt(200)));
-        }
-        awaitWhole(sim, sim.nodes(), ofSeconds(30));
+        Members.starve(sim, sim.select(5), ofSeconds(60), Seeds.random(3));
+        awaitWhole(sim, sim.nodes(), ofSeconds(22));
 
         assertThat(declaredDead(sim)).isSubsetOf("n5");
     }

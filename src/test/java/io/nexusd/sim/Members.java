@@ -6,12 +6,15 @@ import io.nexusd.sim.world.Journal;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /** What the nodes of a simulation know of each other. */
 final class Members {
     private static final Duration POLL = Duration.ofMillis(500);
+    private static final int MAX_PAUSE_MS = 8_000;
+    private static final int MAX_RUN_MS = 200;
 
     private Members() {}
 
@@ -81,6 +84,20 @@ final class Members {
         sim.run(limit);
         assertThat(others)
                 .allSatisfy(node -> assertThat(interest(node, subscriber)).contains(topic));
+    }
+
+    /** Lets nodes alternate between long pauses and short runs for a time, and waits until the last pause is over. */
+    static void starve(Simulation sim, List<SimNode> nodes, Duration time, Random random) {
+        nodes.forEach(node -> starveUntil(sim, node, sim.now().plus(time), random));
+        sim.run(time.plusMillis(MAX_PAUSE_MS));
+    }
+
+    private static void starveUntil(Simulation sim, SimNode node, Duration end, Random random) {
+        if (sim.now().compareTo(end) < 0) {
+            Duration pause = Duration.ofMillis(1L + random.nextInt(MAX_PAUSE_MS));
+            node.pause().endAfter(pause);
+            sim.after(pause.plusMillis(1L + random.nextInt(MAX_RUN_MS)), () -> starveUntil(sim, node, end, random));
+        }
     }
 
     /** The names of the nodes that any daemon has removed as dead. */

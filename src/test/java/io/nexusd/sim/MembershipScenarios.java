@@ -23,8 +23,6 @@ public final class MembershipScenarios {
     private static final int FILTERS = 20;
     private static final int ROUNDS = 3;
     private static final int STARVED_PER_100 = 5;
-    private static final int MAX_PAUSE_MS = 8_000;
-    private static final int MAX_RUN_MS = 200;
     private static final Duration SETTLE = Duration.ofSeconds(20);
     private static final Duration IDLE = Duration.ofSeconds(5);
     private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -145,27 +143,18 @@ public final class MembershipScenarios {
         return tookMs;
     }
 
-    /** One node in twenty alternates between long pauses and short runs. */
+    /** Starves one node in twenty. */
     private void starve(Duration time) {
         List<SimNode> shuffled = new ArrayList<>(serving);
         Collections.shuffle(shuffled, random);
         List<SimNode> starved = shuffled.subList(0, (serving.size() * STARVED_PER_100 + 99) / 100);
         Duration begin = sim.now();
-        starved.forEach(node -> starveUntil(node, begin.plus(time)));
-        sim.run(time.plusMillis(MAX_PAUSE_MS));
+        Members.starve(sim, starved, time, random);
         awaitWhole();
         Set<String> healthy = new HashSet<>(Members.declaredDead(sim, begin));
         int all = healthy.size();
         starved.forEach(node -> healthy.remove(node.toString()));
         figures.addAll(List.of(healthy.size(), all - healthy.size()));
-    }
-
-    private void starveUntil(SimNode node, Duration end) {
-        if (sim.now().compareTo(end) < 0) {
-            Duration pause = Duration.ofMillis(1L + random.nextInt(MAX_PAUSE_MS));
-            node.pause().endAfter(pause);
-            sim.after(pause.plusMillis(1L + random.nextInt(MAX_RUN_MS)), () -> starveUntil(node, end));
-        }
     }
 
     private void split() {
