@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
 import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The simulation itself. */
@@ -17,6 +19,19 @@ class SimulationTest {
 
         assertThat(fingerprint(4)).isNotEqualTo(first);
         assertThat(fingerprint(3)).isEqualTo(first);
+    }
+
+    /** Vert.x closes verticles and connections in the order of ids, which it counts through the whole JVM. */
+    @Test
+    void shouldRepeatTheEndOfNodesExactly() {
+        Set<Long> fingerprints = new HashSet<>();
+        for (int run = 0; run < 4; run++) {
+            Simulation sim = new Simulation(1, 4).up();
+            sim.nodes().forEach(SimNode::stop);
+            fingerprints.add(sim.fingerprint());
+        }
+
+        assertThat(fingerprints).hasSize(1);
     }
 
     private static long fingerprint(long seed) {

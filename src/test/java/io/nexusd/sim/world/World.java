@@ -62,6 +62,7 @@ public final class World {
         // These refer to the loops and meters of earlier simulations.
         BackendRegistries.stop(MicrometerMetricsOptions.DEFAULT_REGISTRY_NAME);
         DefaultAddressResolverGroup.INSTANCE.close();
+        Counters.restart();
     }
 
     /** Releases the memory of the simulation. */
