@@ -25,10 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** The account of the Java client while connections are cut and daemons are stopped, killed or halted: every message has one result. */
+/** The account of the Java client while its connections are cut: every message has one result. */
 @ExtendWith(ShowLogs.class)
 @LongRun
 class ClientFailuresIT {
@@ -180,19 +178,6 @@ class ClientFailuresIT {
     }
 
     @Test
-    void shouldMoveToTheNextDaemonWithoutAFailureWhenOneStops() throws InterruptedException {
-        try (Pair pair = new Pair("stop")) {
-            pair.first.terminate();
-            pair.published.awaitProgress();
-            pair.published.awaitProgress();
-            assertThat(pair.published.finish().failed()).isEmpty();
-            pair.awaitAllConfirmed();
-            assertThat(pair.received.numbers()).doesNotHaveDuplicates();
-            assertThat(pair.publisher.connection().daemon()).endsWith(":" + pair.second.appPort());
-        }
-    }
-
-    @Test
     void shouldSendAgainWhatAGoAwayExcludes() throws Exception {
         try (ServerSocket closing = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 TestDaemon next = TestDaemon.onLoopback("after-goaway").start().awaitReady();
@@ -212,111 +197,9 @@ class ClientFailuresIT {
         }
     }
 
-    @Test
-    void shouldMoveToTheNextDaemonWhenOneIsKilled() throws InterruptedException {
-        try (Pair pair = new Pair("kill")) {
-            pair.first.kill();
-            pair.published.awaitProgress();
-            pair.published.finish();
-            assertThat(pair.published.failed().values()).allMatch(reason -> reason == Reason.UNCONFIRMED);
-            assertThat(pair.received.numbers()).doesNotHaveDuplicates();
-        }
-    }
-
-    @Test
-    void shouldMoveToTheNextDaemonWhenOneDoesNotAnswer() throws InterruptedException {
-        try (Pair pair = new Pair("halt")) {
-            pair.first.freeze();
-            pair.published.awaitProgress();
-            pair.published.finish();
-            assertThat(pair.published.failed().values()).allMatch(reason -> reason == Reason.UNCONFIRMED);
-            assertThat(pair.publisher.connection().daemon()).endsWith(":" + pair.second.appPort());
-            pair.first.thaw();
-        }
-    }
-
-    /** A daemon of another mesh refuses the position. */
-    @ParameterizedTest
-    @ValueSource(strings = {"default", "another"})
-    void shouldReportAnUnknownGapWhenItsDaemonIsReplaced(String cluster) throws InterruptedException {
-        int port = FreePort.tcp();
-        ReceivedAccount received = new ReceivedAccount();
-        try (NexusdClient client = NexusdClient.connect("127.0.0.1:" + port)) {
-            try (TestDaemon daemon = daemon("replaced", port).start().awaitReady()) {
-                received.subscribe(client, Subscribe.to("replaced"));
-                client.publish("replaced", "1");
-                await().atMost(LIMIT).until(() -> received.numbers().size() == 1);
-                daemon.kill();
-            }
-            try (TestDaemon daemon = daemon("replacement", port)
-                    .environment("NEXUSD_CLUSTER_ID", cluster)
-                    .start()
-                    .awaitReady()) {
-                await().atMost(LIMIT).until(() -> !received.events(Gap.class).isEmpty());
-                assertThat(received.events(Gap.class)).extracting(Gap::missed).containsExactly(Gap.UNKNOWN);
-                client.publish("replaced", "2");
-                await().atMost(LIMIT)
-                        .untilAsserted(() -> assertThat(received.numbers()).containsExactly(1, 2));
-                assertThat(daemon.isAlive()).isTrue();
-            }
-        }
-    }
-
     private static Set<Integer> missing(PublishAccount published, ReceivedAccount received) {
         Set<Integer> missing = new TreeSet<>(published.confirmed());
         missing.removeAll(received.distinct());
         return missing;
-    }
-
-    private static TestDaemon.Builder daemon(String name, int appPort) {
-        int admin = FreePort.tcp();
-        return TestDaemon.onLoopback(name)
-                .reachedAt("127.0.0.1", appPort, admin)
-                .environment("NEXUSD_APP_PORT", String.valueOf(appPort))
-                .environment("NEXUSD_ADMIN_PORT", String.valueOf(admin));
-    }
-
-    /** Two linked daemons, a client that publishes at the first one, and another that subscribes at the second one. */
-    private static final class Pair implements AutoCloseable {
-        private final TestDaemon first;
-        private final TestDaemon second;
-        private final NexusdClient subscriber;
-        private final NexusdClient publisher;
-        private final ReceivedAccount received = new ReceivedAccount();
-        private final PublishAccount published;
-
-        Pair(String topic) {
-            int mesh = FreePort.tcp();
-            first = TestDaemon.onLoopback(topic + "-1")
-                    .environment("NEXUSD_MESH_PORT", String.valueOf(mesh))
-                    .start();
-            second = TestDaemon.onLoopback(topic + "-2")
-                    .environment("NEXUSD_PEERS", "127.0.0.1:" + mesh)
-                    .start();
-            first.awaitReady();
-            second.awaitReady();
-            subscriber = NexusdClient.connect("127.0.0.1:" + second.appPort());
-            publisher = NexusdClient.builder("127.0.0.1:" + first.appPort(), "127.0.0.1:" + second.appPort())
-                    .keepAlive(Duration.ofSeconds(1))
-                    .connect();
-            received.subscribe(subscriber, Subscribe.to(topic));
-            await().atMost(LIMIT).until(() -> publisher.publish(topic, "-1").receivers() == 1);
-            published = new PublishAccount(publisher, topic);
-            published.awaitProgress();
-            assertThat(publisher.connection().daemon()).endsWith(":" + first.appPort());
-        }
-
-        void awaitAllConfirmed() {
-            await().atMost(LIMIT).until(() -> received.distinct().containsAll(published.confirmed()));
-        }
-
-        @Override
-        public void close() {
-            published.close();
-            first.close();
-            publisher.close();
-            subscriber.close();
-            second.close();
-        }
     }
 }

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A subscription that waits for the other nodes misses nothing that is published on them after its first event. */
@@ -25,7 +26,8 @@ class AwaitInterestSimulationTest {
     private GrpcClient here;
     private GrpcClient there;
 
-    private void begin() {
+    @BeforeEach
+    void begin() {
         sim = new Simulation(1, 2).up();
         here = sim.node(0).client();
         there = sim.node(1).client();
@@ -54,8 +56,6 @@ class AwaitInterestSimulationTest {
 
     @Test
     void shouldReceiveWhatIsPublishedOnAnotherNodeAtOnce() {
-        begin();
-
         for (int round = 0; round < ROUNDS; round++) {
             // Known topics now and then: the interest returns to what it was.
             String suffix = round % 3 == 0 ? "" : "/" + round;
@@ -67,7 +67,6 @@ class AwaitInterestSimulationTest {
 
     @Test
     void shouldWaitWhenASubscriptionIsResumed() {
-        begin();
         GrpcSubscription first = here.subscribe("resumed");
         here.pause(first.id());
 
@@ -80,7 +79,6 @@ class AwaitInterestSimulationTest {
 
     @Test
     void shouldReportANodeThatDoesNotConfirmInTime() {
-        begin();
         Fault frozen = sim.node(1).pause();
 
         SubscriptionInfo info =
@@ -95,8 +93,6 @@ class AwaitInterestSimulationTest {
 
     @Test
     void shouldNotCountNodesForASubscriptionThatDoesNotWait() {
-        begin();
-
         assertThat(here.subscribe("unaware").info().getMembersTotal()).isZero();
     }
 }

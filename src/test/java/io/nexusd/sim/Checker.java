@@ -160,7 +160,7 @@ final class Checker {
     }
 
     private void checkAccounts(SimNode node) {
-        long unaccounted = node.view("/varz").getJsonObject("ledger").getLong("unaccounted");
+        long unaccounted = node.unaccounted();
         if (unaccounted != 0) {
             violations.add(unaccounted + " messages unaccounted for on " + node);
         }

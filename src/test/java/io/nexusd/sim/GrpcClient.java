@@ -7,6 +7,8 @@ import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.AckResponse;
 import io.nexusd.proto.sidecar.GetPeersRequest;
 import io.nexusd.proto.sidecar.GetPeersResponse;
+import io.nexusd.proto.sidecar.GetTopicsRequest;
+import io.nexusd.proto.sidecar.GetTopicsResponse;
 import io.nexusd.proto.sidecar.PeerInfo;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.PublishResponse;
@@ -24,6 +26,7 @@ import io.vertx.core.http.RequestOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -112,7 +115,12 @@ public final class GrpcClient {
     }
 
     public GrpcSubscription subscribe(SubscribeRequest.Builder request) {
-        return new GrpcSubscription(sim, this, "Subscribe", request.build()).awaitInfo();
+        return trySubscribe(request).awaitInfo();
+    }
+
+    /** Returns at once. */
+    public GrpcSubscription trySubscribe(SubscribeRequest.Builder request) {
+        return new GrpcSubscription(sim, this, "Subscribe", request.build());
     }
 
     public GrpcSubscription resume(ResumeSubscribeRequest.Builder request) {
@@ -145,6 +153,15 @@ public final class GrpcClient {
         return call("Acknowledge", request.build(), AckResponse.parser());
     }
 
+    /** The number of subscriptions of each filter. */
+    public Map<String, Integer> topics() {
+        return call(
+                        "GetTopics",
+                        GetTopicsRequest.newBuilder().setIncludeCounts(true).build(),
+                        GetTopicsResponse.parser())
+                .getTopicsMap();
+    }
+
     public List<PeerInfo> peers() {
         return call(
                         "GetPeers",
@@ -164,15 +181,20 @@ public final class GrpcClient {
     }
 
     private <R> R call(String method, MessageLite request, Parser<R> parser) {
+        return stream(method, List.of(request), parser).get(0);
+    }
+
+    /** Sends all requests in one call, and waits for its end. */
+    <R> List<R> stream(String method, List<? extends MessageLite> requests, Parser<R> parser) {
         List<R> responses = new ArrayList<>();
         GrpcCall<R> call = open(method, parser, responses::add);
-        call.send(List.of(request));
+        call.send(requests);
         call.halfClose();
         sim.awaitClosely(method + " at " + node, () -> call.status() != null);
         if (!call.status().isOk()) {
             throw call.status().asRuntimeException();
         }
-        return responses.get(0);
+        return responses;
     }
 
     <R> GrpcCall<R> open(String method, Parser<R> parser, Consumer<R> receiver) {

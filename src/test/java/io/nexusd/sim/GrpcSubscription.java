@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.nexusd.proto.sidecar.GapRecoveryMode;
 import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.MessageEvent;
+import io.nexusd.proto.sidecar.ReplayComplete;
 import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.proto.sidecar.SubscriptionInfo;
 import java.util.ArrayList;
@@ -100,6 +101,13 @@ public final class GrpcSubscription {
                 .toList();
     }
 
+    public List<ReplayComplete> completions() {
+        return events.stream()
+                .filter(MessageEvent::hasReplayComplete)
+                .map(MessageEvent::getReplayComplete)
+                .toList();
+    }
+
     public static String text(Message message) {
         return message.getPayload().toStringUtf8();
     }
@@ -114,6 +122,12 @@ public final class GrpcSubscription {
 
     public GrpcSubscription awaitMessages(int count) {
         sim.await(count + " messages", () -> messages.size() >= count);
+        return this;
+    }
+
+    /** Waits for the end of the replay of this many topics. */
+    public GrpcSubscription awaitReplays(int topics) {
+        sim.await("the replay of " + topics + " topics", () -> completions().size() == topics);
         return this;
     }
 

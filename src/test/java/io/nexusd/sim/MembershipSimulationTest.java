@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,35 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MembershipSimulationTest {
     /** Far less than {@code discovery.peer-timeout-ms}. */
     private static final Duration AT_ONCE = ofSeconds(1);
+
+    @Test
+    void shouldFormAFullMeshFromAChainOfPeers() {
+        Simulation sim = new Simulation(1, 4);
+        sim.node(0).peers();
+        IntStream.range(1, 4).forEach(i -> sim.node(i).peers(i - 1));
+
+        assertMessagesCross(sim.up().nodes());
+    }
+
+    @Test
+    void shouldRejectANodeOfAnotherClusterAndLogItOnce() {
+        Simulation sim = new Simulation(1, 2);
+        SimNode red = sim.node(0).set("cluster.id", "red").peers().start();
+        SimNode blue = sim.node(1).set("cluster.id", "blue").peers(0).start();
+
+        sim.await("their start", () -> red.isStarted() && blue.isStarted());
+        sim.await(
+                "several attempts",
+                () -> red.metric("nexusd_mesh_rpc_requests_total", "status", "FAILED_PRECONDITION") >= 4);
+
+        assertThat(blue.isReady()).isTrue();
+        for (SimNode node : sim.nodes()) {
+            assertThat(node.log())
+                    .filteredOn(line -> line.contains("'red'") && line.contains("'blue'"))
+                    .hasSize(1);
+            assertThat(ids(node)).isEmpty();
+        }
+    }
 
     @Test
     void shouldReplaceARestartedNodeAtOnce() {

@@ -176,6 +176,15 @@ public final class SimNode {
         return daemon().metric(metric, labels);
     }
 
+    /** Waits until each pair of a message and a target is delivered, forwarded, dropped or queued. */
+    public void awaitBalance() {
+        sim.await("the balance of " + name, () -> unaccounted() == 0);
+    }
+
+    long unaccounted() {
+        return view("/varz").getJsonObject("ledger").getLong("unaccounted");
+    }
+
     /** The log of the latest daemon, each line with its level first. */
     public List<String> log() {
         String process = daemon().host.name();

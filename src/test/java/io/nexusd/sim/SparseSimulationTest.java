@@ -13,6 +13,7 @@ import io.nexusd.sim.load.Simulated;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What applications get from twelve nodes on one ring. */
@@ -23,7 +24,8 @@ class SparseSimulationTest {
 
     private Simulation sim;
 
-    private void begin() {
+    @BeforeEach
+    void begin() {
         sim = new Simulation(1, NODES)
                 .set("mesh.full-mesh-limit", NEIGHBOURS)
                 .set("mqtt.port", SimNode.MQTT_PORT)
@@ -32,7 +34,6 @@ class SparseSimulationTest {
 
     @Test
     void shouldSpreadRetainedMessagesThroughNeighbours() {
-        begin();
         awaitIdle();
         List<String> live = subscribe(9);
         Application publisher = sim.application(0);
@@ -56,7 +57,6 @@ class SparseSimulationTest {
 
     @Test
     void shouldMoveAnMqttSessionToAnyNode() {
-        begin();
         GrpcClient publisher = sim.node(1).client();
 
         for (int node = 0; node < NODES; node += 4) {
@@ -80,7 +80,6 @@ class SparseSimulationTest {
 
     @Test
     void shouldLoseNoMessageAndNoJobWhileAQuarterOfTheNodesIsReplacedAtATime() {
-        begin();
         List<Subscriber> subscribers = new ArrayList<>();
         List<Publisher> publishers = new ArrayList<>();
         for (int i = 0; i < 4; i++) {

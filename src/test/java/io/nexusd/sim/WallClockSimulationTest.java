@@ -12,6 +12,7 @@ import io.nexusd.proto.sidecar.MessageEvent;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.sim.world.Network;
 import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -25,7 +26,8 @@ class WallClockSimulationTest {
     private SimNode receiver;
     private int published;
 
-    private void begin() {
+    @BeforeEach
+    void begin() {
         sim = new Simulation(1, 2).up();
         publisher = sim.node(0);
         receiver = sim.node(1);
@@ -35,7 +37,6 @@ class WallClockSimulationTest {
     @ParameterizedTest
     @CsvSource({"publisher,1", "publisher,-1", "receiver,1", "receiver,-1"})
     void shouldNotExpireFreshMessagesWhenTheClockChanges(String whose, int hours) {
-        begin();
         GrpcSubscription remote = receiver.client().subscribe(awaiting("fresh"));
         GrpcSubscription local = publisher.client().subscribe("fresh");
         retain(20 * TTL_MS);
@@ -60,7 +61,6 @@ class WallClockSimulationTest {
     @ParameterizedTest
     @CsvSource({"publisher,1", "publisher,-1", "receiver,1", "receiver,-1"})
     void shouldNotChangeLifetimesWhenTheClockChanges(String whose, int hours) {
-        begin();
         retain(TTL_MS);
 
         (whose.equals("publisher") ? publisher : receiver).stepWallClock(ofHours(hours));

@@ -1,11 +1,14 @@
 package io.nexusd.sim.load;
 
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
@@ -28,6 +31,18 @@ public final class InSimLoader implements InvocationInterceptor {
             Invocation<Void> original, ReflectiveInvocationContext<Method> test, ExtensionContext context)
             throws Throwable {
         interceptTestMethod(original, test, context);
+    }
+
+    @Override
+    public void interceptBeforeEachMethod(
+            Invocation<Void> original, ReflectiveInvocationContext<Method> method, ExtensionContext context) {
+        original.skip();
+    }
+
+    @Override
+    public void interceptAfterEachMethod(
+            Invocation<Void> original, ReflectiveInvocationContext<Method> method, ExtensionContext context) {
+        original.skip();
     }
 
     /** Calls a method, whose name is unique in its class, on a new instance of the copy of that class. */
@@ -56,12 +71,26 @@ public final class InSimLoader implements InvocationInterceptor {
                     .findFirst()
                     .orElseThrow();
             method.setAccessible(true);
-            return method.invoke(constructor.newInstance(), copies(method.getParameterTypes(), arguments));
+            Object instance = constructor.newInstance();
+            callAll(BeforeEach.class, instance);
+            Object result = method.invoke(instance, copies(method.getParameterTypes(), arguments));
+            callAll(AfterEach.class, instance);
+            return result;
         } catch (InvocationTargetException e) {
             Object events = world.getMethod("report", String.class).invoke(null, type.getSimpleName() + "." + name);
             throw new AssertionError(e.getCause() + "\n" + events, e.getCause());
         } finally {
             world.getMethod("end").invoke(null);
+        }
+    }
+
+    private static void callAll(Class<? extends Annotation> phase, Object instance)
+            throws ReflectiveOperationException {
+        for (Method method : instance.getClass().getDeclaredMethods()) {
+            if (method.isAnnotationPresent(phase)) {
+                method.setAccessible(true);
+                method.invoke(instance);
+            }
         }
     }
 

@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Runs the tests of a class in the {@link SimLoader}, where they can create a {@code Simulation}. Each test gets a new instance of the class,
- * without JUnit's lifecycle methods. Parameters are enums or types of the JDK.
+ * Runs the tests of a class in the {@link SimLoader}, where they can create a {@code Simulation}. Each test gets a new instance of the class.
+ * {@code @BeforeEach} methods run before it, and {@code @AfterEach} methods if it has passed. Parameters are enums or types of the JDK.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
