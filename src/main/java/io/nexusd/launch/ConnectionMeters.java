@@ -11,6 +11,8 @@ import io.vertx.core.spi.metrics.HttpServerMetrics;
 import io.vertx.core.spi.metrics.PoolMetrics;
 import io.vertx.core.spi.metrics.TransportMetrics;
 import io.vertx.core.spi.metrics.VertxMetrics;
+import io.vertx.micrometer.MicrometerMetricsOptions;
+import io.vertx.micrometer.backends.BackendRegistries;
 
 /**
  * The Vert.x meters without those of single requests, which are looked up by label several times for each call. Only connections and
@@ -21,7 +23,12 @@ record ConnectionMeters(VertxMetrics delegate) implements VertxMetrics {
     record Factory(VertxMetricsFactory delegate) implements VertxMetricsFactory {
         @Override
         public VertxMetrics metrics(VertxOptions options) {
-            return new ConnectionMeters(delegate.metrics(options));
+            // Vert.x remembers the first registry of a JVM, and would put the meters of all further nodes into it.
+            synchronized (Factory.class) {
+                VertxMetrics metrics = delegate.metrics(options);
+                BackendRegistries.stop(MicrometerMetricsOptions.DEFAULT_REGISTRY_NAME);
+                return new ConnectionMeters(metrics);
+            }
         }
 
         @Override

@@ -20,14 +20,30 @@ import org.junit.jupiter.api.Test;
 class ConnectionMetersTest {
     private final MeterRegistry registry = new SimpleMeterRegistry();
 
+    private static Vertx measuredBy(MeterRegistry registry) {
+        return Vertx.builder()
+                .with(new VertxOptions().setMetricsOptions(ProcessMeters.ofVertx()))
+                .withMetrics(new ConnectionMeters.Factory(new MicrometerMetricsFactory(registry)))
+                .build();
+    }
+
+    @Test
+    void shouldKeepTheMetersOfTwoNodesInOneJvmApart() throws Exception {
+        Vertx first = measuredBy(new SimpleMeterRegistry());
+        Vertx second = measuredBy(registry);
+        try {
+            assertThat(registry.find("vertx.pool.queue.pending").gauges()).isNotEmpty();
+        } finally {
+            second.close().await(60, TimeUnit.SECONDS);
+            first.close().await(60, TimeUnit.SECONDS);
+        }
+    }
+
     @Test
     void shouldMeasureConnectionsAndPoolsButNotRequests() throws Exception {
         HttpClient client =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-        Vertx vertx = Vertx.builder()
-                .with(new VertxOptions().setMetricsOptions(ProcessMeters.ofVertx()))
-                .withMetrics(new ConnectionMeters.Factory(new MicrometerMetricsFactory(registry)))
-                .build();
+        Vertx vertx = measuredBy(registry);
         try {
             HttpServer server = vertx.createHttpServer()
                     .requestHandler(request -> request.response().end("well"))

@@ -2,8 +2,6 @@ package io.nexusd.sim.world;
 
 import io.netty.resolver.DefaultAddressResolverGroup;
 import io.nexusd.sim.load.SimLoader;
-import io.vertx.micrometer.MicrometerMetricsOptions;
-import io.vertx.micrometer.backends.BackendRegistries;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.PriorityQueue;
@@ -59,8 +57,7 @@ public final class World {
 
     private static void makeCurrent(World world) {
         current = world;
-        // These refer to the loops and meters of earlier simulations.
-        BackendRegistries.stop(MicrometerMetricsOptions.DEFAULT_REGISTRY_NAME);
+        // It refers to the loops of earlier simulations.
         DefaultAddressResolverGroup.INSTANCE.close();
         Counters.restart();
     }
