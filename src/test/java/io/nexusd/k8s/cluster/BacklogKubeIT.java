@@ -13,7 +13,7 @@ class BacklogKubeIT {
 
     @Test
     void shouldKeepEveryJob() throws IOException {
-        try (Kube kube = new Kube(Workloads.NAMESPACE)) {
+        try (Kube kube = new Kube(Workloads.LARGE)) {
             Workloads.installMesh(kube);
             kube.run("""
                     kubectl set env statefulset nexusd NEXUSD_JOBS_GROUPS=workers/jobs

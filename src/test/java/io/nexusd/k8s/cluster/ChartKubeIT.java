@@ -14,7 +14,7 @@ class ChartKubeIT {
 
     @Test
     void shouldStartAloneAndApplyOnlyValidUpgrades() throws IOException {
-        try (Kube kube = new Kube("nexusd-test")) {
+        try (Kube kube = new Kube(Workloads.SMALL)) {
             kube.run(UPGRADE + "replicas=1,bridge.enabled=true");
             kube.awaitPods(SET, 1);
             kube.run("kubectl rollout status --timeout=4m deployment " + SET + "-bridge");

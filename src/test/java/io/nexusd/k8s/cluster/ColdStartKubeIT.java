@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class ColdStartKubeIT {
     @Test
     void shouldFormOneMeshWithoutTheHeadlessService() throws IOException {
-        try (Kube kube = new Kube(Workloads.NAMESPACE)) {
+        try (Kube kube = new Kube(Workloads.SMALL)) {
             Workloads.installMesh(kube);
             kube.awaitPods("nexusd", 3);
 

@@ -56,7 +56,7 @@ class DataKubeIT {
 
     @Test
     void shouldFinishEveryJobAfterAllPodsAreDeletedByForce() throws IOException {
-        try (Kube kube = new Kube(Workloads.NAMESPACE)) {
+        try (Kube kube = new Kube(Workloads.SMALL)) {
             try {
                 provideVolumes(kube);
                 Workloads.installMesh(kube, OVERLAY.formatted(PODS));
@@ -90,7 +90,7 @@ class DataKubeIT {
     private void provideVolumes(Kube kube) {
         if (!kube.run("kubectl get storageclasses").contains("(default)")) {
             for (int i = 0; i < PODS; i++) {
-                kube.apply(VOLUME.formatted(volumes, i, Workloads.NAMESPACE));
+                kube.apply(VOLUME.formatted(volumes, i, kube.namespace()));
             }
         }
     }

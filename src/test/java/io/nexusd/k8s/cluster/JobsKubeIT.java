@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class JobsKubeIT {
     @Test
     void shouldFinishEveryJob() throws IOException {
-        try (Kube kube = new Kube(Workloads.NAMESPACE)) {
+        try (Kube kube = new Kube(Workloads.LARGE)) {
             Workloads.installMesh(kube);
             kube.run("kubectl scale statefulset nexusd --replicas=2");
             kube.awaitPods("nexusd", 2);

@@ -63,6 +63,10 @@ final class Kube implements AutoCloseable {
         }
     }
 
+    String namespace() {
+        return namespace;
+    }
+
     static String read(String file) {
         try {
             return Files.readString(Path.of(file));

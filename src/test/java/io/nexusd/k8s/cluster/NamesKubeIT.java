@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class NamesKubeIT {
     @Test
     void shouldMissNothingInARollout() throws IOException {
-        try (Kube kube = new Kube(Workloads.NAMESPACE)) {
+        try (Kube kube = new Kube(Workloads.LARGE)) {
             Workloads.installMesh(kube, "replicas: [{name: nexusd, count: 1}]");
             Workloads.install(kube, "traffic");
             kube.awaitPods("nexusd", 1);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class OverloadKubeIT {
     @Test
     void shouldSurviveAndReportEveryLoss() throws IOException {
-        try (Kube kube = new Kube(Workloads.NAMESPACE)) {
+        try (Kube kube = new Kube(Workloads.SMALL)) {
             Workloads.installMesh(kube);
             kube.run("kubectl scale statefulset nexusd --replicas=1");
             kube.awaitPods("nexusd", 1);

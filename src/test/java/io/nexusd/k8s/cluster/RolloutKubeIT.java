@@ -14,7 +14,7 @@ class RolloutKubeIT {
 
     @Test
     void shouldDeliverEveryMessageOnceAndInOrder() throws IOException {
-        try (Kube kube = new Kube(Workloads.NAMESPACE)) {
+        try (Kube kube = new Kube(Workloads.LARGE)) {
             Workloads.installMesh(kube);
             Workloads.install(kube, "traffic");
             kube.run(

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class ServiceAccountsKubeIT {
     @Test
     void shouldAcceptTokensOfServiceAccountsForItsAudience() throws IOException {
-        try (Kube kube = new Kube(Workloads.NAMESPACE)) {
+        try (Kube kube = new Kube(Workloads.SMALL)) {
             Workloads.installMesh(kube);
             kube.run("kubectl scale statefulset nexusd --replicas=0; kubectl create serviceaccount billing");
             kube.run(Kube.documented("docs/security.md", "NEXUSD_AUTH_JWT_TOKEN_FILE")
@@ -19,8 +19,7 @@ class ServiceAccountsKubeIT {
 
             kube.awaitOutput(view("--audience nexusd"), "200 OK");
             kube.awaitOutput(
-                    "kubectl logs nexusd-0",
-                    "principal=system:serviceaccount:" + Workloads.NAMESPACE + ":billing by=jwt");
+                    "kubectl logs nexusd-0", "principal=system:serviceaccount:" + kube.namespace() + ":billing by=jwt");
             assertThat(kube.run(view(""))).contains("401 Unauthorized", "another audience");
         }
     }

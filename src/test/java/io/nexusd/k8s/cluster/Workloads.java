@@ -6,7 +6,10 @@ import java.nio.file.Path;
 
 /** Installs the mesh of {@code k8s/} in another namespace, and the programs of the package {@code app} beside it. */
 final class Workloads {
-    static final String NAMESPACE = "nexusd-test";
+    /** For the tests with many pods. Two of them at a time would request more than two processors. */
+    static final String LARGE = "nexusd-test";
+
+    static final String SMALL = "nexusd-test-small";
 
     private Workloads() {}
 
@@ -25,14 +28,15 @@ final class Workloads {
     static void install(Kube kube, String name, String... settings) throws IOException {
         // Kustomize reads only files below the kustomization.
         String sidecarConfig =
-                Kube.read("k8s/components/sidecar/configmap.yaml").replace(".nexusd:", "." + NAMESPACE + ":");
+                Kube.read("k8s/components/sidecar/configmap.yaml").replace(".nexusd:", "." + kube.namespace() + ":");
         Files.writeString(
-                directory().resolve("config.yaml"),
+                directory(kube).resolve("config.yaml"),
                 sidecarConfig + String.join("\n", settings).indent(4));
         Files.writeString(
-                directory().resolve("workload.yaml"), Kube.read("src/test/resources/k8s/cluster/" + name + ".yaml"));
+                directory(kube).resolve("workload.yaml"),
+                Kube.read("src/test/resources/k8s/cluster/" + name + ".yaml"));
         Files.writeString(
-                directory().resolve("pod.yaml"),
+                directory(kube).resolve("pod.yaml"),
                 Kube.read("src/test/resources/k8s/cluster/pod.yaml").replace("IMAGE", Kube.IMAGE));
         apply(kube, """
                 resources: [workload.yaml]
@@ -42,11 +46,12 @@ final class Workloads {
     }
 
     private static void apply(Kube kube, String kustomization) throws IOException {
-        Files.writeString(directory().resolve("kustomization.yaml"), "namespace: " + NAMESPACE + "\n" + kustomization);
-        kube.run("kubectl apply -k " + directory());
+        Files.writeString(
+                directory(kube).resolve("kustomization.yaml"), "namespace: " + kube.namespace() + "\n" + kustomization);
+        kube.run("kubectl apply -k " + directory(kube));
     }
 
-    private static Path directory() throws IOException {
-        return Files.createDirectories(Path.of("target", NAMESPACE));
+    private static Path directory(Kube kube) throws IOException {
+        return Files.createDirectories(Path.of("target", kube.namespace()));
     }
 }
