@@ -11,10 +11,10 @@ import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.TestDaemon;
+import io.nexusd.testkit.Traffic;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /**
@@ -23,7 +23,6 @@ import java.util.stream.IntStream;
  */
 final class PodLoad implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final long PAUSE_NS = 5_000_000;
     private static final String TOPICS = "load/";
 
     private final List<Subscriber> subscribers = new ArrayList<>();
@@ -152,7 +151,7 @@ final class PodLoad implements AutoCloseable {
                         .setTopic(TOPICS + pod)
                         .setPayload(ByteString.copyFromUtf8(String.valueOf(number)))
                         .build());
-                LockSupport.parkNanos(PAUSE_NS);
+                Traffic.pace(published);
             }
         }
 

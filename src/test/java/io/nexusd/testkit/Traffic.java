@@ -13,12 +13,13 @@ import io.nexusd.proto.sidecar.PublishResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** A publisher of consecutive numbers on one stream and a subscriber on another. */
 public final class Traffic implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final long PAUSE_MS = 5;
+    private static final int BURST = 4;
+    private static final long PAUSE_NS = 20_000_000;
 
     private final Collector<PublishResponse> responses = new Collector<>();
     private final StreamObserver<PublishRequest> requests;
@@ -38,16 +39,19 @@ public final class Traffic implements AutoCloseable {
                                 .setPayload(ByteString.copyFromUtf8(String.valueOf(published)))
                                 .build());
                         published++;
-                        try {
-                            TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
-                        } catch (InterruptedException e) {
-                            return;
-                        }
+                        pace(published);
                     }
                 },
                 "traffic " + topic);
         thread.setDaemon(true);
         thread.start();
+    }
+
+    /** Keeps a publisher at 200 messages a second. They go in bursts, since waking the threads on their way is most of their cost. */
+    public static void pace(int published) {
+        if (published % BURST == 0) {
+            LockSupport.parkNanos(PAUSE_NS);
+        }
     }
 
     public int published() {
