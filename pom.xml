@@ -28,6 +28,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The time of every entry of what is built, so that it is the same twice. scripts/nexusd-release sets the time of the commit. -->
     <project.build.outputTimestamp>2026-12-01T00:00:00Z</project.build.outputTimestamp>
+    <!-- Without the second compiler, the JVM would have only 48 MB for code, and compile much of it repeatedly. -->
+    <quick.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m</quick.compiler>
     <vertx.version>5.2.3</vertx.version>
     <!-- Only the protobuf messages of these two modules are used. -->
     <vertx-grpc-messages.version>5.0.7</vertx-grpc-messages.version>
@@ -488,7 +490,7 @@
         <version>3.6.1</version>
         <configuration>
           <!-- Many classes that run shortly: the better compiler would never earn back what it takes. ArchUnit needs 300 MB. -->
-          <argLine>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dnexusd.fork=${surefire.forkNumber}</argLine>
+          <argLine>-Xms768m -Xmx768m -XX:+UseSerialGC ${quick.compiler} -Dnexusd.fork=${surefire.forkNumber}</argLine>
           <forkCount>2</forkCount>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
@@ -501,7 +503,8 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>-Xmx512m -Dnexusd.fork=${surefire.forkNumber}</argLine>
+          <!-- The better compiler would take 40% of the processor time of the forks. -->
+          <argLine>-Xmx512m ${quick.compiler} -Dnexusd.fork=${surefire.forkNumber}</argLine>
           <!-- In this order the longest of those that mostly wait does not come last. -->
           <runOrder>alphabetical</runOrder>
           <trimStackTrace>false</trimStackTrace>
@@ -539,6 +542,7 @@
               <goal>integration-test</goal>
             </goals>
             <configuration>
+              <argLine>-Xmx512m -Dnexusd.fork=${surefire.forkNumber}</argLine>
               <forkCount>2</forkCount>
               <groups>load</groups>
             </configuration>
@@ -561,8 +565,6 @@
               <goal>verify</goal>
             </goals>
             <configuration>
-              <!-- The better compiler would take 40% of the processor time of these forks. -->
-              <argLine>-Xmx512m -XX:TieredStopAtLevel=1 -Dnexusd.fork=${surefire.forkNumber}</argLine>
               <forkCount>4</forkCount>
               <excludedGroups>browser,load,pods</excludedGroups>
             </configuration>
