@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.client.ForeignSubscription;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LedgerCheck;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.core.json.JsonObject;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** A publisher at full speed from one node to another, while probes, heartbeats and changes of interest have to continue. */
 @Tag("load")
 @ExtendWith(ShowLogs.class)
+@LongRun
 class HotPublisherIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -196,8 +196,10 @@ class CertsCommandTest {
                 .get(0)
                 .getEncoded();
         String pem = Pem.encode(Pem.CERTIFICATE, der);
-        Path file = temporary.resolve("damaged.pem");
+        List<String> arguments = new ArrayList<>(List.of("show"));
         for (int i = 0; i < Rounds.of(3000); i++) {
+            Path file = temporary.resolve(i + ".pem");
+            arguments.add(file.toString());
             byte[] damaged = der.clone();
             for (int j = random.nextInt(4); j >= 0; j--) {
                 damaged[random.nextInt(damaged.length)] = (byte) random.nextInt(256);
@@ -210,12 +212,15 @@ class CertsCommandTest {
                 case 2 -> Files.writeString(file, pem.substring(0, random.nextInt(pem.length())));
                 default -> Files.writeString(file, Pem.encode(Pem.CERTIFICATE, damaged));
             }
-            Run run = run("show", file.toString());
-            assertThat(run.exitCode())
-                    .as("seed %d, round %d: %s", seed, i, run.errors())
-                    .isIn(0, 1);
-            assertThat(run.errors()).as("seed %d, round %d", seed, i).doesNotContain("Exception");
         }
+
+        Run run = run(arguments.toArray(String[]::new));
+
+        assertThat(run.exitCode()).as("seed %d", seed).isEqualTo(1);
+        assertThat(run.errors().lines()).as("seed %d", seed).noneMatch(line -> line.contains("Exception"));
+        assertThat(arguments.subList(1, arguments.size()))
+                .as("seed %d", seed)
+                .allMatch(file -> run.errors().contains(file) || run.output().contains(file));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nexusd.junit.NexusdExtension;
+import io.nexusd.testkit.Rounds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Java clients at several nodes. */
 class ClientMeshIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final int ROUNDS = 10_000;
+    private static final int ROUNDS = Rounds.of(10_000);
     private static final int TOPICS = 100;
 
     /** Messages wait for a silent node for longer than any test takes. */

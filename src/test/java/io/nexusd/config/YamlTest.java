@@ -7,6 +7,7 @@ import static io.nexusd.config.Samples.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.nexusd.testkit.Rounds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -211,7 +212,7 @@ class YamlTest {
         Random random = new Random(seed);
         Path file = write(dir, "conf/nexusd.yaml", "x");
         String alphabet = "mesh.port: 5671\n -[]{}&*!|>'\"%@`#,?~\t\\\u0000é";
-        for (int i = 0; i < 2000; i++) {
+        for (int i = 0; i < Rounds.of(2000); i++) {
             byte[] bytes = new byte[random.nextInt(300)];
             random.nextBytes(bytes);
             if (i % 2 == 0) {

@@ -172,7 +172,10 @@ class DeliverySimulationTest {
     private List<Message> awaitAll(List<GrpcSubscription> members, int count) {
         sim.await(
                 count + " messages at the members",
-                () -> members.stream().mapToInt(member -> member.messages().size()).sum() == count);
+                () -> members.stream()
+                                .mapToInt(member -> member.messages().size())
+                                .sum()
+                        == count);
         return members.stream().flatMap(member -> member.messages().stream()).toList();
     }
 

@@ -1,6 +1,5 @@
 package io.nexusd.sim;
 
-import static io.nexusd.sim.GrpcClient.message;
 import static java.time.Duration.ofMillis;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -38,7 +37,8 @@ class FailoverSimulationTest {
     void shouldMoveToTheNextDaemonWhenOneDoesNotAnswer() {
         publishThrough(SimNode::pause);
 
-        assertThat(publisher.confirmed()).hasSizeLessThan(publisher.publications().size());
+        assertThat(publisher.confirmed())
+                .hasSizeLessThan(publisher.publications().size());
         sim.check();
     }
 
@@ -88,6 +88,7 @@ class FailoverSimulationTest {
         sim.untilAsserted(() -> assertThat(subscriber.messages()).isEqualTo(publisher.publications()));
         assertThat(subscriber.gaps())
                 .singleElement()
-                .isInstanceOfSatisfying(Gap.class, gap -> assertThat(gap.missed()).isEqualTo(Gap.UNKNOWN));
+                .isInstanceOfSatisfying(
+                        Gap.class, gap -> assertThat(gap.missed()).isEqualTo(Gap.UNKNOWN));
     }
 }

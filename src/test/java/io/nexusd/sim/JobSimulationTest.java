@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.Rounds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,7 @@ class JobSimulationTest {
     private final List<Publisher> publishers = new ArrayList<>();
 
     static LongStream seeds() {
-        return Seeds.of(4);
+        return Seeds.of(Rounds.of(4));
     }
 
     /** Every fourth mesh is sparse. */

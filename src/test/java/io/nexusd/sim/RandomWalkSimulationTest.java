@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.Rounds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -193,6 +194,6 @@ class RandomWalkSimulationTest {
     }
 
     static LongStream seeds() {
-        return Seeds.of(12);
+        return Seeds.of(Rounds.of(12));
     }
 }

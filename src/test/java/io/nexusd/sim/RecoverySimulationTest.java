@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.client.SubscriptionEvent;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.Rounds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -26,7 +27,7 @@ class RecoverySimulationTest {
     private List<Subscriber> subscribers;
 
     static LongStream seeds() {
-        return Seeds.of(4);
+        return Seeds.of(Rounds.of(4));
     }
 
     /** Every fourth mesh is sparse. Publishers use the first two nodes while they can. */

@@ -8,6 +8,7 @@ import io.nexusd.bus.Storage.Table;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscribe;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.Rounds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -353,7 +354,7 @@ class StoredJobsSimulationTest {
     }
 
     static LongStream seeds() {
-        return Seeds.of(3);
+        return Seeds.of(Rounds.of(3));
     }
 
     private static void disturb(Simulation sim, SplittableRandom random) {

@@ -6,6 +6,6 @@ public final class Rounds {
 
     /** All rounds with {@code -Dnexusd.lab=required}, and otherwise a tenth. */
     public static int of(int all) {
-        return "required".equals(Needs.mode()) ? all : all / 10;
+        return "required".equals(Needs.mode()) ? all : (all + 9) / 10;
     }
 }

@@ -22,6 +22,7 @@ import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.Meters;
+import io.nexusd.testkit.Rounds;
 import io.nexusd.testkit.TestSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -46,7 +47,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(VertxExtension.class)
 @Timeout(value = 5, timeUnit = TimeUnit.MINUTES)
 class SessionsTest {
-    private static final int SEEDS = 10;
+    private static final int SEEDS = Rounds.of(10);
     private static final int STEPS = 200;
     private static final Caller CALLER = Caller.anonymous("127.0.0.1:1", true);
 

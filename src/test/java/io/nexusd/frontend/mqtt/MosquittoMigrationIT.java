@@ -11,6 +11,7 @@ import io.nexusd.security.TokenFile;
 import io.nexusd.testkit.CliRun;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LiveFile;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.LoopbackMesh;
 import io.nexusd.testkit.Needs;
 import io.nexusd.testkit.Program;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What an installation brings from Mosquitto: bridges, its password file, old devices and health checks. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class MosquittoMigrationIT {
     private static final int PORT = FreePort.tcp();
     private static final String RULES = """

@@ -25,6 +25,7 @@ import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.BackpressurePolicy;
 import io.nexusd.telemetry.Meters;
+import io.nexusd.testkit.Rounds;
 import io.nexusd.testkit.TestSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -49,7 +50,7 @@ import org.slf4j.LoggerFactory;
 @ExtendWith(VertxExtension.class)
 @Timeout(value = 5, timeUnit = TimeUnit.MINUTES)
 class ChannelsTest {
-    private static final int SEEDS = 1_000;
+    private static final int SEEDS = Rounds.of(1_000);
     private static final int STEPS = 60;
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");

@@ -7,6 +7,7 @@ import io.nexusd.bus.Surveys.Result;
 import io.nexusd.bus.Surveys.Subject;
 import io.nexusd.frontend.admin.inspect.MeshHealth;
 import io.nexusd.frontend.admin.inspect.VisibleTopics;
+import io.nexusd.testkit.Figures;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -32,12 +33,12 @@ class SurveyorTest {
         assertThat(IntStream.of(mesh.calls).max().orElseThrow()).isLessThanOrEqualTo(8);
         assertThat(mesh.bytesReceived[0]).isLessThan(700_000);
         assertThat(LongStream.of(mesh.bytesReceived).sum() / SIZE).isLessThan(8_000);
-        System.out.printf(
-                "survey of %d nodes: %d calls, %d bytes to the asking node, %d to a node on average%n",
-                SIZE,
-                IntStream.of(mesh.calls).sum(),
-                mesh.bytesReceived[0],
-                LongStream.of(mesh.bytesReceived).sum() / SIZE);
+        Figures.note("survey of %d nodes: %d calls, %d bytes to the asking node, %d to a node on average"
+                .formatted(
+                        SIZE,
+                        IntStream.of(mesh.calls).sum(),
+                        mesh.bytesReceived[0],
+                        LongStream.of(mesh.bytesReceived).sum() / SIZE));
     }
 
     @Test
