@@ -554,7 +554,9 @@
               <goal>integration-test</goal>
             </goals>
             <configuration>
-              <forkCount>2</forkCount>
+              <forkCount>3</forkCount>
+              <!-- The test of TLS may wait for a minute, so it begins first. -->
+              <runOrder>reversealphabetical</runOrder>
               <groups>pods</groups>
             </configuration>
           </execution>

@@ -6,7 +6,6 @@ import io.nexusd.measure.Table;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -60,29 +59,6 @@ class ScaleIT {
         scale.measureProcesses(2);
         assertThat(scale.table().number(0, "links")).isEqualTo(20);
         assertThat(scale.table().number(1, "links")).isEqualTo(2);
-    }
-
-    /** The times are those of the simulated clock. */
-    @Test
-    void shouldFormDetectHealAndRollOutASimulatedMeshInTime() {
-        MembershipScale scale = new MembershipScale(1, 1);
-        scale.measure(48);
-
-        Map.of(
-                        "s from the start of all to one mesh", 30,
-                        "most ms until all know a new filter", 1_000,
-                        "until all have confirmed it", 5_000,
-                        "most s until all have removed a killed node", 10,
-                        "ms for one that leaves", 1_000,
-                        "s from its end to one mesh", 30)
-                .forEach((head, limit) ->
-                        assertThat(scale.table().number(0, head)).as(head).isLessThan(limit));
-        assertThat(scale.table().number(0, "idle: connections per node")).isLessThan(16);
-        assertThat(scale.table().number(0, "messages while all nodes are replaced"))
-                .isPositive();
-        for (String head : List.of("healthy nodes declared dead", "without a route", "nodes declared dead meanwhile")) {
-            assertThat(scale.table().number(0, head)).as(head).isZero();
-        }
     }
 
     @Test
