@@ -8,4 +8,6 @@
     <appender-ref ref="out"/>
   </root>
   <logger name="io.nexusd" level="INFO"/>
+  <!-- As in the daemon: Vert.x registers the same gauge for each connection, about which Micrometer warns. -->
+  <logger name="io.micrometer" level="ERROR"/>
 </configuration>
