@@ -104,9 +104,9 @@ final class Causes {
 
     /** An MQTT session has one copy. A client that cannot get it from the node that has it gets a new one. */
     boolean explainEnd(MqttSubscriber.Loss loss) {
-        Daemon holder = loss.holder();
-        Predicate<Daemon> mayHold = daemon -> daemon == holder
-                || (holder.stopNs <= loss.noticedNs() && !holder.wasKilled() && daemon.endNs >= holder.stopNs);
+        Predicate<Daemon> mayHold = daemon -> loss.holders().stream()
+                .anyMatch(holder -> daemon == holder
+                        || (holder.stopNs <= loss.noticedNs() && !holder.wasKilled() && daemon.endNs >= holder.stopNs));
         return daemons.stream()
                 .filter(mayHold)
                 .anyMatch(daemon -> (daemon.wasKilled() && daemon.endNs <= loss.noticedNs())

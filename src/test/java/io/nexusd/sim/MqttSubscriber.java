@@ -37,8 +37,8 @@ final class MqttSubscriber extends Receiver {
     /** A SUBACK does not wait until the other nodes know the filter. */
     private static final long INTEREST_NS = 100 * World.MS;
 
-    /** A session that has ended, between the last packet of its holder and the CONNACK of another daemon. */
-    record Loss(Daemon holder, Daemon successor, long lastHeardNs, long noticedNs) {}
+    /** A session that has ended, between its last packet and the CONNACK of another daemon. */
+    record Loss(List<Daemon> holders, Daemon successor, long lastHeardNs, long noticedNs) {}
 
     final List<Loss> losses = new ArrayList<>();
 
@@ -58,6 +58,9 @@ final class MqttSubscriber extends Receiver {
     private Daemon holder;
 
     private long heldNs;
+
+    /** The daemons that have got a CONNECT since the last accepted one. The session may have moved to any of them. */
+    private final List<Daemon> asked = new ArrayList<>();
 
     MqttSubscriber(Simulation sim, String filter, List<SimNode> nodes) {
         super(sim, sim.newHost("mqtt"), filter);
@@ -97,15 +100,17 @@ final class MqttSubscriber extends Receiver {
         }
         onThisConnection.clear();
         heardNs = sim.world.nowNs();
+        SimNode node = nodes.get(connections++ % nodes.size());
         ChannelFuture dial = Dial.begin(
                 host,
-                nodes.get(connections++ % nodes.size()).ip(),
+                node.ip(),
                 SimNode.MQTT_PORT,
                 MqttEncoder.INSTANCE,
                 new MqttDecoder(),
                 new SimpleChannelInboundHandler<MqttMessage>() {
                     @Override
                     public void channelActive(ChannelHandlerContext context) {
+                        asked.add(node.daemon());
                         context.writeAndFlush(
                                 MqttDevice.session(name(), Duration.ofDays(1)).build());
                     }
@@ -149,10 +154,13 @@ final class MqttSubscriber extends Receiver {
     private void onAccepted(Daemon daemon, boolean isPresent) {
         sim.world.journal().add(name(), (isPresent ? "continues its session at " : "has a new session at ") + daemon);
         if (!isPresent && holder != null) {
-            losses.add(new Loss(holder, daemon, heldNs, heardNs));
+            asked.removeIf(daemon::equals);
+            asked.add(holder);
+            losses.add(new Loss(List.copyOf(asked), daemon, heldNs, heardNs));
             sessions.add(new Period(sessions.remove(sessions.size() - 1).fromNs(), heldNs));
             holder = null;
         }
+        asked.clear();
         if (holder == null) {
             channel.writeAndFlush(MqttMessageBuilders.subscribe()
                     .messageId(1)

@@ -63,6 +63,29 @@ class SimulationTest {
     }
 
     @Test
+    void shouldKnowThatASessionFollowsAnAbandonedConnect() {
+        Simulation sim = new Simulation(1, 3).set("mqtt.port", 1883).up();
+        MqttSubscriber device = new MqttSubscriber(sim, "m", sim.nodes());
+        sim.await("its session", device::isSubscribed);
+        Fault pause = sim.node(0).pause();
+        device.move();
+        sim.run(ofMillis(1500));
+        device.move();
+        sim.run(ofMillis(10));
+        device.host.pause();
+        pause.end();
+        sim.run(Checker.SETTLE);
+        assertThat(sim.node(1).metric("nexusd_mqtt_sessions")).isOne();
+
+        Fault cut = sim.isolate(1);
+        device.host.resume();
+        sim.await("a new session", () -> !device.losses.isEmpty());
+        cut.end();
+
+        sim.check();
+    }
+
+    @Test
     void shouldFindJobsThatAreLostWithoutAStandby() {
         Simulation sim = new Simulation(1, 3)
                 .set("jobs.standby", false)
