@@ -4,9 +4,9 @@ import java.time.Duration;
 
 /** A cut, a delay or a pause, which lasts until it is ended. */
 public final class Fault {
+    final Timeline.Span span;
     private final Simulation sim;
     private final String name;
-    private final Timeline.Span span;
     private final Runnable repair;
 
     Fault(Simulation sim, String name, Timeline.Span span, Runnable repair) {

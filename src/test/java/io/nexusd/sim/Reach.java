@@ -19,6 +19,9 @@ final class Reach {
     /** The time for which a message is on its way in a healthy mesh. */
     static final long IN_TRANSIT_NS = SECOND / 10;
 
+    /** About as many as the dials of both directions and an exchange take. */
+    private static final int ROUND_TRIPS = 10;
+
     /** The faults with the reactions to them. Faults in different periods must not add up. */
     final List<Period> disturbed;
 
@@ -90,13 +93,15 @@ final class Reach {
     }
 
     boolean isAloneFrom(long sinceNs, Daemon daemon) {
-        for (long fromNs = sinceNs; fromNs + REDIAL_NS <= daemon.stopNs + DRAIN_NS - SECOND; fromNs += SECOND / 4) {
+        long lastNs = daemon.stopNs + DRAIN_NS - SECOND;
+        for (long fromNs = sinceNs; fromNs + REDIAL_NS <= lastNs; fromNs += SECOND / 4) {
             long beginNs = fromNs;
             long endNs = fromNs + redialNs(daemon.ip, fromNs, fromNs + REDIAL_NS);
             if (daemons.stream()
                     .anyMatch(other -> other != daemon
                             && other.startNs <= beginNs
                             && other.stopNs > endNs
+                            && !isTooLate(other, daemon, lastNs)
                             && !timeline.any(span -> span.separates(daemon.ip, other.ip), beginNs, endNs))) {
                 return false;
             }
@@ -104,7 +109,17 @@ final class Reach {
         return true;
     }
 
-    /** A dial and an exchange take about ten round trips, which count on a slow link. */
+    /** Whether a daemon has started during a drain, and a delay between the two leaves no time for their links. */
+    private boolean isTooLate(Daemon successor, Daemon draining, long lastNs) {
+        return successor.startNs > draining.stopNs
+                && timeline.any(
+                        span -> span.isBetween(successor.ip, draining.ip)
+                                && successor.startNs + ROUND_TRIPS * span.roundTripNs > lastNs,
+                        successor.startNs,
+                        lastNs);
+    }
+
+    /** The {@link #ROUND_TRIPS} count on a slow link. */
     private long redialNs(String ip, long fromNs, long toNs) {
         return (timeline.any(span -> span.kind == Kind.SLOW && span.touches(ip), fromNs, toNs) ? 3 : 1) * REDIAL_NS;
     }

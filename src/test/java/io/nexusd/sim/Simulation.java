@@ -162,12 +162,14 @@ public final class Simulation {
     /** Delays the packets of both directions. */
     public Fault slow(List<SimNode> one, List<SimNode> other, Duration oneWay) {
         long ns = oneWay.toNanos();
-        return fault(
+        Fault delay = fault(
                 Kind.SLOW,
                 "delay of " + oneWay.toMillis() + " ms",
                 one,
                 other,
                 (from, to) -> List.of(Rule.delay(from, to, ns), Rule.delay(to, from, ns)));
+        delay.span.roundTripNs = 2 * ns;
+        return delay;
     }
 
     /** Limits the bandwidth of each direction. */

@@ -86,6 +86,24 @@ class SimulationTest {
     }
 
     @Test
+    void shouldKnowThatASuccessorBehindASlowLinkCanComeTooLate() {
+        Simulation sim = new Simulation(1, 2).declare("w", "j").up();
+        sim.publisher(1).publish("j", 10).awaitConfirmed();
+        sim.node(0).kill();
+        sim.slow(sim.select(0), sim.select(1), ofMillis(560));
+        sim.run(ofSeconds(1));
+        sim.node(1).drain();
+        sim.run(ofMillis(4500));
+
+        sim.node(0).start();
+        sim.await("the end of the drain", () -> !sim.node(1).isUp());
+        Worker worker = sim.worker("w", "j", 0);
+
+        sim.check();
+        assertThat(worker.done()).isEmpty();
+    }
+
+    @Test
     void shouldFindJobsThatAreLostWithoutAStandby() {
         Simulation sim = new Simulation(1, 3)
                 .set("jobs.standby", false)

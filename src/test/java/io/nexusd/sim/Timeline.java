@@ -30,6 +30,9 @@ final class Timeline {
         final long fromNs;
         long toNs = OPEN;
 
+        /** What a delay adds to a round trip. */
+        long roundTripNs;
+
         Span(Kind kind, Set<String> one, Set<String> other, long fromNs) {
             this.kind = kind;
             this.one = one;
@@ -54,10 +57,11 @@ final class Timeline {
         }
 
         boolean separates(String a, String b) {
-            return kind == Kind.PAUSE
-                    ? touches(a) || touches(b)
-                    : kind == Kind.CUT
-                            && ((one.contains(a) && other.contains(b)) || (one.contains(b) && other.contains(a)));
+            return kind == Kind.PAUSE ? touches(a) || touches(b) : kind == Kind.CUT && isBetween(a, b);
+        }
+
+        boolean isBetween(String a, String b) {
+            return (one.contains(a) && other.contains(b)) || (one.contains(b) && other.contains(a));
         }
     }
 
