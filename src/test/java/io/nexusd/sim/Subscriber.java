@@ -24,6 +24,11 @@ public final class Subscriber extends Receiver {
     }
 
     final List<Gap> reported = new ArrayList<>();
+
+    /** Whether all members had confirmed the subscription when it began. */
+    final boolean isKnownToAll;
+
+    final String firstNodeIp;
     private final List<SubscriptionEvent> events = new ArrayList<>();
     private final Application application;
 
@@ -31,9 +36,13 @@ public final class Subscriber extends Receiver {
         super(sim, application.host, filter);
         this.application = application;
         Subscribe options = Subscribe.to(filter).awaitInterest(INTEREST_WAIT).onEvent(this::onEvent);
-        application.await(client -> client.subscribeAsync(options, this::onMessage));
+        isKnownToAll = application
+                .await(client -> client.subscribeAsync(options, this::onMessage))
+                .informed()
+                .isComplete();
         sinceNs = sim.world.nowNs();
-        machines.add(application.daemon().ip);
+        firstNodeIp = application.daemon().ip;
+        machines.add(firstNodeIp);
         sim.note(name() + " has subscribed to " + filter + " at " + host.lastSender());
         sim.ledger.subscribers.add(this);
     }
