@@ -129,7 +129,7 @@ final class Causes {
                                 loss.noticedNs()));
     }
 
-    /** A publisher that leaves a node which is frozen, cut off or killed can overtake the messages that wait there or on a slow link. */
+    /** A publisher that leaves a node which is frozen, cut off or killed can overtake the messages that wait there, on a slow link or for its dial. */
     boolean explainOvertaking(Receiver subscriber, Publication late, long arrivalNs, Publication early) {
         Predicate<Span> delays = span -> span.separates(late.origin.ip, early.origin.ip)
                 || (span.kind == Kind.PAUSE
@@ -137,7 +137,11 @@ final class Causes {
                         && subscriber.machines.stream().anyMatch(span::touches))
                 || (span.touches(late.origin.ip)
                         && (span.silences() || (span.kind == Kind.SLOW && late.origin.wasKilled())));
-        return late.origin != early.origin && timeline.any(delays, late.sentNs - Checker.SETTLE.toNanos(), arrivalNs);
+        boolean precedesLink = daemons.stream()
+                .anyMatch(daemon ->
+                        subscriber.machines.contains(daemon.ip) && reach.isJoining(daemon, late.origin, late.sentNs));
+        return late.origin != early.origin
+                && (precedesLink || timeline.any(delays, late.sentNs - Checker.SETTLE.toNanos(), arrivalNs));
     }
 
     /** The ends by which the log of an origin may have been lost: its own, or after its drain that of any possible heir. */

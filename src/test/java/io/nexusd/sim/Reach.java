@@ -101,7 +101,7 @@ final class Reach {
                     .anyMatch(other -> other != daemon
                             && other.startNs <= beginNs
                             && other.stopNs > endNs
-                            && !isTooLate(other, daemon, lastNs)
+                            && !(other.startNs > daemon.stopNs && isJoining(other, daemon, lastNs))
                             && !timeline.any(span -> span.separates(daemon.ip, other.ip), beginNs, endNs))) {
                 return false;
             }
@@ -109,14 +109,14 @@ final class Reach {
         return true;
     }
 
-    /** Whether a daemon has started during a drain, and a delay between the two leaves no time for their links. */
-    private boolean isTooLate(Daemon successor, Daemon draining, long lastNs) {
-        return successor.startNs > draining.stopNs
+    /** Whether a delay has left a new daemon no time yet for its links with another one. */
+    boolean isJoining(Daemon newcomer, Daemon other, long atNs) {
+        return newcomer.startNs <= atNs
                 && timeline.any(
-                        span -> span.isBetween(successor.ip, draining.ip)
-                                && successor.startNs + ROUND_TRIPS * span.roundTripNs > lastNs,
-                        successor.startNs,
-                        lastNs);
+                        span -> span.isBetween(newcomer.ip, other.ip)
+                                && newcomer.startNs + ROUND_TRIPS * span.roundTripNs > atNs,
+                        newcomer.startNs,
+                        atNs);
     }
 
     /** The {@link #ROUND_TRIPS} count on a slow link. */

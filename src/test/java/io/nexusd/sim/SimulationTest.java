@@ -122,6 +122,24 @@ class SimulationTest {
     }
 
     @Test
+    void shouldKnowThatMessagesAreLateAtANodeThatIsStillDialingTheirOrigin() {
+        Simulation sim = new Simulation(1, 3).up(0, 1);
+        sim.publisher(0, 1).every(ofMillis(70), "m");
+        sim.slow(sim.select(0), sim.select(1, 2), ofMillis(468));
+        sim.node(2).start();
+        sim.run(ofSeconds(1));
+        Subscriber subscriber = sim.subscriber("m", 2);
+
+        sim.run(ofMillis(100));
+        sim.node(0).stop();
+
+        sim.checkNothingLost();
+        List<Integer> numbers =
+                subscriber.messages().stream().map(message -> message.number).toList();
+        assertThat(numbers).isNotEqualTo(numbers.stream().sorted().toList());
+    }
+
+    @Test
     void shouldFindJobsThatAreLostWithoutAStandby() {
         Simulation sim = new Simulation(1, 3)
                 .set("jobs.standby", false)
