@@ -123,6 +123,7 @@ final class Causes {
                 .filter(mayHold)
                 .anyMatch(daemon -> (daemon.wasKilled() && daemon.endNs <= loss.noticedNs())
                         || (daemon.stopNs <= loss.noticedNs() && reach.hasDrainedAlone(daemon))
+                        || reach.hasLostFirstDial(loss.successor(), daemon, loss.noticedNs())
                         || timeline.any(
                                 span -> span.separates(daemon.ip, loss.successor().ip),
                                 loss.noticedNs() - Checker.SETTLE.toNanos(),

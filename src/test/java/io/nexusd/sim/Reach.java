@@ -119,6 +119,17 @@ final class Reach {
                         atNs);
     }
 
+    /** Whether a reset has broken the first dial of a new daemon to another one, and it has had no time for the next. */
+    boolean hasLostFirstDial(Daemon newcomer, Daemon other, long atNs) {
+        return timeline.any(
+                span -> span.isReset()
+                        && span.isBetween(newcomer.ip, other.ip)
+                        && span.fromNs >= newcomer.startNs
+                        && isJoining(newcomer, other, span.fromNs),
+                atNs - REDIAL_NS,
+                atNs);
+    }
+
     /** The {@link #ROUND_TRIPS} count on a slow link. */
     private long redialNs(String ip, long fromNs, long toNs) {
         return (timeline.any(span -> span.kind == Kind.SLOW && span.touches(ip), fromNs, toNs) ? 3 : 1) * REDIAL_NS;

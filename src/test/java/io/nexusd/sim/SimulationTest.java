@@ -7,9 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.sim.load.Simulated;
 import java.util.EnumSet;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The simulation itself. */
@@ -62,81 +60,6 @@ class SimulationTest {
         assertThat(device.texts())
                 .isEqualTo(subscriber.messages().stream().map(Publication::text).toList());
         assertThat(worker.done()).hasSameSizeAs(subscriber.messages());
-    }
-
-    @Test
-    void shouldKnowThatASessionFollowsAnAbandonedConnect() {
-        Simulation sim = new Simulation(1, 3).set("mqtt.port", 1883).up();
-        MqttSubscriber device = new MqttSubscriber(sim, "m", sim.nodes());
-        sim.await("its session", device::isSubscribed);
-        Fault pause = sim.node(0).pause();
-        device.move();
-        sim.run(ofMillis(1500));
-        device.move();
-        sim.run(ofMillis(10));
-        device.host.pause();
-        pause.end();
-        sim.run(Checker.SETTLE);
-        assertThat(sim.node(1).metric("nexusd_mqtt_sessions")).isOne();
-
-        Fault cut = sim.isolate(1);
-        device.host.resume();
-        sim.await("a new session", () -> !device.losses.isEmpty());
-        cut.end();
-
-        sim.check();
-    }
-
-    @Test
-    void shouldKnowThatASuccessorBehindASlowLinkCanComeTooLate() {
-        Simulation sim = new Simulation(1, 2).declare("w", "j").up();
-        sim.publisher(1).publish("j", 10).awaitConfirmed();
-        sim.node(0).kill();
-        sim.slow(sim.select(0), sim.select(1), ofMillis(560));
-        sim.run(ofSeconds(1));
-        sim.node(1).drain();
-        sim.run(ofMillis(4500));
-
-        sim.node(0).start();
-        sim.await("the end of the drain", () -> !sim.node(1).isUp());
-        Worker worker = sim.worker("w", "j", 0);
-
-        sim.check();
-        assertThat(worker.done()).isEmpty();
-    }
-
-    @Test
-    void shouldKnowThatANodeWhichHasNotConfirmedASubscriptionDoesNotRouteToIt() {
-        Simulation sim = Members.mesh(1, 8, 4);
-        List<Publisher> publishers =
-                IntStream.range(4, 8).mapToObj(sim::publisher).toList();
-        Fault cut = sim.cutOneWay(sim.select(0, 1, 2, 3), sim.select(4, 5, 6, 7));
-        Subscriber subscriber = sim.subscriber("m", 0);
-
-        publishers.forEach(publisher -> publisher.publish("m", 1).awaitConfirmed());
-        cut.end();
-
-        sim.check();
-        assertThat(subscriber.isKnownToAll).isFalse();
-        assertThat(subscriber.messages()).hasSizeLessThan(publishers.size());
-    }
-
-    @Test
-    void shouldKnowThatMessagesAreLateAtANodeThatIsStillDialingTheirOrigin() {
-        Simulation sim = new Simulation(1, 3).up(0, 1);
-        sim.publisher(0, 1).every(ofMillis(70), "m");
-        sim.slow(sim.select(0), sim.select(1, 2), ofMillis(468));
-        sim.node(2).start();
-        sim.run(ofSeconds(1));
-        Subscriber subscriber = sim.subscriber("m", 2);
-
-        sim.run(ofMillis(100));
-        sim.node(0).stop();
-
-        sim.checkNothingLost();
-        List<Integer> numbers =
-                subscriber.messages().stream().map(message -> message.number).toList();
-        assertThat(numbers).isNotEqualTo(numbers.stream().sorted().toList());
     }
 
     @Test

@@ -51,6 +51,10 @@ final class Timeline {
             return toNs == OPEN;
         }
 
+        boolean isReset() {
+            return kind == Kind.SLOW && fromNs == toNs;
+        }
+
         boolean silences() {
             return kind == Kind.CUT || kind == Kind.PAUSE;
         }
