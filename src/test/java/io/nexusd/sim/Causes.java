@@ -100,8 +100,24 @@ final class Causes {
         boolean mayMatch =
                 hasEndedSilently(source) || topics.stream().anyMatch(topic -> Topic.matches(subscriber.filter, topic));
         return reach.mayNotKnow(gap.reporter(), source)
+                || mayHaveDrainedUnheard(source, gap)
                 || (!source.wasKilled() && reach.isApart(source.ip, gap.reporter().ip, source.stopNs, untoldUntilNs))
                 || (mayMatch && lossesOfLog(source).stream().anyMatch(lost -> lost.stopNs <= gap.atNs()));
+    }
+
+    /** In a sparse mesh, only neighbours pass on the end of a log. Those behind a cut report the node as silent when they have removed it. */
+    private boolean mayHaveDrainedUnheard(Daemon source, Gap gap) {
+        return source.end == Kind.DRAIN
+                && sim.settings.containsKey("mesh.full-mesh-limit")
+                && timeline.any(
+                        span -> span.kind == Kind.CUT
+                                && span.touches(source.ip)
+                                && span.fromNs <= source.stopNs
+                                && span.toNs >= source.endNs
+                                && span.toNs - span.fromNs > Checker.SETTLE.toNanos() / 2
+                                && span.toNs <= gap.atNs(),
+                        source.stopNs,
+                        source.endNs);
     }
 
     /** Whether a message was published during an MQTT session, and no fault kept it from there until the session ended. */
