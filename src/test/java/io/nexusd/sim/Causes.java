@@ -100,18 +100,18 @@ final class Causes {
         boolean mayMatch =
                 hasEndedSilently(source) || topics.stream().anyMatch(topic -> Topic.matches(subscriber.filter, topic));
         return reach.mayNotKnow(gap.reporter(), source)
-                || mayHaveDrainedUnheard(source, gap)
+                || mayBeReportedAsSilent(source, gap)
                 || (!source.wasKilled() && reach.isApart(source.ip, gap.reporter().ip, source.stopNs, untoldUntilNs))
                 || (mayMatch && lossesOfLog(source).stream().anyMatch(lost -> lost.stopNs <= gap.atNs()));
     }
 
-    /** In a sparse mesh, only neighbours pass on the end of a log. Those behind a cut report the node as silent when they have removed it. */
-    private boolean mayHaveDrainedUnheard(Daemon source, Gap gap) {
-        return source.end == Kind.DRAIN
-                && sim.settings.containsKey("mesh.full-mesh-limit")
+    /** In a sparse mesh, a member that could not see how a node ended reports it as silent: it was cut off from its drain, or frozen at its kill. */
+    private boolean mayBeReportedAsSilent(Daemon source, Gap gap) {
+        Predicate<Span> hides =
+                span -> source.wasKilled() ? span.kind == Kind.PAUSE : span.kind == Kind.CUT && span.touches(source.ip);
+        return sim.settings.containsKey("mesh.full-mesh-limit")
                 && timeline.any(
-                        span -> span.kind == Kind.CUT
-                                && span.touches(source.ip)
+                        span -> hides.test(span)
                                 && span.fromNs <= source.stopNs
                                 && span.toNs >= source.endNs
                                 && span.toNs - span.fromNs > Checker.SETTLE.toNanos() / 2
