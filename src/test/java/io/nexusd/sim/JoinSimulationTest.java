@@ -2,6 +2,7 @@ package io.nexusd.sim;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofNanos;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -153,7 +154,9 @@ class JoinSimulationTest {
     void shouldKeepServingOnTheFirstNodeWhileASecondOneJoinsIt() {
         Simulation sim = new Simulation(6, 2).set("jobs.min-copies", 2);
         sim.node(0).peers(0);
-        Publisher publisher = sim.up(0).publisher(0).every(ofMillis(10), "m");
+        // Its first dial to itself may fail. Until the next one, it misses a peer.
+        sim.up(0).run(ofNanos(Reach.REDIAL_NS));
+        Publisher publisher = sim.publisher(0).every(ofMillis(10), "m");
         sim.slow(sim.select(0), sim.select(1), ofMillis(100));
 
         sim.up(1).check();
