@@ -36,9 +36,7 @@ class AwaitInterestSimulationTest {
     /** Subscribes to all topics at the same time. */
     private void exchange(List<String> topics) {
         Map<String, GrpcSubscription> streams = new LinkedHashMap<>();
-        topics.forEach(topic -> streams.put(
-                topic,
-                new GrpcSubscription(sim, here, "Subscribe", awaiting(topic).build())));
+        topics.forEach(topic -> streams.put(topic, here.trySubscribe(awaiting(topic))));
         streams.forEach((topic, stream) -> assertReceivesAtOnce(stream.awaitInfo(), topic));
         streams.values().forEach(stream -> {
             here.unsubscribe(stream.id());

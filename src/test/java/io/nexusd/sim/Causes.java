@@ -109,7 +109,7 @@ final class Causes {
     private boolean mayBeReportedAsSilent(Daemon source, Gap gap) {
         Predicate<Span> hides =
                 span -> source.wasKilled() ? span.kind == Kind.PAUSE : span.kind == Kind.CUT && span.touches(source.ip);
-        return sim.settings.containsKey("mesh.full-mesh-limit")
+        return sim.isSparse()
                 && timeline.any(
                         span -> hides.test(span)
                                 && span.fromNs <= source.stopNs

@@ -86,7 +86,7 @@ final class Members {
                 .allSatisfy(node -> assertThat(interest(node, subscriber)).contains(topic));
     }
 
-    /** Lets nodes alternate between long pauses and short runs for a time, and waits until the last pause is over. */
+    /** Pauses nodes repeatedly for a time, with short runs in between, and waits until the last pause is over. */
     static void starve(Simulation sim, List<SimNode> nodes, Duration time, Random random) {
         nodes.forEach(node -> starveUntil(sim, node, sim.now().plus(time), random));
         sim.run(time.plusMillis(MAX_PAUSE_MS));

@@ -3,6 +3,7 @@ package io.nexusd.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.client.Subscribe;
+import io.nexusd.config.KeyValues;
 import io.nexusd.sim.Timeline.Kind;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.sim.world.Host;
@@ -66,6 +67,12 @@ public final class Simulation {
         settings.merge("jobs.groups", group + "/" + filter, (others, added) -> others + "," + added);
         ledger.addGroup(group, filter, world.nowNs());
         return this;
+    }
+
+    /** Whether there are more machines than a full mesh may have. */
+    boolean isSparse() {
+        String key = "mesh.full-mesh-limit";
+        return nodes.size() > Integer.parseInt(settings.getOrDefault(key, KeyValues.defaultText(key)));
     }
 
     public SimNode node(int index) {
