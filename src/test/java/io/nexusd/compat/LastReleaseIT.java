@@ -6,29 +6,29 @@ import static org.awaitility.Awaitility.await;
 import io.nexusd.client.ForeignSubscription;
 import io.nexusd.client.Message;
 import io.nexusd.testkit.AbsentSubscriber;
-import io.nexusd.testkit.Baseline;
 import io.nexusd.testkit.LiveFile;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.PodDaemon;
+import io.nexusd.testkit.Release;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** What release 0.2.0 has added to the first one, beside a current node. */
+/** What later releases have added to the first one, beside a current node. */
 @ExtendWith(ShowLogs.class)
 @LongRun
 class LastReleaseIT {
     private static final int MESSAGES = 5000;
 
-    @ParameterizedTest(name = "from node {0}")
-    @ValueSource(ints = {0, 1})
-    void shouldHandTheOriginLogOverInBothDirections(int drained) {
-        try (MixedMesh mesh = new MixedMesh(Baseline.ofLastRelease("nexusd.jar"), TestDaemon.jar())) {
+    @ParameterizedTest(name = "{0}, from node {1}")
+    @CsvSource({"V0_2, 0", "V0_2, 1", "V0_3, 0", "V0_3, 1"})
+    void shouldHandTheOriginLogOverInBothDirections(Release release, int drained) {
+        try (MixedMesh mesh = new MixedMesh(release.jar(), TestDaemon.jar())) {
             mesh.awaitFull();
             TestDaemon origin = mesh.node(drained);
             TestDaemon heir = mesh.node(1 - drained);
@@ -48,9 +48,10 @@ class LastReleaseIT {
         }
     }
 
-    @Test
-    void shouldKeepEveryKeyAndMetric() {
-        try (MixedMesh mesh = new MixedMesh(Baseline.ofLastRelease("nexusd.jar"), TestDaemon.jar())) {
+    @ParameterizedTest
+    @EnumSource(from = "V0_2")
+    void shouldKeepEveryKeyAndMetric(Release release) {
+        try (MixedMesh mesh = new MixedMesh(release.jar(), TestDaemon.jar())) {
             mesh.awaitFull();
 
             assertThat(LiveFile.shown(mesh.node(1)).getJsonObject("keys").fieldNames())

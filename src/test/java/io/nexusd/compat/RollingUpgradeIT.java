@@ -3,9 +3,9 @@ package io.nexusd.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.compat.ReleasedApplication.Library;
-import io.nexusd.testkit.Baseline;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Program;
+import io.nexusd.testkit.Release;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.nio.file.Path;
@@ -13,16 +13,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Replaces three released nodes in turn, and takes one back, while the released application of each node keeps running. */
 @ExtendWith(ShowLogs.class)
 @LongRun
 class RollingUpgradeIT {
-    @ParameterizedTest(name = "from the last release: {0}")
-    @ValueSource(booleans = {false, true})
-    void shouldServeTheApplicationsAtEveryStep(boolean isLast) {
-        Path released = isLast ? Baseline.ofLastRelease("nexusd.jar") : Baseline.file("nexusd.jar");
+    @ParameterizedTest(name = "from {0}")
+    @EnumSource
+    void shouldServeTheApplicationsAtEveryStep(Release release) {
+        Path released = release.jar();
         try (MixedMesh mesh = new MixedMesh(released, released, released)) {
             mesh.awaitFull();
             mesh.runReleasedCli(0, "PUBLISH state before-the-upgrade --retain");

@@ -8,14 +8,7 @@ import java.nio.file.Path;
 public final class Baseline {
     static final String PROPERTY = "nexusd.baseline";
 
-    private static final String LAST_RELEASE = "baseline-43f0f1f1";
-
     private Baseline() {}
-
-    /** A file of the last release. */
-    public static Path ofLastRelease(String name) {
-        return file("../" + LAST_RELEASE + "/" + name);
-    }
 
     /** A file of the first release. */
     public static Path file(String name) {
@@ -29,8 +22,9 @@ public final class Baseline {
 
     /** Checks with japicmp that programs which use a package of this jar of any release still link and compile with the current jar. */
     public static void assertApiIsKept(String releasedJar, Path currentJar, String packageName) {
-        assertApiIsKept(file(releasedJar), currentJar, packageName);
-        assertApiIsKept(ofLastRelease(releasedJar), currentJar, packageName);
+        for (Release release : Release.values()) {
+            assertApiIsKept(release.file(releasedJar), currentJar, packageName);
+        }
     }
 
     private static void assertApiIsKept(Path releasedJar, Path currentJar, String packageName) {

@@ -1,0 +1,65 @@
+package io.nexusd.testkit;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The releases in {@code scripts/releases}, oldest first. */
+public enum Release {
+    V0_1,
+    V0_2,
+    V0_3;
+
+    public static Release last() {
+        return values()[values().length - 1];
+    }
+
+    /** Returns a file that {@code scripts/nexusd-baseline} has built. */
+    public Path file(String name) {
+        return Baseline.file("../baseline-" + commit() + "/" + name);
+    }
+
+    public Path jar() {
+        return file("nexusd.jar");
+    }
+
+    /** Returns a builder like that of {@link TestDaemon#onLoopback}, for a daemon of this release. */
+    public TestDaemon.Builder onLoopback(String name) {
+        return TestDaemon.onLoopback(name).command(Program.java("-jar", jar().toString()));
+    }
+
+    /** Copies sources of this release from the git history to the same relative paths in a directory, and returns that. */
+    public Path extract(Path directory, String... paths) {
+        Needs.BASELINE.require();
+        Stream<String> command = Stream.of(
+                "bash",
+                "-o",
+                "pipefail",
+                "-c",
+                "git archive \"$@\" | tar -x -C \"$0\"",
+                directory.toString(),
+                commit());
+        ShellCommand.run(Stream.concat(command, Stream.of(paths)).toArray(String[]::new));
+        return directory;
+    }
+
+    private String commit() {
+        String version = name().substring(1).replace('_', '.') + ".";
+        try {
+            List<String> lines = Files.readAllLines(Path.of("scripts", "releases"));
+            if (lines.size() != values().length) {
+                throw new IllegalStateException("the enum Release needs a constant for each line of scripts/releases");
+            }
+            return lines.stream()
+                    .filter(line -> line.startsWith(version))
+                    .map(line -> line.substring(line.indexOf(' ') + 1))
+                    .findFirst()
+                    .orElseThrow();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
