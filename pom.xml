@@ -30,6 +30,9 @@
     <project.build.outputTimestamp>2026-12-01T00:00:00Z</project.build.outputTimestamp>
     <!-- Without the second compiler, the JVM would have only 48 MB for code, and compile much of it repeatedly. -->
     <quick.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m</quick.compiler>
+    <!-- Whether to leave out the tests of .ci/release. -->
+    <release-tier.skip>${skipITs}</release-tier.skip>
+    <skipITs>false</skipITs>
     <vertx.version>5.2.3</vertx.version>
     <!-- Only the protobuf messages of these two modules are used. -->
     <vertx-grpc-messages.version>5.0.7</vertx-grpc-messages.version>
@@ -522,7 +525,7 @@
             <nexusd.bridge.jar>${project.build.directory}/nexusd-bridge.jar</nexusd.bridge.jar>
           </systemPropertyVariables>
         </configuration>
-        <!-- Each test has networks, ports and names of its own. Those with the tag `load` keep processors busy or measure time; the
+        <!-- Each test has networks, ports and names of its own. Those with `busy` or `load` keep processors busy or measure time; the
              others wait more than they work. -->
         <executions>
           <execution>
@@ -537,6 +540,17 @@
             </configuration>
           </execution>
           <execution>
+            <id>busy</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+            <configuration>
+              <forkCount>2</forkCount>
+              <groups>busy</groups>
+              <excludedGroups>load</excludedGroups>
+            </configuration>
+          </execution>
+          <execution>
             <id>load</id>
             <goals>
               <goal>integration-test</goal>
@@ -545,6 +559,7 @@
               <argLine>-Xmx512m -Dnexusd.fork=${surefire.forkNumber}</argLine>
               <forkCount>2</forkCount>
               <groups>load</groups>
+              <skipITs>${release-tier.skip}</skipITs>
             </configuration>
           </execution>
           <execution>
@@ -558,6 +573,7 @@
               <!-- The test of TLS may wait for a minute, so it begins first. -->
               <runOrder>reversealphabetical</runOrder>
               <groups>pods</groups>
+              <skipITs>${release-tier.skip}</skipITs>
             </configuration>
           </execution>
           <execution>
@@ -568,7 +584,7 @@
             </goals>
             <configuration>
               <forkCount>4</forkCount>
-              <excludedGroups>browser,load,pods</excludedGroups>
+              <excludedGroups>browser,busy,load,pods</excludedGroups>
             </configuration>
           </execution>
         </executions>

@@ -49,7 +49,7 @@
       </concat>
     </loadresource>
     <echo if:set="left.out">Tests that were left out, with what they need:
-${left.out}To run all of them, as root on Debian 12: .ci/run. It installs what they need, except for a Kubernetes cluster.</echo>
+${left.out}To run all of them, as root on Debian 12: .ci/release. It installs what they need, except for a Kubernetes cluster.</echo>
   </target>
 
   <target name="write-command-pages">

@@ -48,7 +48,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The application API of one daemon, called through grpc-java. */
-@Tag("load")
+@Tag("busy")
 @ExtendWith(ShowLogs.class)
 @LongRun
 class AppApiIT {
@@ -287,6 +287,7 @@ class AppApiIT {
 
     /** As above, but without waiting for subscribers, and with more than twice as much data as the small heap holds. */
     @Test
+    @Tag("load")
     void shouldServeAFastSubscriberBesideAStalledOneOnASmallHeap() {
         int count = 30_000;
         byte[] payload = new byte[16 * 1024];
@@ -336,6 +337,7 @@ class AppApiIT {
     }
 
     @Test
+    @Tag("load")
     void shouldReleaseTenThousandCancelledSubscriptions() throws Exception {
         cancelMany(500);
         await().until(() -> daemon.metric("nexusd_active_subscriptions") == 0);

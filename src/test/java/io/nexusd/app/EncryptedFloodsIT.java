@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,6 +95,7 @@ class EncryptedFloodsIT {
 
     @ParameterizedTest
     @MethodSource("floods")
+    @Tag("load")
     void shouldCloseAFloodingConnectionAndServeOthers(String port, String kind) throws Exception {
         try (ForeignClient connection = authenticated();
                 ForeignSubscription subscription = connection.withToken(TOKEN).subscribe("calm/#");

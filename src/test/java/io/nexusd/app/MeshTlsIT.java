@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +49,7 @@ class MeshTlsIT {
     }
 
     @Test
+    @Tag("load")
     void shouldChangeTheMeshToTlsAndBackWithoutLosingAMessage() {
         TestCertificates certificates = new TestCertificates(dir);
         startMesh();

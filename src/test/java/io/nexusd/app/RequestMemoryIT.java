@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Requests that would exceed a small heap are rejected while another application is served. */
 @ExtendWith(ShowLogs.class)
 @LongRun
+@Tag("load")
 class RequestMemoryIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int MIB = 1024 * 1024;

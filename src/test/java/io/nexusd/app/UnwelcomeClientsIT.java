@@ -36,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -119,6 +120,7 @@ class UnwelcomeClientsIT {
     }
 
     @Test
+    @Tag("load")
     void shouldReleaseMemoryAfterFloods() throws Exception {
         try (ForeignClient innocent = new ForeignClient("127.0.0.1", daemon.appPort());
                 ForeignSubscription subscription = innocent.subscribe("calm/#")) {
@@ -137,6 +139,7 @@ class UnwelcomeClientsIT {
     }
 
     @Test
+    @Tag("load")
     void shouldServeAnApplicationThatCancelsThousandsOfCalls() {
         try (ForeignClient client = new ForeignClient("127.0.0.1", daemon.appPort());
                 ForeignSubscription subscription = client.subscribe("kept/#")) {

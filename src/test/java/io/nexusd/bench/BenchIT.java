@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The command {@code bench} against a daemon, in separate processes. */
-@Tag("load")
+@Tag("busy")
 @ExtendWith(ShowLogs.class)
 @LongRun
 class BenchIT {
@@ -73,6 +73,7 @@ class BenchIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"unary", "stream", "batch"})
+    @Tag("load")
     void shouldAccountForEveryMessageInEachMode(String mode) {
         try (TestDaemon command =
                 bench(daemon, "--mode", mode, "--subscribers", "2", "--json", "--pid", "" + daemon.pid())) {
@@ -94,6 +95,7 @@ class BenchIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"unary", "stream", "batch"})
+    @Tag("load")
     void shouldKeepTheRateAndPrintIt(String mode) {
         try (TestDaemon command =
                 bench(daemon, "--mode", mode, "--rate", "500", "--publishers", "3", "--codec", "protobuf")) {
@@ -113,6 +115,7 @@ class BenchIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"0", "500"})
+    @Tag("load")
     void shouldAccountForEveryMessageOfTheJavaClient(String rate) {
         try (TestDaemon command = bench(
                 daemon, "--client", "java", "--rate", rate, "--publishers", "2", "--subscribers", "2", "--json")) {

@@ -28,11 +28,13 @@ import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Messages pass through three servers of an engine and back to the mesh, while servers are killed. */
 @LongRun
+@Tag("load")
 class EngineClustersIT {
     /** Longer than JetStream waits for an acknowledgement, and than a Kafka producer tries. */
     private static final Duration OUTAGE = Duration.ofSeconds(35);

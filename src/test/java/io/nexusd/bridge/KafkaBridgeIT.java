@@ -32,6 +32,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -253,6 +254,7 @@ class KafkaBridgeIT {
     }
 
     @Test
+    @Tag("load")
     void shouldStoreEveryMessageInOrderWhenBridgeAndBrokerAreKilled() {
         kafka.addTopic("all", TOPICS, Map.of());
         bridge.configure(engine() + """

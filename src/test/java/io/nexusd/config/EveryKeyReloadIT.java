@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -111,6 +112,7 @@ class EveryKeyReloadIT {
     }
 
     @Test
+    @Tag("load")
     void shouldApplyEachKeyWithoutBreakingStreams() {
         Map<String, String> values = values();
         // Messages sent before the nodes knew each other's interest are not counted.

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The last step of CI, in a checkout that has no cluster beside it. */
+/** The part {@code kubernetes} of {@code .ci/release}, in a checkout that has no cluster beside it. */
 @EnabledOnOs(OS.LINUX)
 class CiKubernetesTest {
     @TempDir
@@ -42,9 +42,10 @@ class CiKubernetesTest {
     }
 
     @Test
-    void shouldNameTheTestsThatDidNotRunWithoutACluster() {
+    void shouldFailAndNameTheTestsWithoutACluster() {
         try (Program ci = run("")) {
-            assertThat(ci.awaitSuccess().strip()).startsWith("NOT RUN").endsWith("SomeKubeIT");
+            assertThat(ci.awaitExit()).isEqualTo(1);
+            assertThat(ci.output().strip()).startsWith("NOT RUN").endsWith("SomeKubeIT");
         }
     }
 

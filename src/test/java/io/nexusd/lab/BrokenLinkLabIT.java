@@ -10,12 +10,14 @@ import io.nexusd.testkit.TestDaemon;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A link that loses every tenth packet while the queue can hold all messages: nothing is lost or repeated, and the order is kept. */
 @ExtendWith(ShowLogs.class)
 @LongRun
+@Tag("load")
 class BrokenLinkLabIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final Duration RECOVERED = Duration.ofSeconds(60);

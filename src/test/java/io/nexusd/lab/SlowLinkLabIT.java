@@ -13,6 +13,7 @@ import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.time.Duration;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @ExtendWith(ShowLogs.class)
 @LongRun
+@Tag("load")
 class SlowLinkLabIT {
     private static final String RATE = "4mbit";
     /** Takes eight seconds at that rate. */

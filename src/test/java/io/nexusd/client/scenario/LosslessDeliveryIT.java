@@ -19,7 +19,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** All clients get each confirmed message once and in order while nodes are stopped, killed and frozen under 1,000 messages a second. */
-@Tag("load")
+@Tag("busy")
 @LongRun
 @ExtendWith(ShowLogs.class)
 class LosslessDeliveryIT {
@@ -70,6 +70,7 @@ class LosslessDeliveryIT {
     }
 
     @Test
+    @Tag("load")
     void shouldLoseNothingWhenTheOnlyNodeOfASubscriberRestarts() {
         CliRun command = CliRun.start(
                         "127.0.0.1",
@@ -95,6 +96,7 @@ class LosslessDeliveryIT {
 
     /** They connect to the draining node again and again. */
     @Test
+    @Tag("load")
     void shouldConfirmEverythingWhenTheOnlyNodeOfPublishersRestarts() {
         numbers.listen(mesh.at(1));
         numbers.publish(mesh.at(0));
@@ -116,6 +118,7 @@ class LosslessDeliveryIT {
     }
 
     @Test
+    @Tag("load")
     void shouldLoseNothingWhenTheNodeOfASubscriberIsFrozen() {
         numbers.listen(mesh.at(0));
         numbers.listen(mesh.at(0, 2));
@@ -127,6 +130,7 @@ class LosslessDeliveryIT {
     }
 
     @Test
+    @Tag("load")
     void shouldLoseNothingWhenTwoOfThreeNodesDrainAtOnce() {
         try (TcpProxy balancer = balancer()) {
             numbers.listen(mesh.at(0, 1, 2));

@@ -16,11 +16,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Sessions while their nodes are restarted and killed. The clients know one address, that of a load balancer. */
 @LongRun
+@Tag("load")
 @ExtendWith(ShowLogs.class)
 class MqttRolloutIT {
     private final MqttMesh mesh = new MqttMesh("mqtt-rollout", node -> node);

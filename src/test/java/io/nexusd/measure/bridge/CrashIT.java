@@ -8,11 +8,13 @@ import io.nexusd.testkit.LongRun;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A short run of {@code scripts/nexusd-bridge-measure crash}. */
 @LongRun
+@Tag("load")
 class CrashIT {
     private static final int MESSAGES_PER_ROUND = 1500;
 

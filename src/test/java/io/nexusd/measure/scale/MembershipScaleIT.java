@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.testkit.LongRun;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The measurement of membership with its default size. The times are those of the simulated clock. */
 @LongRun
+@Tag("load")
 class MembershipScaleIT {
     @Test
     void shouldFormDetectHealAndRollOutASimulatedMeshInTime() {

@@ -6,6 +6,7 @@ import io.nexusd.measure.Table;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @ExtendWith(ShowLogs.class)
 @LongRun
+@Tag("load")
 class ScaleIT {
     private static final int IDLE_SECONDS = 1;
     private static final int BEACON_INTERVAL_MS = 1_000;
