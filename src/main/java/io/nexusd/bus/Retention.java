@@ -9,6 +9,7 @@ import static io.nexusd.bus.Component.MESH_LINK;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import java.util.List;
+import java.util.Optional;
 
 /** Retained messages, one per topic, and the anti-entropy between nodes. Routing owns those of this node. */
 public final class Retention {
@@ -133,7 +134,7 @@ public final class Retention {
     }
 
     /** The versions that this node has on the topics of the messages now, in their order. */
-    public record Restored(List<Version> versions) {
+    public record Restored(List<Version> versions, Optional<String> refusal) {
         public Restored {
             versions = List.copyOf(versions);
         }

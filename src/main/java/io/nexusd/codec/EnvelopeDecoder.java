@@ -4,6 +4,7 @@ import io.nexusd.codec.Utf8StringCache.Utf8String;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.EncodedForm;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.Sender;
 import io.nexusd.proto.mesh.MessageEnvelope;
 import java.util.Arrays;
 
@@ -27,6 +28,7 @@ public final class EnvelopeDecoder {
     private Utf8String contentType;
     private long timestampMs;
     private Utf8String source;
+    private Utf8String principal;
     private boolean retain;
     private String correlationId;
     private long ttlMs;
@@ -127,7 +129,8 @@ public final class EnvelopeDecoder {
                 Envelope.expiry(ttlMs, publishedNs),
                 publishedNs,
                 encoded,
-                number);
+                number,
+                Sender.named(principal.string()));
     }
 
     private void clear() {
@@ -139,6 +142,7 @@ public final class EnvelopeDecoder {
         contentType = Utf8String.EMPTY;
         timestampMs = 0;
         source = Utf8String.EMPTY;
+        principal = Utf8String.EMPTY;
         retain = false;
         correlationId = "";
         ttlMs = 0;
@@ -192,6 +196,10 @@ public final class EnvelopeDecoder {
             }
             case MessageEnvelope.HEADERS_FIELD_NUMBER -> {
                 return text && headers.add(bytes, start, end);
+            }
+            case MessageEnvelope.PRINCIPAL_FIELD_NUMBER -> {
+                principal = texts.get(bytes, start, end);
+                return text && principal != null;
             }
             default -> {
                 return true;

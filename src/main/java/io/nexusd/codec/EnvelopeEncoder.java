@@ -109,11 +109,13 @@ public final class EnvelopeEncoder {
         byte[] tail = NONE;
         boolean headOnly = !envelope.retain()
                 && envelope.ttlMs() == 0
+                && envelope.sender().principal().isEmpty()
                 && envelope.correlationId().isEmpty()
                 && envelope.headers().isEmpty();
         if (!headOnly) {
             tail = MessageEnvelope.newBuilder()
                     .setRetain(envelope.retain())
+                    .setPrincipal(envelope.sender().principal())
                     .setCorrelationId(envelope.correlationId())
                     .setTtlMs(envelope.ttlMs())
                     .putAllHeaders(envelope.headers())

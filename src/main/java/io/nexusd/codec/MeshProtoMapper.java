@@ -11,6 +11,7 @@ import io.nexusd.model.Envelope;
 import io.nexusd.model.Heartbeat;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.Sender;
 import io.nexusd.proto.discovery.Beacon;
 import io.nexusd.proto.mesh.AgedEnvelope;
 import io.nexusd.proto.mesh.Member;
@@ -37,6 +38,7 @@ public final class MeshProtoMapper {
                 .setCorrelationId(envelope.correlationId())
                 .setTtlMs(envelope.ttlMs())
                 .putAllHeaders(envelope.headers())
+                .setPrincipal(envelope.sender().principal())
                 .build();
     }
 
@@ -105,7 +107,9 @@ public final class MeshProtoMapper {
                 envelope.getHeadersMap(),
                 expiresNs,
                 publishedNs,
-                EncodedForm.NONE);
+                EncodedForm.NONE,
+                0,
+                Sender.named(envelope.getPrincipal()));
     }
 
     /** An entry of the membership table of this node, for a peer. */

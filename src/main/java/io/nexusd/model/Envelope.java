@@ -17,6 +17,7 @@ import java.util.Map;
  * @param publishedNs approximate time of the publish on the same clock, or {@link #UNKNOWN}
  * @param encoded the cached encoded form, or {@link EncodedForm#NONE}. It has no information beyond the other components
  * @param number its number in the log of its source, 0 for none. Numbers ascend with the clock of the mesh
+ * @param sender known for a retained message, and for one whose publisher has a limit for jobs
  */
 public record Envelope(
         String messageId,
@@ -32,7 +33,8 @@ public record Envelope(
         long expiresNs,
         long publishedNs,
         EncodedForm encoded,
-        long number) {
+        long number,
+        Sender sender) {
     /** The expiry of a message without a lifetime. */
     public static final long NEVER = Long.MAX_VALUE;
 
@@ -88,7 +90,8 @@ public record Envelope(
                 expiresNs,
                 publishedNs,
                 encoded,
-                0);
+                0,
+                Sender.UNKNOWN);
     }
 
     /** A message of unknown age that has not been encoded yet. */
@@ -181,7 +184,9 @@ public record Envelope(
                 headers,
                 expiresNs,
                 publishedNs,
-                EncodedForm.NONE);
+                EncodedForm.NONE,
+                0,
+                sender);
     }
 
     /** The message with another id. */
@@ -200,7 +205,8 @@ public record Envelope(
                 expiresNs,
                 publishedNs,
                 EncodedForm.NONE,
-                number);
+                number,
+                sender);
     }
 
     /** The message with its number in the log of its source. */
@@ -224,6 +230,29 @@ public record Envelope(
                 expiresNs,
                 publishedNs,
                 encoded,
-                newNumber);
+                newNumber,
+                sender);
+    }
+
+    /** The message with its sender. */
+    public Envelope sentBy(Sender other) {
+        return other.equals(sender)
+                ? this
+                : new Envelope(
+                        messageId,
+                        topic,
+                        payload,
+                        contentType,
+                        timestampMs,
+                        source,
+                        retain,
+                        correlationId,
+                        ttlMs,
+                        headers,
+                        expiresNs,
+                        publishedNs,
+                        encoded,
+                        number,
+                        other);
     }
 }

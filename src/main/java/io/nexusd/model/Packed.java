@@ -169,7 +169,8 @@ public record Packed(String source, String topic, Bytes records, long shiftNs) {
                 expiresNs(),
                 Envelope.UNKNOWN,
                 EncodedForm.NONE,
-                number());
+                number(),
+                Sender.UNKNOWN);
     }
 
     /** Whether there is at least one record, all lengths agree, and the numbers ascend. The other methods rely on this. */

@@ -1,5 +1,6 @@
 package io.nexusd.security;
 
+import io.nexusd.model.Sender;
 import io.nexusd.model.Settings.AdminAuth;
 import io.nexusd.model.Settings.TokensInClear;
 import io.nexusd.model.SharedFilter;
@@ -261,6 +262,22 @@ public final class Access {
     /** Returns a limit of a caller; empty if it has none. */
     public Optional<Quota.Limit> limit(Caller caller, Quota quota) {
         return rules.flatMap(file -> file.limitOf(caller, quota));
+    }
+
+    /** Returns a caller as the sender of messages, with its limits. */
+    public Sender sender(Caller caller) {
+        return caller.isAnonymous() && rules.isEmpty()
+                ? Sender.UNKNOWN
+                : new Sender(
+                        caller.principal(),
+                        allowance(caller, Quota.RETAINED_BYTES),
+                        allowance(caller, Quota.JOB_BYTES));
+    }
+
+    private Sender.Allowance allowance(Caller caller, Quota quota) {
+        return limit(caller, quota)
+                .map(limit -> new Sender.Allowance(limit.value(), limit.rule()))
+                .orElse(Sender.Allowance.UNLIMITED);
     }
 
     /** Returns the rights of a caller, which can be kept as long as this instance is in force; empty if nothing is denied. */

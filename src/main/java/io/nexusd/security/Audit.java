@@ -1,5 +1,6 @@
 package io.nexusd.security;
 
+import io.nexusd.model.Sender;
 import io.nexusd.telemetry.LogValue;
 import io.nexusd.telemetry.SafeText;
 import io.nexusd.telemetry.SecurityMeters;
@@ -90,6 +91,30 @@ public final class Audit {
                     new LogValue(SafeText.excerpt(refusal.subject())),
                     refusal.rule());
         }
+    }
+
+    /** A message exceeds its sender's limit for retained messages. Returns the text of the refusal. */
+    public String retainedLimitReached(Sender sender) {
+        return limitReached(sender.principal(), Quota.RETAINED_BYTES, sender.retained());
+    }
+
+    /** A message exceeds its sender's limit for jobs. Returns the text of the refusal. */
+    public String jobLimitReached(Sender sender) {
+        return limitReached(sender.principal(), Quota.JOB_BYTES, sender.jobs());
+    }
+
+    private String limitReached(String principal, Quota quota, Sender.Allowance allowance) {
+        meters.quotaExceeded(quota.text());
+        if (isLogged(Kind.LIMITED, quota.text() + " " + principal)) {
+            LOG.warn(
+                    "limited limit={} principal={} rule={}",
+                    quota.text(),
+                    new LogValue(SafeText.excerpt(principal)),
+                    allowance.rule());
+        }
+        return new Quota.Limit(quota, allowance.bytes(), allowance.rule())
+                .refusal(principal)
+                .text();
     }
 
     private void limited(Caller caller, Refusal refusal) {

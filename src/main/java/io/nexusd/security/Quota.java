@@ -10,6 +10,8 @@ public enum Quota {
     CONNECTIONS("connections", "close one"),
     SUBSCRIPTIONS("subscriptions", "end one"),
     HELD_BYTES("bytes", "read faster"),
+    RETAINED_BYTES("bytes", "clear retained messages"),
+    JOB_BYTES("bytes", "wait until workers have done its jobs"),
     PUBLISH_RATE("messages a second", "publish more slowly");
 
     /** The value of a limit that lifts those of less specific rules. */
@@ -39,7 +41,7 @@ public enum Quota {
         if (value.equals("unlimited")) {
             return Optional.of(UNLIMITED);
         }
-        if (this == HELD_BYTES) {
+        if (isSize()) {
             return Sizes.bytes(value)
                     .filter(size -> size.compareTo(BigInteger.valueOf(MIN_BYTES)) >= 0
                             && size.compareTo(BigInteger.valueOf(MAX_BYTES)) <= 0)
@@ -51,8 +53,12 @@ public enum Quota {
                 .filter(count -> count <= MAX_COUNT);
     }
 
+    private boolean isSize() {
+        return unit.equals("bytes");
+    }
+
     String rule() {
-        return this == HELD_BYTES
+        return isSize()
                 ? "a size from 1K to 1T, such as 16M, or unlimited"
                 : "a number of " + unit + " from 1 to " + MAX_COUNT + ", in digits only, or unlimited";
     }
@@ -65,9 +71,13 @@ public enum Quota {
     public record Limit(Quota quota, long value, String rule) {
         /** The refusal of a caller who has reached this limit. */
         public Refusal refusal(Caller caller) {
+            return refusal(caller.principal());
+        }
+
+        Refusal refusal(String principal) {
             return new Refusal(
                     Refusal.Kind.LIMITED,
-                    "'" + caller.principal() + "' has reached its limit of " + value + " " + quota.unit
+                    "'" + principal + "' has reached its limit of " + value + " " + quota.unit
                             + " on this node (" + quota.text() + "); " + quota.remedy
                             + ", or ask who keeps the ACL of this node",
                     quota.text(),

@@ -106,7 +106,10 @@ class StoredRetainedSimulationTest {
         sim.run(ofDays(31));
 
         assertThat(state(sim.up(), 0)).containsExactly("m4");
-        sim.await("one row", () -> sim.node(0).disk().rows(Table.RETAINED) == 1);
+        sim.await("the end of the tombstone", () -> sim.node(0).disk().rows(Table.RETAINED) == 2);
+        // A start with a lower limit has deleted nothing.
+        sim.node(0).kill().set("retained.max-messages", 3);
+        assertThat(state(sim.up(), 0)).containsExactlyInAnyOrder("m3", "m4");
     }
 
     @Test

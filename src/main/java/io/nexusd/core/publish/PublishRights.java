@@ -1,6 +1,8 @@
 package io.nexusd.core.publish;
 
 import io.nexusd.model.BoundedMap;
+import io.nexusd.model.Envelope;
+import io.nexusd.model.Sender;
 import io.nexusd.security.Access;
 import io.nexusd.security.AccessRules.Rights;
 import io.nexusd.security.Audit;
@@ -23,6 +25,7 @@ final class PublishRights {
     private static final class Known {
         private final Caller caller;
         private final Rights rights;
+        private final Sender sender;
         /** Both null without a limit of the publish rate. */
         private final Quota.Limit rate;
 
@@ -33,6 +36,7 @@ final class PublishRights {
         Known(Caller caller, Access access) {
             this.caller = caller;
             rights = access.rights(caller).orElseThrow();
+            sender = access.sender(caller);
             rate = access.limit(caller, Quota.PUBLISH_RATE).orElse(null);
             tooFast = rate == null ? null : rate.refusal(caller);
         }
@@ -97,6 +101,15 @@ final class PublishRights {
     PublishRefusal tooFast(Caller caller) {
         select(caller);
         return new PublishRefusal(PublishRefusal.Reason.LIMITED, last.tooFast.text());
+    }
+
+    /** Returns a message with its sender, if that matters. */
+    Envelope attributed(Caller caller, Envelope message) {
+        if (!areLimited()) {
+            return message.retain() ? message.sentBy(access.get().sender(caller)) : message;
+        }
+        select(caller);
+        return message.retain() || last.sender.jobs().isLimited() ? message.sentBy(last.sender) : message;
     }
 
     private void select(Caller caller) {

@@ -87,7 +87,7 @@ public final class Publisher {
     }
 
     /** Creates the message of a request for which there is no {@link #refusal}. */
-    public void accept(Publication request, long nowMs, long nowNs, Accepted accepted) {
+    public void accept(Caller caller, Publication request, long nowMs, long nowNs, Accepted accepted) {
         String messageId = ids.next(nowMs);
         Spans.Maker tracing = spans.maker();
         Spans.Span span = tracing == null ? null : tracing.beginPublish(request.topic(), messageId, request.headers());
@@ -95,15 +95,23 @@ public final class Publisher {
                 ? request.ttlMs()
                 : settings.get().delivery().defaultMessageTtlMs();
         accepted.accept(
-                request.envelope(
-                        messageId, nowMs, nowNs, source, span == null ? request.headers() : span.headers(), ttlMs),
+                rights.attributed(
+                        caller,
+                        request.envelope(
+                                messageId,
+                                nowMs,
+                                nowNs,
+                                source,
+                                span == null ? request.headers() : span.headers(),
+                                ttlMs)),
                 span);
     }
 
     /** Accepts a single request, passes its message to {@code route}, and ends its span with the result. */
-    public <T> Future<T> acceptOne(Publication request, Function<Envelope, Future<T>> route) {
+    public <T> Future<T> acceptOne(Caller caller, Publication request, Function<Envelope, Future<T>> route) {
         Promise<T> routed = Promise.promise();
         accept(
+                caller,
                 request,
                 System.currentTimeMillis(),
                 System.nanoTime(),

@@ -41,10 +41,10 @@ public final class SinglePublishes {
      *
      * @param waitMs the longest wait for receipts; 0 for none
      */
-    public Future<Outcome> publish(Publication publication, int waitMs) {
+    public Future<Outcome> publish(Caller caller, Publication publication, int waitMs) {
         unsettled++;
         return publisher
-                .acceptOne(publication, message -> route(message, waitMs))
+                .acceptOne(caller, publication, message -> route(message, waitMs))
                 .andThen(routed -> unsettled--);
     }
 

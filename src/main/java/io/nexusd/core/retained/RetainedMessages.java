@@ -16,9 +16,12 @@ import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Topic;
 import io.nexusd.model.note.RetainedNote;
+import io.nexusd.security.Audit;
 import io.nexusd.telemetry.FetchLog;
+import io.nexusd.telemetry.LogValue;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
+import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -83,6 +86,7 @@ public final class RetainedMessages implements RetainedPublishes {
     private boolean isHashScheduled;
     private long lastWarnedEvicted;
     private final Meters meters;
+    private final Audit audit;
     private long maxEventBytes;
     private boolean warnedOfOversized;
     /** Null without one. */
@@ -107,6 +111,7 @@ public final class RetainedMessages implements RetainedPublishes {
             Consumer<Envelope> beforeFound) {
         this.beforeFound = beforeFound;
         this.meters = meters;
+        audit = new Audit(meters.security());
         this.maxEventBytes = maxEventBytes;
         this.vertx = vertx;
         this.bus = bus;
@@ -131,10 +136,7 @@ public final class RetainedMessages implements RetainedPublishes {
                 wanted -> Future.succeededFuture(
                         store.digest(wanted.bucketHashes(), wanted.fromBucket(), wanted.maxVersions())));
         bus.answer(Retention.ALL, wanted -> Future.succeededFuture(fitting(wanted.maxBytes())));
-        bus.answer(
-                Retention.RESTORE,
-                stored -> Future.succeededFuture(new Retention.Restored(
-                        stored.envelopes().stream().map(this::restore).toList())));
+        bus.answer(Retention.RESTORE, stored -> Future.succeededFuture(restore(stored.envelopes())));
         bus.answer(
                 Retention.MESSAGES,
                 wanted ->
@@ -155,14 +157,22 @@ public final class RetainedMessages implements RetainedPublishes {
         store.tombstones().keepLong((int) Math.min(
                 RetainedTombstones.MAX_TOMBSTONES,
                 bus.memory().limit() / TOMBSTONE_MEMORY_DIVISOR / RetainedTombstones.BYTES));
-        return new RetainedRows(disk, store)
-                .load(message -> {
+        RetainedRows rows = new RetainedRows(disk, store);
+        return rows.load(message -> {
                     limitStore();
-                    store.offer(message, System.nanoTime());
+                    if (message.memoryBytes() <= store.maxBytes()) {
+                        store.offer(message, System.nanoTime());
+                    }
                     charge();
                 })
                 .onSuccess(v -> {
                     changed();
+                    if (rows.leftOnDisk() > 0) {
+                        LOG.error(
+                                "retained messages exceed the limits, they stay on disk but are not delivered messages={};"
+                                        + " raise retained.max-messages, retained.max-bytes or the memory, and restart",
+                                rows.leftOnDisk());
+                    }
                     if (store.size() > 0) {
                         LOG.info("retained messages loaded messages={}", store.size());
                         Promise<Void> compared = Promise.promise();
@@ -193,6 +203,11 @@ public final class RetainedMessages implements RetainedPublishes {
 
     @Override
     public Optional<String> refusal(Envelope envelope) {
+        // The stored message has no encoded form, which would count too.
+        if (envelope.sender().retained().isLimited()
+                && store.exceedsLimit(List.of(envelope.publishedAt(envelope.timestampMs())))) {
+            return Optional.of(audit.retainedLimitReached(envelope.sender()));
+        }
         // Clearing a topic makes room.
         return disk == null || (envelope.payload().isEmpty() && !disk.isFailing()) ? Optional.empty() : disk.refusal();
     }
@@ -241,7 +256,7 @@ public final class RetainedMessages implements RetainedPublishes {
         long tombstoneBytes = disk == null
                 ? 0
                 : (long) RetainedTombstones.BYTES * store.tombstones().size();
-        memory.set(store.bytes() + (long) INDEX_BYTES * store.size() + tombstoneBytes);
+        memory.set(store.bytes() + (long) INDEX_BYTES * store.size() + store.shareBytes() + tombstoneBytes);
     }
 
     private RetainedStore.OfferResult offer(Envelope envelope) {
@@ -315,6 +330,17 @@ public final class RetainedMessages implements RetainedPublishes {
         changed();
     }
 
+    private Retention.Restored restore(List<Envelope> messages) {
+        List<Envelope> newer = messages.stream()
+                .filter(message -> store.wants(RetainedStore.version(message)))
+                .toList();
+        return store.exceedsLimit(newer)
+                ? new Retention.Restored(
+                        List.of(),
+                        Optional.of(audit.retainedLimitReached(newer.get(0).sender())))
+                : new Retention.Restored(messages.stream().map(this::restore).toList(), Optional.empty());
+    }
+
     private Retention.Version restore(Envelope envelope) {
         onFetched(envelope);
         return store.versionAfter(envelope);
@@ -385,11 +411,12 @@ public final class RetainedMessages implements RetainedPublishes {
         long evicted = store.evicted();
         if (evicted > lastWarnedEvicted && (lastWarnedEvicted == 0 || evicted >= 2 * lastWarnedEvicted)) {
             LOG.warn(
-                    "retained message limit reached, evicting the oldest evicted={} messages={} bytes={}; see"
+                    "retained message limit reached, evicting the oldest evicted={} messages={} bytes={} largest_holder={}; see"
                             + " retained.max-messages and retained.max-bytes",
                     evicted,
                     store.size(),
-                    store.bytes());
+                    store.bytes(),
+                    new LogValue(SafeText.excerpt(store.lastLoser())));
             lastWarnedEvicted = evicted;
         }
     }

@@ -20,6 +20,11 @@ final class RetainedRows {
     /** The topic whose row is being loaded; otherwise null. */
     private String loading;
 
+    /** The stored messages for which the store had no room. Their rows stay, for a start with higher limits. */
+    private long leftOnDisk;
+
+    private boolean isMakingRoom;
+
     RetainedRows(Disk disk, RetainedStore store) {
         this.disk = disk;
         this.store = store;
@@ -28,7 +33,7 @@ final class RetainedRows {
     /** Passes the stored messages to {@code offer}, which puts them into the store, and follows the store from now on. */
     Future<Void> load(Consumer<Envelope> offer) {
         store.watch(topic -> {
-            if (!topic.equals(loading)) {
+            if (!topic.equals(loading) && !isMakingRoom) {
                 write(topic);
             }
         });
@@ -39,14 +44,28 @@ final class RetainedRows {
                         cleared.add(message);
                         return;
                     }
-                    loading = message.topic();
-                    offer.accept(message);
-                    loading = null;
-                    if (!store.has(message.topic())) {
-                        write(message.topic());
-                    }
+                    loadOne(message, offer);
                 })
                 .onSuccess(v -> restore(cleared));
+    }
+
+    private void loadOne(Envelope message, Consumer<Envelope> offer) {
+        int before = store.size();
+        loading = message.topic();
+
+        isMakingRoom = true;
+        offer.accept(message);
+        isMakingRoom = false;
+        loading = null;
+        if (store.tombstones().get(message.topic()) == null) {
+            leftOnDisk += before + 1 - store.size();
+        } else {
+            write(message.topic());
+        }
+    }
+
+    long leftOnDisk() {
+        return leftOnDisk;
     }
 
     private void restore(List<Envelope> cleared) {

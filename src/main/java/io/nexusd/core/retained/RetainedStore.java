@@ -5,23 +5,25 @@ import io.nexusd.bus.Retention.Digest;
 import io.nexusd.bus.Retention.Version;
 import io.nexusd.model.Crc64;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.Sender;
 import io.nexusd.model.Topic;
 import io.nexusd.model.TopicTrie;
 import io.nexusd.model.Utf8Order;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
  * The retained messages by topic: for each the newest one ({@link VersionOrder}), whatever the order of arrival, so that all nodes converge.
- * Cleared and expired messages leave tombstones ({@link RetainedTombstones}). Bounded by messages and bytes; the oldest message is evicted
- * first. Not thread-safe.
+ * Cleared and expired messages leave tombstones ({@link RetainedTombstones}). Bounded by messages and bytes; {@link RetainedShares} chooses
+ * what is evicted. Not thread-safe.
  */
 public final class RetainedStore {
     /**
@@ -45,7 +47,7 @@ public final class RetainedStore {
     }
 
     private final TreeMap<String, Envelope> held = new TreeMap<>(Utf8Order.INSTANCE);
-    private final TreeSet<Version> byAge = new TreeSet<>(VersionOrder.OLDEST_FIRST);
+    private final RetainedShares shares = new RetainedShares();
     private final RetainedTombstones tombstones = new RetainedTombstones();
     private Consumer<String> watcher = topic -> {};
     private int maxMessages;
@@ -53,6 +55,7 @@ public final class RetainedStore {
     private long bytes;
     private int withTtl;
     private long evicted;
+    private String lastLoser = "";
 
     public RetainedStore(int maxMessages, long maxBytes) {
         this.maxMessages = maxMessages;
@@ -108,6 +111,36 @@ public final class RetainedStore {
             return OfferResult.NO_ROOM;
         }
         return before == null ? OfferResult.FIRST : OfferResult.NEWER;
+    }
+
+    /** Whether messages of one sender would take it beyond its limit. It may always replace its messages with ones that are no larger. */
+    boolean exceedsLimit(List<Envelope> messages) {
+        if (messages.isEmpty() || !messages.get(0).sender().retained().isLimited()) {
+            return false;
+        }
+        Sender sender = messages.get(0).sender();
+        Map<String, Integer> sizes = new HashMap<>();
+        messages.forEach(message ->
+                sizes.merge(message.topic(), message.payload().isEmpty() ? 0 : message.memoryBytes(), Math::max));
+        long growth = 0;
+        for (Map.Entry<String, Integer> size : sizes.entrySet()) {
+            Envelope replaced = held.get(size.getKey());
+            boolean isOwn = replaced != null && replaced.sender().principal().equals(sender.principal());
+            growth += size.getValue() - (isOwn ? replaced.memoryBytes() : 0);
+        }
+        return growth > 0
+                && shares.bytesOf(sender.principal()) + growth
+                        > sender.retained().bytes();
+    }
+
+    /** The memory for the accounts of principals. */
+    long shareBytes() {
+        return shares.memoryBytes();
+    }
+
+    /** The principal of the message that was evicted last; empty if it is not known. */
+    String lastLoser() {
+        return lastLoser;
     }
 
     /** Whether there is a message on the topic, possibly an expired one. */
@@ -256,7 +289,7 @@ public final class RetainedStore {
     /** Whether a version of another node would be stored here. */
     boolean wants(Version version) {
         Version known = known(version.topic());
-        boolean older = !byAge.isEmpty() && VersionOrder.isNewer(byAge.first(), version);
+        boolean older = shares.wouldGoFirst(version);
         boolean full = held.size() >= maxMessages;
         return (known == null || VersionOrder.isNewer(version, known)) && !(known == null && full && older);
     }
@@ -289,7 +322,7 @@ public final class RetainedStore {
 
     private void hold(Envelope envelope, Version version) {
         held.put(version.topic(), envelope);
-        byAge.add(version);
+        shares.add(envelope, version);
         watcher.accept(version.topic());
         bytes += envelope.memoryBytes();
         withTtl += envelope.expiresNs() == Envelope.NEVER ? 0 : 1;
@@ -298,7 +331,7 @@ public final class RetainedStore {
     private Envelope drop(String topic) {
         Envelope envelope = held.remove(topic);
         if (envelope != null) {
-            byAge.remove(version(envelope));
+            shares.remove(envelope, version(envelope));
             watcher.accept(topic);
             bytes -= envelope.memoryBytes();
             withTtl -= envelope.expiresNs() == Envelope.NEVER ? 0 : 1;
@@ -308,12 +341,12 @@ public final class RetainedStore {
 
     private void evictExcess() {
         while (held.size() > maxMessages || bytes > maxBytes) {
-            drop(byAge.first().topic());
+            lastLoser = drop(shares.nextToEvict(bytes > maxBytes)).sender().principal();
             evicted++;
         }
     }
 
-    private static Version version(Envelope envelope) {
+    static Version version(Envelope envelope) {
         return new Version(
                 envelope.topic(),
                 envelope.timestampMs(),

@@ -116,7 +116,10 @@ final class DeadLetters {
             return Future.succeededFuture(true);
         }
         return publisher
-                .acceptOne(letter, envelope -> bus.request(Routing.PUBLISH, new Routing.Publish(List.of(envelope))))
+                .acceptOne(
+                        subscriber.caller(),
+                        letter,
+                        envelope -> bus.request(Routing.PUBLISH, new Routing.Publish(List.of(envelope))))
                 .map(published -> published.refused().isEmpty()
                         ? onPublished(message, topic, published)
                         : onRefused(message, topic, published.refused().get(0).reason()))

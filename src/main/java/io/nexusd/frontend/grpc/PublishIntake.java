@@ -47,7 +47,7 @@ final class PublishIntake {
         if (problem.isPresent()) {
             return problem;
         }
-        publisher.accept(publication, burst.nowMs(), burst.nowNs(), burst);
+        publisher.accept(caller, publication, burst.nowMs(), burst.nowNs(), burst);
         if (waitFor == WaitFor.WAIT_DELIVERED_VALUE) {
             burst.awaitReceipts(PublishRules.waitMs(waitTimeoutMs));
         }

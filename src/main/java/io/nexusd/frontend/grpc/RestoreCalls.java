@@ -8,6 +8,7 @@ import io.nexusd.codec.RefusalStatus;
 import io.nexusd.core.publish.PayloadLimits;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.Sender;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Topic;
 import io.nexusd.proto.sidecar.Message;
@@ -53,6 +54,7 @@ final class RestoreCalls {
                     + MAX_MESSAGES + " are allowed"));
         }
         Optional<Rights> rights = access.get().rights(caller);
+        Sender sender = access.get().sender(caller);
         long nowMs = System.currentTimeMillis();
         long nowNs = System.nanoTime();
         List<Envelope> envelopes = new ArrayList<>();
@@ -67,7 +69,7 @@ final class RestoreCalls {
             if (problem.isPresent()) {
                 return Future.failedFuture(problem.get());
             }
-            envelopes.add(envelope(message, nowMs, nowNs));
+            envelopes.add(envelope(message, nowMs, nowNs).sentBy(sender));
         }
         Optional<Refusal> tooFast = access.get()
                 .limit(caller, Quota.PUBLISH_RATE)
@@ -146,6 +148,9 @@ final class RestoreCalls {
     }
 
     private static RestoreResponse response(Retention.Restored restored) {
+        if (restored.refusal().isPresent()) {
+            throw GrpcStatusException.overQuota(restored.refusal().get());
+        }
         RestoreResponse.Builder response = RestoreResponse.newBuilder();
         restored.versions()
                 .forEach(version -> response.addVersions(RetainedVersion.newBuilder()

@@ -54,7 +54,10 @@ public final class ApplicationCalls {
             return Future.failedFuture(problem.get());
         }
         return publishes
-                .publish(request.message(), request.awaitsReceipts() ? PublishRules.waitMs(request.waitTimeoutMs()) : 0)
+                .publish(
+                        caller,
+                        request.message(),
+                        request.awaitsReceipts() ? PublishRules.waitMs(request.waitTimeoutMs()) : 0)
                 .recover(e -> unavailable(StatusTexts.NOT_READY))
                 // A full backlog is 503 too, which invites a retry; RESOURCE_EXHAUSTED would be 413.
                 .compose(outcome -> outcome.published().refused().isEmpty()

@@ -117,7 +117,13 @@ final class Publishes {
             session.unreleased().add(id);
             unreleased++;
         }
-        node.publisher().accept(publication, System.currentTimeMillis(), System.nanoTime(), this::onAccepted);
+        node.publisher()
+                .accept(
+                        connection.caller(),
+                        publication,
+                        System.currentTimeMillis(),
+                        System.nanoTime(),
+                        this::onAccepted);
         // A retained message is committed apart from the sessions, and its packet id must not precede it.
         if (qos == 2 && session.journal().isOn() && !publication.retain()) {
             String messageId = burst.messages.get(burst.messages.size() - 1).messageId();

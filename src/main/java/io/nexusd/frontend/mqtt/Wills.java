@@ -137,6 +137,7 @@ final class Wills {
         }
         node.publisher()
                 .acceptOne(
+                        will.caller(),
                         will.message(),
                         message -> bus.request(Routing.PUBLISH, new Routing.Publish(List.of(dated(message, ageMs)))))
                 .onSuccess(published -> published.refused().forEach(refused -> warn(will, refused.reason())));

@@ -14,6 +14,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
 import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
+import io.nexusd.security.Caller;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.testkit.TestSettings;
 import io.vertx.core.Future;
@@ -48,6 +49,7 @@ class SinglePublishesTest {
         vertx.runOnContext(v -> {
             for (int i = 0; i < MESSAGES; i++) {
                 answers.add(publishes.publish(
+                        Caller.anonymous("", true),
                         new PlainPublication("a", Bytes.EMPTY, "", false, String.valueOf(i), 0, Map.of()),
                         i % 3 == 2 ? 5_000 : 0));
             }

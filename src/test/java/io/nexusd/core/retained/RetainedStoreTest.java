@@ -7,6 +7,7 @@ import io.nexusd.bus.Retention.Version;
 import io.nexusd.core.retained.RetainedStore.OfferResult;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Envelopes;
+import io.nexusd.model.Sender;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -169,5 +170,39 @@ class RetainedStoreTest {
         from.some(wanted, 0)
                 .forEach(envelope ->
                         assertThat(to.offer(envelope, 0)).as("seed %d", seed).isNotEqualTo(OfferResult.SAME));
+    }
+
+    @Test
+    void shouldEvictFromTheLargestHolderByBytesAndByNumber() {
+        for (String picture : List.of("x", "x".repeat(100_000))) {
+            RetainedStore shared = new RetainedStore(100, 1_000_000);
+            for (int i = 0; i < 20; i++) {
+                shared.offer(retained("valve/" + i, "open", i).sentBy(Sender.named("valve")), 0);
+            }
+            for (int i = 0; i < 300; i++) {
+                shared.offer(retained("camera/" + i, picture, 100 + i).sentBy(Sender.named("camera")), 0);
+            }
+            assertThat(shared.matching("valve/#", 0)).hasSize(20);
+            assertThat(shared.has("camera/0")).isFalse();
+            assertThat(shared.has("camera/299")).isTrue();
+            assertThat(shared.lastLoser()).isEqualTo("camera");
+        }
+    }
+
+    @Test
+    void shouldLetASenderAtItsLimitOnlyReplaceAndClear() {
+        Sender camera = new Sender("camera", new Sender.Allowance(1024, "acl.yaml:1"), Sender.Allowance.UNLIMITED);
+        String picture = "x".repeat(2000);
+        store.offer(retained("a", picture, 1).sentBy(Sender.named("camera")), 0);
+        store.offer(retained("b", picture, 1).sentBy(Sender.named("valve")), 0);
+        assertThat(store.exceedsLimit(List.of(retained("a", picture, 2).sentBy(camera))))
+                .isFalse();
+        assertThat(store.exceedsLimit(List.of(retained("a", "", 2).sentBy(camera))))
+                .isFalse();
+        assertThat(store.exceedsLimit(List.of(retained("b", "x", 2).sentBy(camera))))
+                .isTrue();
+        store.offer(retained("a", "", 2).sentBy(camera), 0);
+        assertThat(store.exceedsLimit(List.of(retained("b", "x", 2).sentBy(camera))))
+                .isFalse();
     }
 }

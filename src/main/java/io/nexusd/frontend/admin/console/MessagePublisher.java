@@ -62,7 +62,7 @@ final class MessagePublisher {
             Optional<PublishRefusal> refusal = publisher.admit(request.caller(), publication);
             return refusal.isPresent()
                     ? Future.failedFuture(failure(refusal.get()))
-                    : publisher.acceptOne(publication, envelope -> route(envelope, message.waitMs()));
+                    : publisher.acceptOne(request.caller(), publication, envelope -> route(envelope, message.waitMs()));
         });
     }
 
