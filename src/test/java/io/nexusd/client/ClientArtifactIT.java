@@ -26,13 +26,15 @@ import java.util.function.UnaryOperator;
 import java.util.jar.JarFile;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The published Java artifacts, in projects that know nothing else of NexusD. */
 @ExtendWith(ShowLogs.class)
@@ -82,9 +84,25 @@ class ClientArtifactIT {
         Baseline.assertApiIsKept("nexusd-testkit.jar", artifacts.file("testkit", ".jar"), "io.nexusd.junit");
     }
 
-    @Test
-    void shouldServeAProjectThatHasNothingElse() throws IOException {
-        var project = artifacts.build("client-example", "test", UnaryOperator.identity());
+    static List<Path> plainProjects() {
+        return artifacts.versionsOf("client-example");
+    }
+
+    static List<Path> grpcProjects() {
+        return artifacts.versionsOf("grpc-example");
+    }
+
+    static Stream<Arguments> springProjects() {
+        List<Path> versions = artifacts.versionsOf("spring-example");
+        return Stream.concat(
+                versions.stream().map(each -> Arguments.of(each, "3.5.16")),
+                Stream.of(Arguments.of(versions.get(0), "4.2.0")));
+    }
+
+    @ParameterizedTest
+    @MethodSource("plainProjects")
+    void shouldServeAProjectThatHasNothingElse(Path example) throws IOException {
+        var project = artifacts.build(example, "test", UnaryOperator.identity());
 
         assertThat(project.jars()).hasSize(2).anyMatch(jar -> jar.contains("slf4j-api"));
         try (TestDaemon daemon = TestDaemon.onLoopback("client-example").start().awaitReady();
@@ -96,10 +114,11 @@ class ClientArtifactIT {
                 .contains("tests=\"1\"", "failures=\"0\"");
     }
 
-    @Test
-    void shouldWorkBesideGrpcJava() throws IOException {
+    @ParameterizedTest
+    @MethodSource("grpcProjects")
+    void shouldWorkBesideGrpcJava(Path example) throws IOException {
         Needs.TIME.require();
-        var project = artifacts.build("grpc-example", "compile", UnaryOperator.identity());
+        var project = artifacts.build(example, "compile", UnaryOperator.identity());
 
         assertThat(project.jars().toString()).contains("protobuf-java-3.", "netty-common-4.1.");
         try (TestDaemon daemon = TestDaemon.onLoopback("grpc-example").start().awaitReady();
@@ -109,12 +128,12 @@ class ClientArtifactIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"3.5.16", "4.2.0"})
-    void shouldWorkInSpringBoot(String bootVersion, @TempDir Path certs) throws IOException {
+    @MethodSource("springProjects")
+    void shouldWorkInSpringBoot(Path example, String bootVersion, @TempDir Path certs) throws IOException {
         Needs.TIME.require();
         boolean runsTests = bootVersion.startsWith("3.");
-        var project = artifacts.build(
-                "spring-example", runsTests ? "test" : "compile", text -> text.replace("3.5.16", bootVersion));
+        var project =
+                artifacts.build(example, runsTests ? "test" : "compile", text -> text.replace("3.5.16", bootVersion));
         if (runsTests) {
             assertThat(project.home().resolve("target/surefire-reports/TEST-example.TraceTest.xml"))
                     .exists();

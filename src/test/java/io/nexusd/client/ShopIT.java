@@ -7,6 +7,7 @@ import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Needs;
 import io.nexusd.testkit.Program;
+import io.nexusd.testkit.Release;
 import io.nexusd.testkit.ShellCommand;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.core.json.JsonObject;
@@ -17,12 +18,15 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The example in {@code examples/shop}, by the command of its README. */
 @LongRun
@@ -33,15 +37,27 @@ class ShopIT {
     private final HttpClient http = HttpClient.newHttpClient();
     private final List<Integer> ports = Stream.generate(FreePort::tcp).limit(6).toList();
 
-    @Test
-    void shouldBillOrdersAlsoAfterANodeWasKilled(@TempDir Path clone) throws IOException {
+    @TempDir
+    static Path scratch;
+
+    static List<Path> shops() {
+        return Release.last().withCurrent(Path.of("examples"), scratch);
+    }
+
+    @ParameterizedTest
+    @MethodSource("shops")
+    void shouldBillOrdersAlsoAfterANodeWasKilled(Path examples, @TempDir Path clone) throws IOException {
         List.of(Needs.GO, Needs.PIP, Needs.NODE).forEach(Needs::require);
         // A copy, since other tests read the directories of the clients while this one builds in them.
         ShellCommand.run(
                 "sh",
                 "-c",
-                "tar -c --exclude=target --exclude=node_modules LICENSE bin clients examples src/main/java src/main/proto | tar -x -C \"$0\"",
-                clone.toString());
+                "tar -c --exclude=target --exclude=node_modules LICENSE bin clients src/main/java src/main/proto -C \"$1\" examples | tar -x -C \"$0\"",
+                clone.toString(),
+                examples.toAbsolutePath().getParent().toString());
+        // It names the version of the clients.
+        Path pom = Path.of("examples", "shop", "orders", "pom.xml");
+        Files.copy(pom, clone.resolve(pom), StandardCopyOption.REPLACE_EXISTING);
         Files.createSymbolicLink(
                 Files.createDirectory(clone.resolve("target")).resolve("nexusd.jar"),
                 Path.of(TestDaemon.jar().toString()));

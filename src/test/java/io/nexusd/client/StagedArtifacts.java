@@ -3,6 +3,7 @@ package io.nexusd.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.testkit.Program;
+import io.nexusd.testkit.Release;
 import io.nexusd.testkit.ShellCommand;
 import java.io.File;
 import java.io.IOException;
@@ -58,9 +59,16 @@ final class StagedArtifacts implements AutoCloseable {
         }
     }
 
-    /** Builds a copy of a project in {@code src/test/resources} up to a phase. */
-    Project build(String example, String phase, UnaryOperator<String> edit) throws IOException {
-        Path home = copy(Path.of("src", "test", "resources", example), edit);
+    /** Returns a project in {@code src/test/resources}, and that of the last release if it differs. */
+    List<Path> versionsOf(String example) {
+        return Release.last().withCurrent(Path.of("src", "test", "resources", example), directory);
+    }
+
+    /** Builds a copy of a project up to a phase. */
+    Project build(Path example, String phase, UnaryOperator<String> edit) throws IOException {
+        Path home = copy(
+                example,
+                text -> edit.apply(text).replace("<version>" + Release.last().version(), "<version>" + version));
         maven(
                 home,
                 phase,

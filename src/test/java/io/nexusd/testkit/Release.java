@@ -46,7 +46,26 @@ public enum Release {
         return directory;
     }
 
+    /** Returns a directory of the checkout, and a copy of it from this release unless the two are equal. */
+    public List<Path> withCurrent(Path sources, Path scratch) {
+        if (Needs.BASELINE.unmet(sources.getFileName() + " of the last release").isPresent()) {
+            return List.of(sources);
+        }
+        Path released = extract(scratch, sources.toString()).resolve(sources);
+        List<String> diff =
+                List.of("diff", "-rq", "-x", "*.md", "-x", "target", sources.toString(), released.toString());
+        return ShellCommand.attempt("", diff).exitCode() == 0 ? List.of(sources) : List.of(sources, released);
+    }
+
+    public String version() {
+        return line()[0];
+    }
+
     private String commit() {
+        return line()[1];
+    }
+
+    private String[] line() {
         String version = name().substring(1).replace('_', '.') + ".";
         try {
             List<String> lines = Files.readAllLines(Path.of("scripts", "releases"));
@@ -55,7 +74,7 @@ public enum Release {
             }
             return lines.stream()
                     .filter(line -> line.startsWith(version))
-                    .map(line -> line.substring(line.indexOf(' ') + 1))
+                    .map(line -> line.split(" ", -1))
                     .findFirst()
                     .orElseThrow();
         } catch (IOException e) {

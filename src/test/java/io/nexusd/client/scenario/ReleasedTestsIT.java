@@ -1,0 +1,148 @@
+package io.nexusd.client.scenario;
+
+import static io.nexusd.client.scenario.ClientBuilds.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.Needs;
+import io.nexusd.testkit.NodeProject;
+import io.nexusd.testkit.Program;
+import io.nexusd.testkit.Release;
+import io.nexusd.testkit.ShowLogs;
+import io.nexusd.testkit.TestDaemon;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.commons.annotation.Testable;
+
+/** The client tests and README examples of the last release, on the current clients and daemon. Tests of internals are left out. */
+@LongRun
+@ExtendWith(ShowLogs.class)
+class ReleasedTestsIT {
+    /** Those that need no more of the daemon than its ports. */
+    private static final List<String> JAVA_TESTS =
+            List.of("ClientIT", "ClientAcknowledgementsIT", "ClientCallsIT", "ClientHostsIT", "ClientSecurityIT");
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void shouldPassInGo(@TempDir Path files) throws IOException {
+        Needs.GO.require();
+        Path released = released("clients/go");
+        Path module = Files.createDirectory(directory.resolve("module"));
+        String home = module.toString();
+        run("sh", "-ec", "cp -r clients/go/. \"$0\"; rm \"$0\"/*_test.go", home);
+        run("sh", "-ec", "cd \"$1\"; cp $(grep -lx 'package nexusd_test' *.go) \"$0\"", home, released.toString());
+        Files.writeString(
+                Files.createDirectory(module.resolve("example")).resolve("main.go"),
+                ClientDaemon.blocks(released, "go").get(0));
+        run("go", "-C", home, "build", "-race", "-o", "example/main", "./example");
+
+        try (ClientDaemon daemon = new ClientDaemon("released-go", files)) {
+            assertThat(daemon.run(home + "/example/main"))
+                    .isEqualTo(ClientDaemon.blocks(released, "").get(0));
+            assertThat(daemon.run("go", "-C", home, "test", "-race", "-vet=off", "-v"))
+                    .contains("--- PASS")
+                    .doesNotContain("SKIP");
+        }
+    }
+
+    @Test
+    void shouldPassInPython(@TempDir Path files) throws IOException {
+        String python = ClientBuilds.python().resolve("venv/bin/python").toString();
+        Path released = released("clients/python");
+        Path tests = released.resolve("tests");
+        try (DirectoryStream<Path> sources = Files.newDirectoryStream(tests, "test_*.py")) {
+            for (Path source : sources) {
+                Files.writeString(source, withoutTestsOfPrivateMembers(Files.readString(source)));
+            }
+        }
+
+        try (ClientDaemon daemon = new ClientDaemon("released-python", files)) {
+            for (String example : ClientDaemon.blocks(released, "python").subList(0, 2)) {
+                assertThat(daemon.run(python, "-c", example))
+                        .isEqualTo(ClientDaemon.blocks(released, "").get(0));
+            }
+            assertThat(daemon.run(python, "-B", "-m", "unittest", "discover", "-v", "-s", tests.toString()))
+                    .containsPattern("Ran [1-9]\\d+ tests")
+                    .doesNotContain("skipped", "Exception in thread");
+        }
+    }
+
+    @Test
+    void shouldPassInNode() throws Exception {
+        Needs.NODE.require();
+        NodeProject project = NodeProject.install("node-released-tests", Path.of("clients", "js"), Path.of("LICENSE"));
+        Path tests = project.home().resolve("tests");
+        run("rm", "-r", tests.toString());
+        Release.last().extract(project.home().resolve("../.."), "clients/js/tests", "clients/js/README.md");
+        // They test internal modules, and the layout of the repository.
+        Files.delete(tests.resolve("parts.test.js"));
+        Files.delete(tests.resolve("install.test.js"));
+
+        project.run("test", Map.of("NEXUSD_JAR", TestDaemon.jar().toString()), "npm", "test");
+
+        assertThat(project.home().resolve("test.log")).content().containsPattern("pass [1-9]\\d+");
+    }
+
+    @Test
+    void shouldPassInJava() {
+        Path sources = released("src/test/java/io/nexusd/client");
+        String classes = directory.resolve("classes").toString();
+        String current = System.getProperty("java.class.path");
+        List<String> compile = new ArrayList<>(Program.java(
+                "com.sun.tools.javac.Main", "-proc:none", "-encoding", "UTF-8", "-d", classes, "-cp", current));
+        JAVA_TESTS.forEach(test -> compile.add(sources.resolve(test + ".java").toString()));
+        run(compile.toArray(String[]::new));
+        run(
+                "mvn",
+                "-B",
+                "-ntp",
+                "-q",
+                "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy",
+                "-Dartifact=org.junit.platform:junit-platform-console-standalone:"
+                        + Testable.class.getPackage().getImplementationVersion(),
+                "-Dmdep.stripVersion",
+                "-DoutputDirectory=" + directory);
+
+        String launcher =
+                directory.resolve("junit-platform-console-standalone.jar").toString();
+        List<String> junit = new ArrayList<>(Program.java(
+                "-Dnexusd.jar=" + TestDaemon.jar(),
+                "-Dnexusd.fork=" + System.getProperty("nexusd.fork", "1"),
+                "-cp",
+                String.join(File.pathSeparator, classes, current, launcher),
+                "org.junit.platform.console.ConsoleLauncher",
+                "execute",
+                "--disable-ansi-colors",
+                "--include-engine=junit-jupiter"));
+        JAVA_TESTS.forEach(test -> junit.add("--select-class=io.nexusd.client." + test));
+        assertThat(run(junit.toArray(String[]::new)))
+                .containsPattern("[1-9]\\d+ tests successful")
+                .contains(" 0 tests skipped");
+    }
+
+    private Path released(String path) {
+        return Release.last().extract(directory, path).resolve(path);
+    }
+
+    private static String withoutTestsOfPrivateMembers(String python) {
+        Pattern privateMember = Pattern.compile("\\._(?!exit\\b)[a-z]");
+        return Stream.of(python.split("(?=def test_)", -1))
+                .map(test ->
+                        privateMember.matcher(test).find() ? test.replaceFirst("^def test_", "def internal_") : test)
+                .collect(Collectors.joining());
+    }
+}
