@@ -345,8 +345,8 @@ delivery:
   subscriber-queue-bytes: 33554432
   # Handling of a message for a subscription whose queue is full. drop-oldest makes room, drop-newest drops this message, block
   # delays the publisher.
-  # Value: one of drop-oldest, drop-newest, block.
-  backpressure-policy: drop-oldest
+  # Value: one of drop-oldest, drop-newest, block. Not set: drop-oldest.
+  backpressure-policy:
   # Maximum time that a publish waits for a slow receiver; with the policy block, the oldest message is dropped then. Only the
   # policy block also waits for a receiver that makes no progress. With 0, publishes never wait.
   # Value: an integer from 0 to 3600000.
@@ -405,14 +405,20 @@ jobs:
   # Value: an integer from 1 to 2.
   min-copies: 1
   # Time for which a group keeps and collects jobs after its last worker has left.
+  # Value: an integer from 0 to 315360000000. Not set: 345600000.
+  group-linger-ms:
+  # Time for which a failed job stays in its group.
   # Value: an integer from 0 to 315360000000.
-  group-linger-ms: 300000
+  failed-retention-ms: 1209600000
   # Groups that collect jobs even without a worker, each as name/filter.
   # Value: a list of groups, each as its name, a slash and a topic filter, such as workers/jobs/#. Not set: none.
   groups:
   # Handling of a job of a declared group when the backlog is full.
-  # Value: one of drop-oldest, drop-newest, block, refuse.
+  # Value: one of drop-oldest, drop-newest, block, refuse, keep.
   when-full: refuse
+  # The same for other groups, unless a worker chooses a policy. If only delivery.backpressure-policy is set, that applies.
+  # Value: one of drop-oldest, drop-newest, block, refuse, keep. Not set: keep.
+  undeclared-when-full:
 
 data:
   # Directory in which retained messages, jobs, MQTT sessions and named subscriptions survive a restart. Each node needs its own.

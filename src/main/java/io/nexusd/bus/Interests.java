@@ -84,6 +84,7 @@ public final class Interests {
      * @param acknowledges whether a member of a group is a worker
      * @param whenFull the policy that it has chosen
      * @param spreads whether a member wants no preference over those of other nodes, because its publishers are not beside it
+     * @param id names it in warnings
      */
     public record Subscribe(
             long handle,
@@ -92,14 +93,15 @@ public final class Interests {
             boolean wantsRetained,
             boolean acknowledges,
             Optional<Settings.BackpressurePolicy> whenFull,
-            boolean spreads) {
+            boolean spreads,
+            String id) {
         public Subscribe {
             filters = List.copyOf(filters);
         }
 
         /** A subscription without acknowledgements. */
         public Subscribe(long handle, List<String> filters, String group, boolean wantsRetained) {
-            this(handle, filters, group, wantsRetained, false, Optional.empty(), false);
+            this(handle, filters, group, wantsRetained, false, Optional.empty(), false, "");
         }
     }
 

@@ -5,6 +5,7 @@ import static io.nexusd.bus.Component.FRONTEND_ADMIN;
 import static io.nexusd.bus.Component.FRONTEND_GRPC;
 
 import io.nexusd.model.Envelope;
+import io.nexusd.model.GroupAdvice;
 import io.nexusd.model.note.JobNote.Action;
 import io.nexusd.model.note.JobNote.Figures;
 import io.nexusd.model.note.JobNote.Result;
@@ -59,7 +60,14 @@ public final class Jobs {
      * @param sequence its number on its topic on this node, 0 for none
      * @param deliveries how often handlers have started it before
      */
-    public record Lease(long id, long handle, Envelope envelope, long sequence, int deliveries, boolean fromPeer) {}
+    public record Lease(
+            long id,
+            long handle,
+            Envelope envelope,
+            long sequence,
+            int deliveries,
+            boolean fromPeer,
+            String lastError) {}
 
     /**
      * What workers have done in one turn.
@@ -73,8 +81,8 @@ public final class Jobs {
         }
     }
 
-    /** The end of a lease. The last two components concern returned jobs. */
-    public record LeaseEnd(long lease, Result result, int deliveries, long delayMs) {}
+    /** The end of a lease. The last three components concern returned and failed jobs. */
+    public record LeaseEnd(long lease, Result result, int deliveries, long delayMs, String error) {}
 
     /** A worker that has resumed, and whether its session was on this node before. */
     public record Resumed(long handle, boolean wasHere) {}
@@ -91,6 +99,12 @@ public final class Jobs {
         public GroupTotals {
             groups = List.copyOf(groups);
             silent = List.copyOf(silent);
+        }
+
+        /** The warnings about one of the groups. */
+        public List<String> warnings(Figures of) {
+            return GroupAdvice.of(
+                    of, key -> groups.stream().anyMatch(other -> other.group().equals(key)));
         }
     }
 }

@@ -8,6 +8,7 @@ import static io.nexusd.bus.Component.MESH_LINK;
 
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.SharedFilter;
 import java.util.List;
 import java.util.Optional;
 
@@ -100,8 +101,10 @@ public final class Routing {
             List<OverflowCount> overflows,
             List<Refused> refused,
             List<Integer> jobs,
-            int copies) {
+            int copies,
+            List<Missed> missed) {
         public Published {
+            missed = List.copyOf(missed);
             receivers = List.copyOf(receivers);
             overflows = List.copyOf(overflows);
             refused = List.copyOf(refused);
@@ -110,16 +113,29 @@ public final class Routing {
 
         /** An outcome without refusals and jobs. */
         public Published(List<Integer> receivers, List<OverflowCount> overflows) {
-            this(receivers, overflows, List.of(), List.of(), 0);
+            this(receivers, overflows, List.of(), List.of(), 0, List.of());
         }
     }
 
-    /**
-     * A publish, by its index, that no group has got.
-     *
-     * @param isUnavailable whether a second node is missing; otherwise there is no room
-     */
-    public record Refused(int index, String reason, boolean isUnavailable) {}
+    /** A publish, by its index, that no group has got. */
+    public record Refused(int index, String reason, Cause cause) {
+        /** The kinds of refusals. */
+        public enum Cause {
+            NO_ROOM,
+            /** A second node, or the mesh, is missing. */
+            UNAVAILABLE,
+            /** It requires a job, and no group of workers wants it. */
+            NO_GROUP
+        }
+    }
+
+    /** A group, as its shared filter, that had no room for the publish with this index. */
+    public record Missed(int index, String group) {
+        /** The group as name/filter. */
+        public String declaration() {
+            return SharedFilter.of(group).orElseThrow().declaration();
+        }
+    }
 
     /** An accepted publish whose publisher waits for receipts, and the maximum wait. */
     public record PublishConfirmed(Envelope envelope, int timeoutMs) {}

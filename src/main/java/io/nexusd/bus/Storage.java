@@ -45,6 +45,8 @@ public final class Storage {
         JOBS(3),
         /** The jobs for which its memory was full, by group. */
         SPILLED_JOBS(4),
+        /** The failed jobs for which its memory was full, by group. */
+        FAILED_JOBS(8),
         GROUPS(5),
         /** The processes that have used the directory. */
         PROCESSES(6),
@@ -97,7 +99,7 @@ public final class Storage {
     /**
      * The directory at the start, and its present room.
      *
-     * @param jobs the rows of both tables of jobs
+     * @param jobs the rows of all tables of jobs
      * @param awayMs the time since the last process was known to run; too long by up to a minute after a kill
      */
     public record Found(long awayMs, List<Extent> jobs, Room room) {

@@ -1,5 +1,6 @@
 package io.nexusd.codec;
 
+import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Settings;
@@ -60,11 +61,11 @@ final class JobNoteCodec {
                     .setJobs(toWire(grant.jobs(), nowNs))
                     .setMore(grant.hasMore());
         } else if (note instanceof Report report) {
-            out.getReportBuilder().addAllOutcomes(toWire(report.outcomes()));
+            out.getReportBuilder().addAllOutcomes(outcomesToWire(report.outcomes(), nowNs));
         } else if (note instanceof Inquire inquire) {
             out.getInquireBuilder().setId(inquire.id()).addAllSources(inquire.sources());
         } else if (note instanceof Holding holding) {
-            out.getHoldingBuilder().setId(holding.id()).addAllOutcomes(toWire(holding.outcomes()));
+            out.getHoldingBuilder().setId(holding.id()).addAllOutcomes(outcomesToWire(holding.outcomes(), nowNs));
         } else if (note instanceof Copy copy) {
             out.getCopyBuilder()
                     .setSerial(copy.serial())
@@ -72,7 +73,7 @@ final class JobNoteCodec {
                     .setComplete(copy.isComplete())
                     .setStoredThrough(copy.storedThrough())
                     .setJobs(toWire(copy.jobs(), nowNs))
-                    .addAllOutcomes(toWire(copy.outcomes()));
+                    .addAllOutcomes(outcomesToWire(copy.outcomes(), nowNs));
         } else if (note instanceof Copied copied) {
             out.getCopiedBuilder().setSerial(copied.serial()).setAccepted(copied.isKept());
         } else if (note instanceof JobNote.Handed handed) {
@@ -107,8 +108,10 @@ final class JobNoteCodec {
                     .setId(counted.id())
                     .addAllGroups(
                             counted.groups().stream().map(JobNoteCodec::toWire).toList());
-        } else {
+        } else if (note instanceof Discard) {
             out.setDiscard(true);
+        } else {
+            throw new IllegalStateException("no encoding for " + note.getClass());
         }
     }
 
@@ -133,11 +136,11 @@ final class JobNoteCodec {
                         in.getGrant().getGroup(),
                         fromWire(in.getGrant().getJobs(), nowNs),
                         in.getGrant().getMore());
-            case REPORT -> new Report(fromWire(in.getReport().getOutcomesList()));
+            case REPORT -> new Report(fromWire(in.getReport().getOutcomesList(), nowNs));
             case INQUIRE ->
                 new Inquire(in.getInquire().getId(), Set.copyOf(in.getInquire().getSourcesList()));
             case HOLDING ->
-                new Holding(in.getHolding().getId(), fromWire(in.getHolding().getOutcomesList()));
+                new Holding(in.getHolding().getId(), fromWire(in.getHolding().getOutcomesList(), nowNs));
             case COPY -> {
                 Wire.Copy copy = in.getCopy();
                 yield new Copy(
@@ -145,7 +148,7 @@ final class JobNoteCodec {
                         copy.getFirst(),
                         copy.getComplete(),
                         fromWire(copy.getJobs(), nowNs),
-                        fromWire(copy.getOutcomesList()),
+                        fromWire(copy.getOutcomesList(), nowNs),
                         copy.getStoredThrough());
             }
             case COPIED -> new Copied(in.getCopied().getSerial(), in.getCopied().getAccepted());
@@ -198,25 +201,44 @@ final class JobNoteCodec {
                         NoteCodec.toWire(jobs.stream().map(JobCopy::message).toList(), nowNs));
         String group = "";
         for (JobCopy job : jobs) {
+            JobStatus status = job.status();
+            if (status.phase() != JobStatus.Phase.READY || !status.error().isEmpty()) {
+                Wire.JobStatus.Builder stated = Wire.JobStatus.newBuilder()
+                        .setDelayMs(status.delayMs(nowNs))
+                        .setError(status.error());
+                if (status.isFailed()) {
+                    stated.setFailedMs(status.failedMs(nowNs));
+                }
+                out.putStatuses(out.getGroupsCount(), stated.build());
+            }
             out.addGroups(job.group().equals(group) ? "" : job.group()).addDeliveries(job.deliveries());
             group = job.group();
         }
         return out.build();
     }
 
-    private static List<Wire.Outcome> toWire(List<Outcome> outcomes) {
+    private static List<Wire.Outcome> outcomesToWire(List<Outcome> outcomes, long nowNs) {
         List<Wire.Outcome> out = new ArrayList<>(outcomes.size());
         JobId last = new JobId("", "", 0);
         for (Outcome outcome : outcomes) {
             JobId job = outcome.job();
-            out.add(Wire.Outcome.newBuilder()
+            JobStatus status = outcome.status();
+            Wire.Outcome.Builder stated = Wire.Outcome.newBuilder()
                     .setGroup(job.group().equals(last.group()) ? "" : job.group())
                     .setSource(job.source().equals(last.source()) ? "" : job.source())
                     .setNumber(job.number())
-                    .setResult(Wire.Result.valueOf(outcome.result().name()))
-                    .setDeliveries(outcome.deliveries())
-                    .setDelayMs(outcome.delayMs())
-                    .build());
+                    .setResult(
+                            outcome.result() == Result.FAILED
+                                    ? Wire.Result.GIVEN_UP
+                                    : Wire.Result.valueOf(outcome.result().name()))
+                    .setEnded(outcome.result() == Result.GIVEN_UP)
+                    .setDeliveries(status.deliveries())
+                    .setDelayMs(status.delayMs(nowNs))
+                    .setError(status.error());
+            if (status.isFailed()) {
+                stated.setFailedMs(status.failedMs(nowNs));
+            }
+            out.add(stated.build());
             last = job;
         }
         return out;
@@ -255,7 +277,7 @@ final class JobNoteCodec {
     static Wire.Figures toWire(Figures of) {
         return Wire.Figures.newBuilder()
                 .setGroup(of.group())
-                .setWaiting(of.waiting())
+                .setWaiting(of.backlog())
                 .setRunning(of.running())
                 .setBytes(of.bytes())
                 .setOldestAgeMs(of.oldestAgeMs())
@@ -264,6 +286,11 @@ final class JobNoteCodec {
                 .setWorkers(of.workers())
                 .setSingleCopy(of.singleCopy())
                 .setDeclared(of.isDeclared())
+                .setDelayed(of.delayed())
+                .setFailed(of.failed())
+                .setDone(of.done())
+                .setPlainMembers(of.plainMembers())
+                .addAllOverlaps(of.overlaps())
                 .build();
     }
 
@@ -274,15 +301,19 @@ final class JobNoteCodec {
         }
         List<JobCopy> jobs = new ArrayList<>(messages.size());
         for (int i = 0; i < messages.size(); i++) {
+            Wire.JobStatus stated = in.getStatusesOrDefault(i, Wire.JobStatus.getDefaultInstance());
+            String error = JobStatus.cut(stated.getError());
             jobs.add(new JobCopy(
                     i > 0 && in.getGroups(i).isEmpty() ? jobs.get(i - 1).group() : group(in.getGroups(i)),
                     messages.get(i),
-                    in.getDeliveries(i)));
+                    stated.hasFailedMs()
+                            ? JobStatus.failed(in.getDeliveries(i), stated.getFailedMs(), error, nowNs)
+                            : JobStatus.due(in.getDeliveries(i), stated.getDelayMs(), error, nowNs)));
         }
         return jobs;
     }
 
-    private static List<Outcome> fromWire(List<Wire.Outcome> outcomes) {
+    private static List<Outcome> fromWire(List<Wire.Outcome> outcomes, long nowNs) {
         List<Outcome> out = new ArrayList<>(outcomes.size());
         JobId job = new JobId("", "", 0);
         for (Wire.Outcome in : outcomes) {
@@ -290,7 +321,14 @@ final class JobNoteCodec {
                     in.getGroup().isEmpty() ? job.group() : in.getGroup(),
                     in.getSource().isEmpty() ? job.source() : in.getSource(),
                     in.getNumber());
-            out.add(new Outcome(job, Result.valueOf(in.getResult().name()), in.getDeliveries(), in.getDelayMs()));
+            boolean isKept = in.getResult() == Wire.Result.GIVEN_UP && !in.getEnded();
+            String error = JobStatus.cut(in.getError());
+            out.add(new Outcome(
+                    job,
+                    isKept ? Result.FAILED : Result.valueOf(in.getResult().name()),
+                    isKept || in.hasFailedMs()
+                            ? JobStatus.failed(in.getDeliveries(), in.getFailedMs(), error, nowNs)
+                            : JobStatus.due(in.getDeliveries(), in.getDelayMs(), error, nowNs)));
         }
         return out;
     }
@@ -319,7 +357,12 @@ final class JobNoteCodec {
                 in.getDeadLetters(),
                 in.getWorkers(),
                 in.getSingleCopy(),
-                in.getDeclared());
+                in.getDeclared(),
+                in.getDelayed(),
+                in.getFailed(),
+                in.getDone(),
+                in.getPlainMembers(),
+                in.getOverlapsList());
     }
 
     /** Interned, because jobs that arrive one by one would each keep a copy. */

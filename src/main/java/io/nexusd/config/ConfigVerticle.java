@@ -10,6 +10,7 @@ import io.nexusd.bus.Configuration.Shared;
 import io.nexusd.bus.Configuration.SharedHash;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Lifecycle.ConfigChanged;
+import io.nexusd.config.keys.JobKeys;
 import io.nexusd.config.keys.SecurityKeys;
 import io.nexusd.config.schema.Key;
 import io.nexusd.config.schema.SafeValue;
@@ -104,6 +105,7 @@ public final class ConfigVerticle extends VerticleBase {
     public Future<?> start() {
         lastReload = new ReloadResult(System.currentTimeMillis(), true, List.of(), List.of());
         registerMeters();
+        warnOfDroppedJobs(List.of());
         bus.answer(Configuration.EFFECTIVE, () -> Future.succeededFuture(effective()));
         bus.answer(Configuration.SHARED, () -> Future.succeededFuture(new Shared(SharedConfig.values(current))));
         bus.answer(Configuration.RELOAD, this::reload);
@@ -128,6 +130,14 @@ public final class ConfigVerticle extends VerticleBase {
     private void publishChange(Settings before) {
         bus.publish(
                 Lifecycle.CONFIG_CHANGED, new ConfigChanged(before, current.settings(), providerKeys.addTo(security)));
+        warnOfDroppedJobs(JobKeys.droppingJobs(before.jobs()));
+    }
+
+    private void warnOfDroppedJobs(List<String> reported) {
+        List<String> settings = JobKeys.droppingJobs(current.settings().jobs());
+        if (!reported.containsAll(settings)) {
+            LOG.warn("these settings can drop confirmed jobs: {}", String.join("; ", settings));
+        }
     }
 
     private void publishHash() {

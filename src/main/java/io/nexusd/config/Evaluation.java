@@ -2,6 +2,7 @@ package io.nexusd.config;
 
 import io.nexusd.config.keys.CrossRules;
 import io.nexusd.config.keys.DiscoveryKeys;
+import io.nexusd.config.keys.JobKeys;
 import io.nexusd.config.keys.Keys;
 import io.nexusd.config.keys.SecurityKeys;
 import io.nexusd.config.schema.Key;
@@ -89,6 +90,7 @@ public final class Evaluation {
             statefulSetPeers((Integer) meshPort.value())
                     .ifPresent(peers -> byKey.put(DiscoveryKeys.PEERS_STATIC, peers));
         }
+        JobKeys.inheritPolicy(byKey);
         return new Values(Keys.TABLE, byKey);
     }
 

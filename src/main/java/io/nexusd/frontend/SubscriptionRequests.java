@@ -6,6 +6,7 @@ import io.nexusd.core.session.ResumeOptions;
 import io.nexusd.core.session.ResumeOptions.GapRecovery;
 import io.nexusd.core.session.SessionException;
 import io.nexusd.core.session.SubscribeOptions;
+import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Position;
 import io.nexusd.model.Settings.BackpressurePolicy;
@@ -155,6 +156,7 @@ public final class SubscriptionRequests {
                         request.getExtensionMs(),
                         request.hasConcurrency() ? OptionalInt.of(request.getConcurrency()) : OptionalInt.empty(),
                         request.hasPrefetch() ? OptionalInt.of(request.getPrefetch()) : OptionalInt.empty()),
-                request.getGiveUp());
+                request.getGiveUp(),
+                JobStatus.cut(request.getError()));
     }
 }

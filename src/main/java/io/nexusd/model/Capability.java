@@ -19,6 +19,8 @@ public enum Capability {
 
     /** The node takes over subscriptions with a name, and keeps copies of them for other nodes. */
     NAMES(4096),
+    /** The node keeps failed jobs, and the due times and errors of jobs. */
+    JOB_STATUS(1 << 15),
     /** The node answers surveys, and passes them on to its neighbours. */
     SURVEY(64),
     /** The node relays membership and interest, and needs lasting links to its neighbours only. */
@@ -27,6 +29,7 @@ public enum Capability {
     /** The capabilities of this software. */
     public static final long ALL = TRANSFER.flag
             | STORAGE.flag
+            | JOB_STATUS.flag
             | NAMES.flag
             | CALLS.flag
             | SURVEY.flag

@@ -2,6 +2,7 @@ package io.nexusd.model;
 
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -167,6 +168,28 @@ public record Envelope(
                     + header.getValue().length();
         }
         return bytes;
+    }
+
+    /** The message without a header. Only before it is numbered. */
+    public Envelope without(String header) {
+        Map<String, String> others = new LinkedHashMap<>(headers);
+        others.remove(header);
+        return new Envelope(
+                messageId,
+                topic,
+                payload,
+                contentType,
+                timestampMs,
+                source,
+                retain,
+                correlationId,
+                ttlMs,
+                others,
+                expiresNs,
+                publishedNs,
+                EncodedForm.NONE,
+                number,
+                sender);
     }
 
     /** The message with another timestamp. */

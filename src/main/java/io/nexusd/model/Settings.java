@@ -303,8 +303,10 @@ public record Settings(
             boolean standby,
             int minCopies,
             long groupLingerMs,
+            long failedRetentionMs,
             List<String> groups,
-            BacklogPolicy whenFull) {
+            BacklogPolicy whenFull,
+            BacklogPolicy undeclaredWhenFull) {
         public Jobs {
             groups = List.copyOf(groups);
         }
@@ -339,7 +341,14 @@ public record Settings(
         DROP_NEWEST,
         BLOCK,
         /** The publish fails, and reaches no subscriber. */
-        REFUSE;
+        REFUSE,
+        /** The group misses the message if others want it. Otherwise the publish fails. */
+        KEEP;
+
+        /** Whether jobs are dropped at the limit, also confirmed ones. */
+        public boolean dropsJobs() {
+            return this != REFUSE && this != KEEP;
+        }
 
         /** The policy that treats a backlog as another one treats a queue. */
         public static BacklogPolicy of(BackpressurePolicy policy) {

@@ -58,4 +58,9 @@ public record SharedFilter(String group, String filter) {
     public String interest() {
         return PREFIX + group + "/" + filter;
     }
+
+    /** The form {@code group/filter} of the configuration. */
+    public String declaration() {
+        return group + "/" + filter;
+    }
 }

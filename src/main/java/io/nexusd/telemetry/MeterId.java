@@ -46,6 +46,15 @@ public enum MeterId {
             Kind.GAUGE,
             "Size of the origin log and of the logs that drained nodes have handed over"),
     JOBS_BACKLOG("nexusd.jobs.backlog", Kind.GAUGE, "Jobs of this node that wait for a worker", "group", "filter"),
+    JOBS_WAITING(
+            "nexusd.jobs.waiting", Kind.GAUGE, "Jobs of this node that a free worker would get", "group", "filter"),
+    JOBS_DELAYED("nexusd.jobs.delayed", Kind.GAUGE, "Jobs of this node that are not due yet", "group", "filter"),
+    JOBS_FAILED("nexusd.jobs.failed", Kind.GAUGE, "Failed jobs that this node keeps", "group", "filter"),
+    JOBS_DONE("nexusd.jobs.done", Kind.COUNTER, "Jobs of this node that workers have completed", "group", "filter"),
+    JOBS_MISSED(
+            "nexusd.jobs.missed", Kind.COUNTER, "Messages that a full group did not get, although other receivers did"),
+    JOBS_LOST(
+            "nexusd.jobs.lost", Kind.COUNTER, "Jobs that this node has removed although nobody asked for it", "cause"),
     JOBS_RUNNING("nexusd.jobs.running", Kind.GAUGE, "Jobs of this node that a worker has", "group", "filter"),
     JOBS_OLDEST_AGE_SECONDS(
             "nexusd.jobs.oldest.age.seconds",

@@ -128,7 +128,7 @@ class CheckConfigTest {
             jobs.backlog-bytes: 67108864  # default
             jobs.standby: true  # default
             jobs.min-copies: 1  # default
-            jobs.group-linger-ms: 300000  # default
+            jobs.group-linger-ms: 345600000  # default
             jobs.groups:   # default, none
             jobs.when-full: refuse  # default
             metrics.topics: 0  # default

@@ -7,6 +7,7 @@ import io.nexusd.config.schema.Key;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Writes the keys of {@code conf/nexusd.yaml}, each with its default and a comment. */
 final class ConfFile {
@@ -31,6 +32,10 @@ final class ConfFile {
             entry("jobs", "Messages for acknowledged groups."),
             entry("tracing", "OpenTelemetry spans (publish, route, forward, deliver)."));
 
+    /** Keys that act differently when they are set, or whose default a copy of the file must not pin. */
+    static final Set<String> LEFT_UNSET =
+            Set.of("admin.port", "delivery.backpressure-policy", "jobs.group-linger-ms", "jobs.undeclared-when-full");
+
     private static final int WIDTH = 130;
 
     private ConfFile() {}
@@ -50,8 +55,7 @@ final class ConfFile {
                     text.append("  ".repeat(i)).append(names.get(i)).append(":\n");
                 }
             }
-            // A configured admin port is treated differently from the default one.
-            boolean isSet = key.defaultNote().isEmpty() && !key.equals(Keys.ADMIN_PORT);
+            boolean isSet = key.defaultNote().isEmpty() && !LEFT_UNSET.contains(key.path());
             comment(text, depth, key.effect() + " " + key.detail());
             comment(
                     text,

@@ -36,8 +36,7 @@ class ConfFileTest {
                 .containsExactlyElementsOf(Keys.ALL.stream().map(Key::path).toList());
         documented.forEach((path, entry) -> {
             String text = Keys.BY_PATH.get(path).defaultText();
-            // The file does not set this port, since the daemon treats a configured port differently.
-            boolean isLeftOut = path.equals("admin.port");
+            boolean isLeftOut = ConfFile.LEFT_UNSET.contains(path);
             assertThat(entry.value()).as(path).isEqualTo(isLeftOut ? "" : text);
             if (isLeftOut) {
                 assertThat(entry.comment()).contains("Not set: " + text);

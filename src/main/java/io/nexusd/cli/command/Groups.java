@@ -48,7 +48,10 @@ final class Groups implements CommandGroup {
                     "dead_letters",
                     "single_copy",
                     "bytes=size",
-                    "declared");
+                    "declared",
+                    "waiting",
+                    "delayed",
+                    "failed");
             for (JobGroup group : response.getGroupsList()) {
                 table.row(
                         group.getName(),
@@ -61,13 +64,20 @@ final class Groups implements CommandGroup {
                         group.getDeadLetters(),
                         group.getSingleCopy(),
                         Cell.bytes(group.getBytes()),
-                        group.getDeclared());
+                        group.getDeclared(),
+                        group.getWaiting(),
+                        group.getDelayed(),
+                        group.getFailed());
             }
             if (!table.isEmpty() || output().isJson()) {
                 output().table(table);
             } else {
                 output().line("There is no acknowledged group.");
             }
+            response.getGroupsList().stream()
+                    .flatMap(group -> group.getWarningsList().stream())
+                    .distinct()
+                    .forEach(warning -> output().note("warning: " + Text.safe(warning)));
             long single = response.getGroupsList().stream()
                     .mapToLong(JobGroup::getSingleCopy)
                     .sum();
@@ -149,7 +159,7 @@ final class Groups implements CommandGroup {
                 table.row(
                         group.getName(),
                         group.getFilter(),
-                        group.getBacklog() + group.getRunning(),
+                        group.getBacklog() + group.getRunning() + group.getFailed(),
                         isKnown ? !remains : null);
             }
             output().table(table);

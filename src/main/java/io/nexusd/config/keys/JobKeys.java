@@ -2,18 +2,23 @@ package io.nexusd.config.keys;
 
 import static io.nexusd.config.schema.Units.MIB;
 import static io.nexusd.config.schema.Units.ONE_TIB;
-import static io.nexusd.config.schema.Units.SECOND;
 import static io.nexusd.config.schema.Units.TEN_YEARS;
 import static io.nexusd.config.schema.ValueTypes.longInteger;
 
 import io.nexusd.config.schema.Key;
 import io.nexusd.config.schema.ValueTypes;
+import io.nexusd.config.schema.Values;
 import io.nexusd.model.Settings;
 import io.nexusd.model.SharedFilter;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** The configuration keys of acknowledged groups. */
 public final class JobKeys {
+    private static final long DEFAULT_LINGER_MS = Duration.ofDays(4).toMillis();
+
     static final Key<Long> BACKLOG_BYTES = Key.of(
                     "jobs.backlog-bytes",
                     longInteger(1024, ONE_TIB),
@@ -39,9 +44,17 @@ public final class JobKeys {
     static final Key<Long> GROUP_LINGER_MS = Key.of(
                     "jobs.group-linger-ms",
                     longInteger(0, TEN_YEARS),
-                    "core.routing",
+                    "config, core.routing",
                     "Time for which a group keeps and collects jobs after its last worker has left.")
-            .defaultsTo(300 * SECOND)
+            .defaultsTo(DEFAULT_LINGER_MS)
+            .in("ms");
+
+    static final Key<Long> FAILED_RETENTION_MS = Key.of(
+                    "jobs.failed-retention-ms",
+                    longInteger(0, TEN_YEARS),
+                    "core.routing",
+                    "Time for which a failed job stays in its group.")
+            .defaultsTo(Duration.ofDays(14).toMillis())
             .in("ms");
 
     public static final Key<List<String>> GROUPS = Key.of(
@@ -57,9 +70,53 @@ public final class JobKeys {
     static final Key<Settings.BacklogPolicy> WHEN_FULL = Key.of(
                     "jobs.when-full",
                     ValueTypes.oneOf(Settings.BacklogPolicy.class, Settings.BacklogPolicy::text),
-                    "core.routing",
+                    "config, core.routing",
                     "Handling of a job of a declared group when the backlog is full.")
             .defaultsTo("refuse");
 
+    static final Key<Settings.BacklogPolicy> UNDECLARED_WHEN_FULL = Key.of(
+                    "jobs.undeclared-when-full",
+                    ValueTypes.oneOf(Settings.BacklogPolicy.class, Settings.BacklogPolicy::text),
+                    "config, core.routing",
+                    "The same for other groups, unless a worker chooses a policy.")
+            .defaultsTo("keep")
+            .explained("If only delivery.backpressure-policy is set, that applies.");
+
     private JobKeys() {}
+
+    /** Applies a policy that an operator has set for all queues to the groups too, unless these have their own. */
+    public static void inheritPolicy(Map<Key<?>, Values.Value<?>> byKey) {
+        Values.Value<?> general = byKey.get(DeliveryKeys.BACKPRESSURE_POLICY);
+        if (general != null && !isDefault(general)) {
+            byKey.computeIfPresent(
+                    UNDECLARED_WHEN_FULL,
+                    (key, own) -> isDefault(own)
+                            ? new Values.Value<>(
+                                    Settings.BacklogPolicy.named(general.text()).orElseThrow(),
+                                    general.text(),
+                                    DeliveryKeys.BACKPRESSURE_POLICY.path())
+                            : own);
+        }
+    }
+
+    private static boolean isDefault(Values.Value<?> value) {
+        return value.source().equals("default");
+    }
+
+    /** The settings that remove confirmed jobs which the defaults keep, each with its remedy. */
+    public static List<String> droppingJobs(Settings.Jobs jobs) {
+        List<String> found = new ArrayList<>();
+        if (jobs.groupLingerMs() < DEFAULT_LINGER_MS) {
+            found.add("jobs.group-linger-ms is " + jobs.groupLingerMs()
+                    + ", after which a group without workers loses its jobs (remove it for four days)");
+        }
+        if (jobs.undeclaredWhenFull().dropsJobs()) {
+            found.add("delivery.backpressure-policy or jobs.undeclared-when-full is "
+                    + jobs.undeclaredWhenFull().text() + " (set the latter to keep)");
+        }
+        if (jobs.whenFull().dropsJobs()) {
+            found.add("jobs.when-full is " + jobs.whenFull().text() + " (remove it to refuse new jobs instead)");
+        }
+        return found;
+    }
 }

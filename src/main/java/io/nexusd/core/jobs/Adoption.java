@@ -14,7 +14,6 @@ import io.nexusd.model.note.JobNote.Returned;
 import io.nexusd.model.note.JobNote.Succeeded;
 import io.nexusd.model.note.JobNote.TakeOver;
 import io.nexusd.model.note.JobNote.TookOver;
-import io.nexusd.telemetry.Meters;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -36,6 +35,7 @@ final class Adoption {
     private final GroupTable groups;
     private final Backlog backlog;
     private final Grants grants;
+    private final Attempts attempts;
     private final JobDisk disk;
     private final StandbyCopies copies = new StandbyCopies();
 
@@ -44,7 +44,8 @@ final class Adoption {
 
     private boolean hasPassedOn;
 
-    Adoption(NotePeers peers, GroupTable groups, Backlog backlog, Grants grants, JobDisk disk) {
+    Adoption(NotePeers peers, GroupTable groups, Backlog backlog, Grants grants, Attempts attempts, JobDisk disk) {
+        this.attempts = attempts;
         this.disk = disk;
         this.peers = peers;
         this.groups = groups;
@@ -79,7 +80,7 @@ final class Adoption {
         backlog.takeovers().remove(origin);
         if (presumedDead.remove(origin)) {
             backlog.select(job -> job.isProvisional && job.id.source().equals(origin.value()))
-                    .forEach(job -> backlog.drop(job, Meters.Dropped.SUPERSEDED));
+                    .forEach(job -> backlog.drop(job, Removal.MOVED));
         }
     }
 
@@ -205,6 +206,7 @@ final class Adoption {
                 backlog.add(copy, mayRun ? Job.State.UNCERTAIN : Job.State.WAITING).isProvisional = isProvisional;
             } else {
                 known.isProvisional &= isProvisional;
+                attempts.merge(known, copy.status());
                 // The other node may have taken it over from the present row, and is about to delete its own.
                 backlog.rows().store(known);
             }

@@ -1,15 +1,14 @@
 package io.nexusd.core.jobs;
 
+import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.Job.State;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.note.JobNote.JobCopy;
 import io.nexusd.model.note.JobNote.JobId;
-import io.nexusd.model.note.JobNote.Outcome;
-import io.nexusd.model.note.JobNote.Result;
-import io.nexusd.telemetry.Meters.Dropped;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -21,16 +20,17 @@ import java.util.stream.Stream;
 
 /** The jobs that this node owns, from their publish until a worker has done them. Only the owner reassigns a job. Does no I/O. Not thread-safe. */
 final class Backlog {
-    private static final long MAX_DELAY_MS = 10L * 365 * 24 * 3600 * 1000;
 
     private final NodeId self;
     private final MeshClock clock;
-    private final GroupTable groups;
+
     private final JobEffects effects;
     private final Replication replication;
     private final JobRows rows;
     private final Spill spill;
     private final Takeovers takeovers;
+    private final ErrorTexts errors = new ErrorTexts();
+    private final PrincipalBytes byPrincipal = new PrincipalBytes();
 
     /** In the order of their arrival, on which a standby without room relies. */
     private final Map<JobId, Job> jobs = new LinkedHashMap<>();
@@ -41,14 +41,15 @@ final class Backlog {
 
     private long bytes;
     private long inheritedBytes;
+    private long failedBytes;
     private int expiring;
 
-    Backlog(NotePeers peers, GroupTable groups, JobEffects effects, JobDisk disk) {
+    Backlog(NotePeers peers, JobEffects effects, JobDisk disk) {
         this.self = peers.self();
         this.clock = peers.clock();
-        this.groups = groups;
+
         this.effects = effects;
-        rows = new JobRows(disk);
+        rows = new JobRows(disk, clock);
         spill = new Spill(disk, rows, effects, (job, row) -> insert(job, State.WAITING, row));
         takeovers = new Takeovers(disk);
         replication = new Replication(peers, jobs.values(), rows, () -> spill.hasFound() ? 0 : rows.last());
@@ -101,12 +102,38 @@ final class Backlog {
         return bytes;
     }
 
+    /** The part of the {@link #bytes} that failed jobs have. */
+    long failedBytes() {
+        return failedBytes;
+    }
+
+    /** The size of the jobs of a publisher that has a limit, in memory and on disk. */
+    long bytesOf(String principal) {
+        return byPrincipal.of(principal) + spill.bytesOf(principal);
+    }
+
+    ErrorTexts errors() {
+        return errors;
+    }
+
+    /** The number of failed jobs of a group, in memory and on disk. */
+    long failed(String group) {
+        GroupQueue queue = queues.get(group);
+        return (queue == null ? 0 : queue.failed().size()) + spill.jobs(Table.FAILED_JOBS, group);
+    }
+
+    /** Whether this node has a job of a group, in any state. */
+    boolean has(String group) {
+        GroupQueue queue = queues.get(group);
+        return (queue != null && queue.bytes > 0) || spill.jobs(group) + failed(group) > 0;
+    }
+
     /** The part of the {@link #bytes} that was published on other nodes. */
     long inheritedBytes() {
         return inheritedBytes;
     }
 
-    /** Adds a job that this node does not own yet. */
+    /** Adds a job that this node does not own yet. Its status may overrule {@link State#WAITING}. */
     Job add(JobCopy copy, State state) {
         effects.entered(1);
         return insert(copy, state, 0);
@@ -123,13 +150,18 @@ final class Backlog {
         }
         Job job = new Job(copy);
         job.row = row;
+        job.status = errors.retain(job.status);
         if (row == 0) {
             rows.store(job);
         }
         jobs.put(job.id, job);
         queues.computeIfAbsent(copy.group(), group -> new GroupQueue(group, clock.nowNs()));
         count(job, 1);
-        move(job, state, null, 0);
+        if (state == State.WAITING || job.status.isFailed()) {
+            release(job);
+        } else {
+            move(job, state, null, 0);
+        }
         replication.onAdded(job);
         return job;
     }
@@ -137,6 +169,7 @@ final class Backlog {
     private void count(Job job, int sign) {
         long size = (long) sign * Job.bytes(job.message);
         bytes += size;
+        byPrincipal.add(job.principal, size);
         inheritedBytes += job.id.source().equals(self.value()) ? 0 : size;
         queues.get(job.id.group()).bytes += size;
         expiring += job.message.expiresNs() == Envelope.NEVER ? 0 : sign;
@@ -144,8 +177,35 @@ final class Backlog {
 
     void move(Job job, State state, NodeId node, long dueNs) {
         GroupQueue queue = queues.get(job.id.group());
-        queue.move(job, job.isLeaving && state != State.LEASED ? State.HELD : state, node, dueNs);
+        setState(queue, job, job.isLeaving && state != State.LEASED ? State.HELD : state, node, dueNs);
         changed.add(queue);
+    }
+
+    private void setState(GroupQueue queue, Job job, State state, NodeId node, long dueNs) {
+        if ((job.state == State.FAILED) != (state == State.FAILED)) {
+            long change = state == State.FAILED ? Job.bytes(job.message) : -Job.bytes(job.message);
+            failedBytes += change;
+            queue.failedBytes += change;
+        }
+        queue.move(job, state, node, dueNs);
+    }
+
+    /** Makes a job waiting, delayed or failed, as its status says. */
+    void release(Job job) {
+        State state =
+                switch (job.status.phase()) {
+                    case READY -> State.WAITING;
+                    case DELAYED -> State.DELAYED;
+                    case FAILED -> State.FAILED;
+                };
+        move(job, state, null, job.status.atNs());
+    }
+
+    /** Changes the status of a job here, on its standby and on disk. */
+    void setStatus(Job job, JobStatus status) {
+        errors.release(job.status);
+        job.status = errors.retain(status);
+        replication.onChanged(job, job.status);
     }
 
     /** Keeps a job from the workers while it is on its way to another owner, or ends that. */
@@ -154,8 +214,9 @@ final class Backlog {
         if (job.state == State.WAITING
                 || job.state == State.DELAYED
                 || job.state == State.AVOIDING
+                || job.state == State.FAILED
                 || job.state == State.HELD) {
-            move(job, State.WAITING, null, 0);
+            release(job);
         }
     }
 
@@ -170,61 +231,6 @@ final class Backlog {
         }
     }
 
-    /** Applies what a node reports. Returns whether a job came back from a session of this node, so that it stays in the ledger. */
-    boolean onOutcome(NodeId from, Outcome outcome) {
-        Job job = jobs.get(outcome.job());
-        if (job == null) {
-            return false;
-        }
-        GroupQueue queue = queues.get(job.id.group());
-        switch (outcome.result()) {
-            case RUNNING -> {
-                if (job.state != State.LEASED) {
-                    effects.superseded();
-                    move(job, State.LEASED, from, 0);
-                }
-            }
-            case DONE, GIVEN_UP -> {
-                queue.progressNs = clock.nowNs();
-                queue.deadLetters += outcome.result() == Result.GIVEN_UP && !isExpired(job) ? 1 : 0;
-                settle(job, self, outcome.result() == Result.DONE);
-                drop(job, Dropped.SUPERSEDED);
-            }
-            case RETURNED -> {
-                if (job.state == State.LEASED && job.node.equals(from)) {
-                    boolean wasInSession = job.isInSession;
-                    takeBack(job, outcome.deliveries(), outcome.delayMs());
-                    return wasInSession;
-                }
-            }
-        }
-        return false;
-    }
-
-    /** Ends the lease of a job that was not done. */
-    void takeBack(Job job, int deliveries, long delayMs) {
-        if (!job.isInSession) {
-            effects.entered(1);
-        }
-        job.isInSession = false;
-        NodeId avoided = null;
-        if (deliveries > job.deliveries) {
-            job.deliveries = deliveries;
-            queues.get(job.id.group()).redelivered++;
-            replication.onChanged(job, new Outcome(job.id, Result.RETURNED, deliveries, 0));
-            GroupTable.Group group = groups.get(job.id.group());
-            avoided = group != null && group.workers > 1 && group.workersOn(job.node) == 1 ? job.node : null;
-        } else if (job.isLeaseCopied) {
-            replication.onChanged(job, new Outcome(job.id, Result.RETURNED, job.deliveries, 0));
-        }
-        job.isLeaseCopied = false;
-        move(
-                job,
-                delayMs <= 0 && avoided == null ? State.WAITING : State.DELAYED,
-                avoided,
-                clock.nowNs() + Math.min(MAX_DELAY_MS, delayMs) * 1_000_000);
-    }
-
     /** The jobs that are leased to a node. */
     List<Job> leasedTo(NodeId node) {
         return queues.values().stream()
@@ -234,7 +240,7 @@ final class Backlog {
     }
 
     /** Removes a job, and counts it unless the node of its worker does. */
-    void drop(Job job, Dropped reason) {
+    void drop(Job job, Removal reason) {
         if (job.state != State.LEASED) {
             effects.dropped(reason, job.copy());
         }
@@ -242,17 +248,29 @@ final class Backlog {
         close(job);
     }
 
-    /** Removes a job for which the caller accounts. */
+    /** Removes a job that continues elsewhere. The caller accounts for it. */
     void close(Job job) {
+        detach(job);
+        replication.discard(job);
+    }
+
+    /** Moves a job to the disk alone. The caller tells the standby once that is committed. */
+    void stow(Job job) {
+        spill.add(job.copy());
+        detach(job);
+    }
+
+    private void detach(Job job) {
         jobs.remove(job.id);
         rows.remove(job);
         count(job, -1);
-        queues.get(job.id.group()).move(job, State.CLOSED, null, 0);
-        replication.onChanged(job, new Outcome(job.id, Result.DONE));
+        setState(queues.get(job.id.group()), job, State.CLOSED, null, 0);
+        errors.release(job.status);
         job.message = null;
     }
 
-    private void settle(Job job, NodeId node, boolean isDelivered) {
+    /** Tells a publisher that waits for the outcome. */
+    void settle(Job job, NodeId node, boolean isDelivered) {
         if (job.receipt != 0) {
             effects.settled(job.receipt, node, isDelivered);
             job.receipt = 0;
@@ -267,12 +285,12 @@ final class Backlog {
 
     void removeExpired() {
         if (expiring > 0) {
-            select(job -> job.state != State.LEASED && isExpired(job)).forEach(job -> drop(job, Dropped.EXPIRED));
+            select(job -> job.state != State.LEASED && isExpired(job)).forEach(job -> drop(job, Removal.EXPIRED));
         }
     }
 
-    /** Drops the jobs of a group that no worker has. */
-    void purge(String group, Dropped reason) {
+    /** Drops the jobs of a group that are neither running nor failed. */
+    void purge(String group, Removal reason) {
         effects.dropped(reason, group, spill.remove(group));
         GroupQueue queue = queues.get(group);
         if (queue != null) {
@@ -282,10 +300,12 @@ final class Backlog {
     }
 
     /** Drops all jobs of a group, and forgets it. */
-    void remove(String group, Dropped reason) {
+    void remove(String group, Removal reason) {
         purge(group, reason);
+        effects.dropped(reason, group, spill.remove(Table.FAILED_JOBS, group));
         if (queues.containsKey(group)) {
             List.copyOf(queues.get(group).jobs(State.LEASED)).forEach(job -> drop(job, reason));
+            List.copyOf(queues.get(group).failed()).forEach(job -> drop(job, reason));
             changed.remove(queues.remove(group));
         }
     }

@@ -4,6 +4,7 @@ import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Waves;
 import io.nexusd.core.jobs.Job.State;
 import io.nexusd.model.Capability;
+import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.note.JobNote;
 import io.nexusd.model.note.JobNote.Grant;
@@ -14,7 +15,6 @@ import io.nexusd.model.note.JobNote.JobId;
 import io.nexusd.model.note.JobNote.Offer;
 import io.nexusd.model.note.JobNote.Outcome;
 import io.nexusd.model.note.JobNote.Pull;
-import io.nexusd.telemetry.Meters;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,10 +38,14 @@ final class Grants {
     /** Workers that were busy for long do not get all jobs to make up for it. */
     private static final double MAX_LEAD = 64;
 
+    /** A later end of a delay is left to the tick, so that it costs no polling. */
+    private static final long DUE_SOON_NS = 2_000_000_000L;
+
     private final NotePeers peers;
     private final GroupTable groups;
     private final GroupMembers members;
     private final Backlog backlog;
+    private final Attempts attempts;
     private final JobEffects effects;
     private final BiConsumer<NodeId, JobNote> post;
     /** The unanswered inquiry of each node. Such a node gets no job, so that its answer covers all its leases. */
@@ -60,12 +64,14 @@ final class Grants {
             GroupTable groups,
             GroupMembers members,
             Backlog backlog,
+            Attempts attempts,
             JobEffects effects,
             BiConsumer<NodeId, JobNote> post) {
         this.peers = peers;
         this.groups = groups;
         this.members = members;
         this.backlog = backlog;
+        this.attempts = attempts;
         this.effects = effects;
         this.post = post;
     }
@@ -75,8 +81,7 @@ final class Grants {
         if (isUncertain && !awaitsAnswers()) {
             isUncertain = false;
             inquiries.keySet().stream().filter(this::awaitsShared).toList().forEach(this::inquire);
-            backlog.select(job -> job.state == State.UNCERTAIN)
-                    .forEach(job -> backlog.move(job, State.WAITING, null, 0));
+            backlog.select(job -> job.state == State.UNCERTAIN).forEach(backlog::release);
         }
         for (GroupQueue queue : backlog.changed()) {
             queue.wake(peers.clock().nowNs());
@@ -123,11 +128,15 @@ final class Grants {
                     queue.turn = at + 1;
                 }
             }
-            return !isDueHere
-                    && queue.asked.isEmpty()
-                    && queue.jobs(State.DELAYED).isEmpty();
+            return !isDueHere && queue.asked.isEmpty() && !queue.isDueBy(nowNs + DUE_SOON_NS);
         });
         return isUncertain || !backlog.changed().isEmpty();
+    }
+
+    /** To be called about once a second. */
+    void tick() {
+        long soonNs = peers.clock().nowNs() + DUE_SOON_NS;
+        backlog.queues().stream().filter(queue -> queue.isDueBy(soonNs)).forEach(backlog.changed()::add);
     }
 
     private boolean offer(GroupQueue queue, NodeId node, int promised) {
@@ -172,12 +181,12 @@ final class Grants {
         List<JobCopy> jobs = new ArrayList<>();
         int room = GRANT_BYTES;
         for (Job job = queue.nextFor(node);
-                job != null && jobs.size() < share && (jobs.isEmpty() || Job.bytes(job.message) <= room);
+                job != null && jobs.size() < share && (jobs.isEmpty() || job.noteBytes() <= room);
                 job = queue.nextFor(node)) {
             if (backlog.isExpired(job)) {
-                backlog.drop(job, Meters.Dropped.EXPIRED);
+                backlog.drop(job, Removal.EXPIRED);
             } else {
-                room -= Job.bytes(job.message);
+                room -= job.noteBytes();
                 jobs.add(job.copy());
                 backlog.lease(job, node);
             }
@@ -211,8 +220,13 @@ final class Grants {
         inquiries.remove(node);
         backlog.queues().forEach(queue -> offerAgain(queue, node));
         backlog.leasedTo(node)
-                .forEach(
-                        job -> backlog.takeBack(job, job.deliveries + 1, peers.isDraining(node) ? LAST_REPORTS_MS : 0));
+                .forEach(job -> attempts.takeBack(
+                        job,
+                        JobStatus.due(
+                                job.status.deliveries() + 1,
+                                peers.isDraining(node) ? LAST_REPORTS_MS : 0,
+                                "the node of its worker has ended",
+                                peers.clock().nowNs())));
     }
 
     /** Asks the nodes that may hold jobs what they hold. Uncertain jobs wait for the answers. */
@@ -261,11 +275,11 @@ final class Grants {
         Set<JobId> held = new HashSet<>();
         for (Outcome outcome : holding.outcomes()) {
             held.add(outcome.job());
-            backlog.onOutcome(from, outcome);
+            attempts.onOutcome(from, outcome);
         }
         backlog.leasedTo(from).stream()
                 .filter(job -> !held.contains(job.id))
-                .forEach(job -> backlog.takeBack(job, job.deliveries, 0));
+                .forEach(job -> attempts.takeBack(job, job.status));
         backlog.changed().addAll(backlog.queues());
     }
 

@@ -1,6 +1,7 @@
 package io.nexusd.core.jobs;
 
 import io.nexusd.bus.Jobs.GroupTotals;
+import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Polls;
 import io.nexusd.core.jobs.GroupTable.Group;
@@ -10,7 +11,7 @@ import io.nexusd.model.note.JobNote.Action;
 import io.nexusd.model.note.JobNote.Census;
 import io.nexusd.model.note.JobNote.Counted;
 import io.nexusd.model.note.JobNote.Figures;
-import io.nexusd.telemetry.Meters;
+import io.nexusd.model.note.JobNote.GroupState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -67,9 +68,9 @@ public final class GroupCensus {
         Counted counted = new Counted(census.id(), figures(named));
         for (Group group : named) {
             if (census.action() == Action.PURGE) {
-                backlog.purge(group.key, Meters.Dropped.PURGED);
+                backlog.purge(group.key, Removal.DELETED);
             } else if (census.action() == Action.DELETE) {
-                backlog.remove(group.key, Meters.Dropped.PURGED);
+                backlog.remove(group.key, Removal.DELETED);
                 if (!group.isWanted()) {
                     groups.remove(group);
                 }
@@ -92,13 +93,29 @@ public final class GroupCensus {
         return figures(groups.all());
     }
 
+    /** The figures of some groups on this node: first those in use, then those with jobs, then a tenth as many others. */
+    public List<Figures> foremost(int limit) {
+        List<Group> chosen = new ArrayList<>();
+        groups.all().stream().filter(Group::isWanted).limit(limit).forEach(chosen::add);
+        groups.all().stream()
+                .filter(group -> !group.isWanted() && backlog.has(group.key))
+                .limit(limit - chosen.size())
+                .forEach(chosen::add);
+        groups.all().stream()
+                .filter(group -> !group.isWanted() && !backlog.has(group.key))
+                .limit(Math.min(limit / 10, limit - chosen.size()))
+                .forEach(chosen::add);
+        return figures(chosen);
+    }
+
     private List<Figures> figures(Collection<Group> named) {
         boolean isSingle = !backlog.isEmpty() && backlog.replication().copies() == 1;
         List<Figures> figures = new ArrayList<>();
+        GroupQueue none = new GroupQueue("", 0);
         for (Group group : named) {
-            GroupQueue queue =
-                    Objects.requireNonNullElseGet(backlog.queue(group.key), () -> new GroupQueue(group.key, 0));
+            GroupQueue queue = Objects.requireNonNullElse(backlog.queue(group.key), none);
             long spilled = backlog.spill().jobs(group.key);
+            GroupState own = group.nodes.get(peers.self());
             long running = queue.jobs(Job.State.LEASED).size();
             long ageMs = queue.oldest() == null
                     ? 0
@@ -112,8 +129,21 @@ public final class GroupCensus {
                     queue.redelivered,
                     queue.deadLetters,
                     group.workersOn(peers.self()),
-                    isDiskACopy.getAsBoolean() ? 0 : spilled + (isSingle ? queue.queued() + running : 0),
-                    group.isDeclared));
+                    isDiskACopy.getAsBoolean()
+                            ? 0
+                            : spilled
+                                    + backlog.spill().jobs(Table.FAILED_JOBS, group.key)
+                                    + (isSingle
+                                            ? queue.queued()
+                                                    + running
+                                                    + queue.failed().size()
+                                            : 0),
+                    group.isDeclared,
+                    queue.delayed(),
+                    backlog.failed(group.key),
+                    queue.done,
+                    own == null ? 0 : own.plainMembers(),
+                    group.overlaps));
         }
         return figures;
     }

@@ -163,7 +163,14 @@ public final class GroupMembers {
                 ? rosters.all()
                 : rosters.whole(peers.self()).stream().toList();
         peers.send(
-                peer, new Groups(stated, groups.all().stream().map(this::state).toList(), true));
+                peer,
+                new Groups(
+                        stated,
+                        groups.all().stream()
+                                .filter(group -> !group.isExpired)
+                                .map(this::state)
+                                .toList(),
+                        true));
     }
 
     void onGroups(NodeId from, Groups note) {
@@ -287,7 +294,12 @@ public final class GroupMembers {
     void tick() {
         rosters.trim();
         long nowNs = peers.clock().nowNs();
-        groups.all().forEach(group -> group.absent.values().removeIf(absence -> absence.untilNs() - nowNs <= 0));
+        for (Group group : groups.all()) {
+            if (!group.absent.isEmpty()) {
+                group.absent.values().removeIf(absence -> absence.untilNs() - nowNs <= 0);
+                group.isCutOff &= !group.absent.isEmpty();
+            }
+        }
     }
 
     /** The members that have a group, or have recently had it. */
@@ -310,7 +322,7 @@ public final class GroupMembers {
     /** Whether a group is known, and all members on nodes that announce groups are workers. */
     public boolean hasOnlyWorkers(String key) {
         Group group = groups.get(key);
-        return group != null && !group.hasPlainMembers;
+        return group != null && !group.isExpired && !group.hasPlainMembers;
     }
 
     /** Whether the groups of a worker existed before it joined, and meet a condition. */

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -15,6 +16,9 @@ final class GroupQueue {
     /** Enough for an offer and a pull. */
     private static final long AVOID_NS = 250_000_000L;
 
+    private static final Comparator<Job> BY_TIME =
+            Comparator.<Job>comparingLong(job -> job.dueNs).thenComparing(Job.OLDEST_FIRST);
+
     final String group;
     /** The nodes that will pull when they have credit. */
     final Set<NodeId> offered = new HashSet<>();
@@ -22,14 +26,16 @@ final class GroupQueue {
     final Map<NodeId, Long> asked = new HashMap<>();
 
     private final TreeSet<Job> waiting = new TreeSet<>(Job.OLDEST_FIRST);
-    private final TreeSet<Job> timed =
-            new TreeSet<>(Comparator.<Job>comparingLong(job -> job.dueNs).thenComparing(Job.OLDEST_FIRST));
+    private final TreeSet<Job> timed = new TreeSet<>(BY_TIME);
+    private final TreeSet<Job> failed = new TreeSet<>(BY_TIME);
     private final Map<NodeId, Set<Job>> avoiding = new HashMap<>();
     private final Set<Job> uncertain = new LinkedHashSet<>();
     private final Set<Job> leased = new LinkedHashSet<>();
     private final Set<Job> held = new LinkedHashSet<>();
 
     long bytes;
+    long failedBytes;
+    long done;
     long redelivered;
     long deadLetters;
     long progressNs;
@@ -69,6 +75,7 @@ final class GroupQueue {
             case UNCERTAIN -> uncertain;
             case HELD -> held;
             case LEASED -> leased;
+            case FAILED -> failed;
             case CLOSED -> Set.of();
         };
     }
@@ -109,7 +116,21 @@ final class GroupQueue {
         return !waiting.isEmpty() ? waiting.first() : timed.isEmpty() ? null : timed.first();
     }
 
-    /** The number of jobs without a lease. */
+    /** The failed jobs, in the order of their failures. */
+    NavigableSet<Job> failed() {
+        return failed;
+    }
+
+    /** Whether a delay ends before this time. */
+    boolean isDueBy(long ns) {
+        return !timed.isEmpty() && timed.first().dueNs - ns <= 0;
+    }
+
+    int delayed() {
+        return timed.size() - avoiding.values().stream().mapToInt(Set::size).sum();
+    }
+
+    /** The number of jobs that are neither leased nor failed. */
     int queued() {
         return waiting.size() + timed.size() + uncertain.size() + held.size();
     }

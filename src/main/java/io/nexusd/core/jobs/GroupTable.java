@@ -8,8 +8,8 @@ import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings.BacklogPolicy;
 import io.nexusd.model.SharedFilter;
-import io.nexusd.model.TopicTrie;
 import io.nexusd.model.note.JobNote.GroupState;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -19,13 +19,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /** The acknowledged groups of the mesh, with their workers by node. A group outlives its last worker for some time. Does no I/O. Not thread-safe. */
 final class GroupTable {
     /** The messages of further groups are pushed to their members, like those of groups without acknowledgements. */
     private static final int MAX_GROUPS = 16_384;
 
-    private static final int CACHED_TOPICS = 4096;
+    /** The objects and entries of a group, without its texts. */
+    private static final int GROUP_BYTES = 600;
+
+    /** A group without a worker for this time yields to groups with workers. */
+    private static final long ABANDONED_NS = TimeUnit.HOURS.toNanos(1);
 
     /** A node that has failed, where it was reached, and until when it is expected back. */
     record Absence(Endpoint endpoint, long untilNs) {}
@@ -42,6 +47,12 @@ final class GroupTable {
 
         /** Whether its last workers have fallen silent with their node. */
         boolean isCutOff;
+
+        /** Whether its retention has ended. It collects nothing, and is known only for its failed jobs. */
+        boolean isExpired;
+
+        /** The filters of other groups with its name that get some of the same messages. */
+        List<String> overlaps = List.of();
 
         long since;
         long idleSinceNs;
@@ -76,6 +87,15 @@ final class GroupTable {
             return workers > 0 || isDeclared;
         }
 
+        boolean isLongIdle(long nowNs) {
+            return !isWanted() && nowNs - idleSinceNs >= ABANDONED_NS;
+        }
+
+        /** Workers that are cut off may still be running. */
+        boolean isAbandoned(long nowNs) {
+            return isLongIdle(nowNs) && !isCutOff;
+        }
+
         /** When the time without workers began, or will begin if the absent nodes stay away. */
         long idleFromNs() {
             long fromNs = idleSinceNs;
@@ -89,8 +109,14 @@ final class GroupTable {
     private final MeshClock clock;
     private final JobDisk disk;
     private final Map<String, Group> groups = new LinkedHashMap<>();
-    private final TopicTrie<Group> filters = new TopicTrie<>();
-    private final Map<String, List<Group>> byTopic = BoundedMap.leastRecentlyUsed(CACHED_TOPICS);
+    private final GroupIndex index = new GroupIndex();
+    private final Map<String, List<Group>> byName = new HashMap<>();
+
+    /** The names whose groups have changed since {@link #takeChangedNames}. */
+    private final Set<String> changedNames = new LinkedHashSet<>();
+
+    private Runnable onFull = () -> {};
+    private long bytes;
     /** When groups ended here, so that one that returns gets no message twice. */
     private final Map<String, Long> ended = new BoundedMap<>(MAX_GROUPS);
 
@@ -108,14 +134,43 @@ final class GroupTable {
         return groups.values();
     }
 
+    List<Group> named(String name) {
+        return byName.getOrDefault(name, List.of());
+    }
+
+    List<String> takeChangedNames() {
+        List<String> names = List.copyOf(changedNames);
+        changedNames.clear();
+        return names;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    private static long sizeOf(Group group) {
+        return GROUP_BYTES + 2L * group.key.length();
+    }
+
+    /** Sets what makes room when the table is full and a group that is in use begins. */
+    void onFull(Runnable action) {
+        onFull = action;
+    }
+
     /** Returns a group, which begins unless it is known; null if there are too many. */
     Group obtain(String key, long since, long idleMs) {
+        if (groups.size() >= MAX_GROUPS && idleMs == 0 && !groups.containsKey(key)) {
+            onFull.run();
+        }
         if (!groups.containsKey(key) && groups.size() < MAX_GROUPS) {
             Group group =
                     new Group(key, Math.max(since, ended.getOrDefault(key, 0L)), clock.nowNs() - idleMs * 1_000_000);
             groups.put(key, group);
-            filters.add(group.shared.filter(), group);
-            byTopic.clear();
+            index.put(group);
+            byName.computeIfAbsent(group.shared.group(), name -> new ArrayList<>(1))
+                    .add(group);
+            changedNames.add(group.shared.group());
+            bytes += sizeOf(group);
             store(group);
         }
         return groups.get(key);
@@ -138,6 +193,11 @@ final class GroupTable {
             group.isCutOff = false;
             group.membersHash =
                     states.stream().mapToLong(GroupState::membersHash).sum();
+        }
+        changedNames.add(group.shared.group());
+        group.isExpired &= !group.isWanted();
+        if (!group.isExpired) {
+            index.put(group);
         }
         if (group.isWanted() || wasDeclared) {
             Optional<BacklogPolicy> before = group.whenFull;
@@ -169,19 +229,21 @@ final class GroupTable {
     void remove(Group group) {
         groups.remove(group.key);
         disk.delete(Table.GROUPS, group.key, 0, 0);
-        filters.remove(group.shared.filter(), group);
-        byTopic.clear();
+        byName.computeIfPresent(group.shared.group(), (name, all) -> all.remove(group) && all.isEmpty() ? null : all);
+        bytes -= sizeOf(group);
+        expire(group);
+    }
+
+    /** Lets a group collect no further job. */
+    void expire(Group group) {
+        group.isExpired = true;
+        index.remove(group);
+        changedNames.add(group.shared.group());
         ended.put(group.key, clock.next());
     }
 
     /** The groups whose filters match a topic. */
-    List<Group> matching(String topic) {
-        return groups.isEmpty()
-                ? List.of()
-                : byTopic.computeIfAbsent(topic, unknown -> {
-                    Set<Group> matched = new LinkedHashSet<>();
-                    filters.match(topic, matched);
-                    return List.copyOf(matched);
-                });
+    List<GroupIndex.OfFilter> matching(String topic) {
+        return index.matching(topic);
     }
 }

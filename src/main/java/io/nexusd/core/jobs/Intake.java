@@ -2,29 +2,23 @@ package io.nexusd.core.jobs;
 
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.jobs.GroupTable.Group;
+import io.nexusd.model.JobStatus;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Settings.BacklogPolicy;
 import io.nexusd.model.note.JobNote.JobCopy;
 import io.nexusd.model.note.JobNote.JobId;
-import io.nexusd.telemetry.Meters;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Turns messages into jobs within the limit of the backlog, and decides how long their publishers wait. Does no I/O. Not thread-safe. */
+/** Turns messages into jobs as {@link Admissions} has planned, and decides how long their publishers wait. Does no I/O. Not thread-safe. */
 public final class Intake {
     /** A group without a completed job in this time does not slow its publishers. */
     private static final long STALLED_NS = 1_000_000_000L;
-    /** The part of the limit above it that small groups may use, and below it from which publishers are slowed. */
-    private static final int MARGIN_DIVISOR = 8;
-
-    private static final int MAX_PAGE_BYTES = 512 * 1024;
 
     /** What has become of a message for one group. */
     public enum Admission {
@@ -48,6 +42,7 @@ public final class Intake {
     private final MeshClock clock;
     private final GroupTable groups;
     private final Backlog backlog;
+    private final Room room;
     private final JobEffects effects;
     private final JobDisk disk;
     private final Supplier<JobRules> rules;
@@ -66,6 +61,7 @@ public final class Intake {
             MeshClock clock,
             GroupTable groups,
             Backlog backlog,
+            Room room,
             JobEffects effects,
             JobDisk disk,
             Supplier<JobRules> rules) {
@@ -73,72 +69,28 @@ public final class Intake {
         this.clock = clock;
         this.groups = groups;
         this.backlog = backlog;
+        this.room = room;
         this.effects = effects;
         this.rules = rules;
     }
 
     /**
-     * The groups for which a message on this topic is a job.
-     *
-     * @param hasOlderMembers whether a group has members on a node that cannot pull; its messages are pushed to all members in turn
-     */
-    public List<String> groupsOf(String topic, Predicate<String> hasOlderMembers) {
-        List<Group> matching = groups.matching(topic);
-        if (matching.isEmpty()) {
-            return List.of();
-        }
-        List<String> keys = new ArrayList<>(matching.size());
-        for (Group group : matching) {
-            if (!group.hasPlainMembers && !hasOlderMembers.test(group.key)) {
-                keys.add(group.key);
-            }
-        }
-        return keys;
-    }
-
-    /** These groups without those that have the name and the workers of another: a worker with two matching filters gets a message once. */
-    public List<String> distinct(List<String> keys) {
-        if (keys.size() < 2) {
-            return keys;
-        }
-        List<String> distinct = new ArrayList<>();
-        for (String key : keys) {
-            if (distinct.stream().noneMatch(other -> groups.get(other).isTwinOf(groups.get(key)))) {
-                distinct.add(key);
-            }
-        }
-        return distinct;
-    }
-
-    /** The reason to refuse a message for these groups; empty if it may be published. */
-    public Optional<String> refusal(List<String> keys, int payloadBytes) {
-        for (String key : keys) {
-            Group group = groups.get(key);
-            if (policy(group) == BacklogPolicy.REFUSE
-                    && !makeRoom(group, payloadBytes, rules.get().backlogBytes())) {
-                return Optional.of("the backlog of the group '" + group.shared.group() + "' on '"
-                        + group.shared.filter() + "' is full: this node has " + backlog.bytes() + " bytes of jobs, and "
-                        + rules.get().backlogBytes()
-                        + " are allowed (jobs.backlog-bytes); publish later, start more workers, "
-                        + (group.isCutOff ? "delete the group if its unreachable workers are gone for good, " : "")
-                        + "or raise the limit");
-            }
-        }
-        return Optional.empty();
-    }
-
-    /**
-     * Adds a job for which there was no {@link #refusal}.
+     * Adds a job of a group that takes it.
      *
      * @param isSoleReceiver whether slowing the publisher delays nobody else
      */
-    public Admission add(String key, Packed message, boolean isSoleReceiver) {
-        return add(key, message, isSoleReceiver, rules.get().needsStandby() || disk.isOn());
+    public Admission add(JobCopy job, boolean isSoleReceiver) {
+        return add(job, isSoleReceiver, rules.get().needsStandby() || disk.isOn());
     }
 
-    /** Adds a job whose publish was confirmed before its group was known. */
+    /** Adds a job whose publish was confirmed before its group was known. It cannot be refused, so only the memory limits it. */
     void addLate(String key, Packed message) {
-        add(key, message, false, false);
+        if (room.spills() || room.hasMemory(Job.bytes(message))) {
+            add(new JobCopy(key, message, JobStatus.NEW), false, false);
+        } else {
+            effects.entered(1);
+            effects.dropped(Removal.UNADMITTED, new JobCopy(key, message, JobStatus.NEW));
+        }
     }
 
     /** Whether a new job can be expected to get the required copies. */
@@ -146,74 +98,23 @@ public final class Intake {
         return !rules.get().needsStandby() || backlog.replication().canCopy();
     }
 
-    /** Whether jobs for which the memory is full are kept on disk alone. */
-    public boolean spills() {
-        return disk.isOn() && !rules.get().needsStandby();
-    }
-
-    private boolean fitsInMemory(Group group, int bytes) {
-        return backlog.spill().jobs(group.key) == 0
-                && bytes <= effects.memoryLeft(backlog.bytes())
-                && (backlog.isEmpty()
-                        || backlog.bytes() + bytes <= rules.get().backlogBytes()
-                        || fitsInMargin(group, bytes));
-    }
-
-    private boolean fitsInMargin(Group group, int bytes) {
-        long allowed = rules.get().backlogBytes();
-        return bytes(group) < allowed / MARGIN_DIVISOR && backlog.bytes() + bytes <= allowed + allowed / MARGIN_DIVISOR;
-    }
-
-    /** The size in which spilled jobs return. */
-    int pageBytes() {
-        return (int) Math.min(MAX_PAGE_BYTES, rules.get().backlogBytes() / MARGIN_DIVISOR);
-    }
-
-    /**
-     * Whether jobs of a group may return from the disk: while the memory is half empty, and whenever its workers are about to run out.
-     *
-     * @param wereInMemory whether an earlier process had them in memory, so that they return in any case and get their second copy
-     */
-    boolean hasRoomForPage(String key, boolean wereInMemory) {
-        if (effects.memoryLeft(backlog.bytes()) < pageBytes() && !backlog.isEmpty()) {
-            return false;
-        }
-        Group group = groups.get(key);
-        GroupQueue queue = backlog.queue(key);
-        return wereInMemory
-                || backlog.bytes() < rules.get().backlogBytes() / 2
-                || (group != null
-                        && (group.workers > 0 || group.hasPlainMembers)
-                        && (queue == null || queue.queued() == 0 || fitsInMargin(group, 0)));
-    }
-
-    /** The size up to which the backlog drops nothing. Jobs that were taken over from another node do not displace any. */
-    public long capacityBytes() {
-        return rules.get().backlogBytes() + backlog.inheritedBytes();
-    }
-
-    private Admission add(String key, Packed message, boolean isSoleReceiver, boolean awaitsCopy) {
-        Group group = groups.get(key);
-        JobCopy job = new JobCopy(key, message, 0);
-        BacklogPolicy policy = policy(group);
+    private Admission add(JobCopy job, boolean isSoleReceiver, boolean awaitsCopy) {
+        Group group = groups.get(job.group());
+        Packed message = job.message();
+        BacklogPolicy policy = room.policy(group);
         Admission admission = group.workers == 0 ? Admission.UNATTENDED : Admission.QUEUED;
-        if (spills() && !fitsInMemory(group, Job.bytes(message))) {
+        if (room.spills() && !room.fitsInMemory(group, Job.bytes(message))) {
             effects.entered(1);
             backlog.spill().add(job);
             hasSpilled = true;
             return admission;
         }
-        // The backlog may be above a limit that was lowered. A new job then displaces only its own size.
-        long limit = Math.max(capacityBytes(), backlog.bytes());
-        while (!spills() && policy != BacklogPolicy.REFUSE && !makeRoom(group, Job.bytes(message), limit)) {
-            GroupQueue queue = backlog.queue(key);
-            if (policy == BacklogPolicy.DROP_NEWEST || queue == null || queue.oldest() == null) {
-                effects.entered(1);
-                effects.dropped(Meters.Dropped.QUEUE_FULL, job);
-                return Admission.DROPPED;
-            }
-            backlog.drop(queue.oldest(), Meters.Dropped.QUEUE_FULL);
-            admission = Admission.DISPLACING;
+        Admission displacing =
+                policy.dropsJobs() && !room.spills() ? room.displace(group, Job.bytes(message)) : Admission.QUEUED;
+        if (displacing == Admission.DROPPED) {
+            effects.entered(1);
+            effects.dropped(Removal.POLICY, job);
+            return displacing;
         }
         Job added = backlog.add(job, awaitsCopy ? Job.State.HELD : Job.State.WAITING);
         if (awaitsCopy) {
@@ -222,7 +123,7 @@ public final class Intake {
         if ((isSoleReceiver || policy == BacklogPolicy.BLOCK) && isSlowing(group)) {
             slowing.add(group);
         }
-        return admission;
+        return displacing == Admission.DISPLACING ? displacing : admission;
     }
 
     /** Reports the outcome of a job that was just added under this number; false if it was dropped. */
@@ -235,43 +136,10 @@ public final class Intake {
         return job != null || backlog.spill().jobs(id.group()) > 0;
     }
 
-    /** Whether a job fits, if need be at the cost of a larger group. So a stalled group does not stop the others. */
-    private boolean makeRoom(Group group, int bytes, long limit) {
-        while (backlog.bytes() + bytes > limit && !backlog.isEmpty()) {
-            long own = bytes(group);
-            Optional<GroupQueue> larger = backlog.queues().stream()
-                    .filter(queue -> queue.bytes > own
-                            && queue.oldest() != null
-                            && policy(groups.get(queue.group)) != BacklogPolicy.REFUSE)
-                    .max(Comparator.comparingLong(queue -> queue.bytes));
-            if (larger.isEmpty()) {
-                return fitsInMargin(group, bytes);
-            }
-            backlog.drop(larger.get().oldest(), Meters.Dropped.QUEUE_FULL);
-        }
-        return true;
-    }
-
-    private long bytes(Group group) {
-        GroupQueue queue = backlog.queue(group.key);
-        return queue == null ? 0 : queue.bytes;
-    }
-
-    private BacklogPolicy policy(Group group) {
-        if (group == null) {
-            return rules.get().whenFull();
-        }
-        return group.isCutOff
-                ? BacklogPolicy.REFUSE
-                : group.whenFull.orElse(rules.get().whenFull());
-    }
-
     private boolean isSlowing(Group group) {
-        long limit = rules.get().backlogBytes();
-        return backlog.bytes() > limit - limit / MARGIN_DIVISOR
-                && group.workers > 0
-                && bytes(group) >= limit / MARGIN_DIVISOR / 2
-                && (policy(group) == BacklogPolicy.BLOCK
+        return group.workers > 0
+                && room.isTight(group)
+                && (room.policy(group) == BacklogPolicy.BLOCK
                         || clock.nowNs() - backlog.queue(group.key).progressNs < STALLED_NS);
     }
 
@@ -300,9 +168,9 @@ public final class Intake {
 
     private void settle(Job job, boolean isWithdrawn) {
         if (job.state == Job.State.HELD && isWithdrawn) {
-            backlog.drop(job, Meters.Dropped.SUPERSEDED);
+            backlog.drop(job, Removal.UNCONFIRMED);
         } else if (job.state == Job.State.HELD) {
-            backlog.move(job, Job.State.WAITING, null, 0);
+            backlog.release(job);
         }
     }
 

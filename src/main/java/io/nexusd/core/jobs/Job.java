@@ -1,11 +1,17 @@
 package io.nexusd.core.jobs;
 
 import io.nexusd.core.memory.Heap;
+import io.nexusd.model.Envelope;
+import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.model.note.JobNote.JobCopy;
 import io.nexusd.model.note.JobNote.JobId;
+import io.nexusd.model.note.JobNote.Outcome;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
 
 /** A job that this node owns. */
 final class Job {
@@ -15,6 +21,8 @@ final class Job {
 
     /** The objects and entries around the record of a message. */
     private static final int OVERHEAD_BYTES = 240;
+
+    private static final int NOTE_ERROR_CHARS = 64 * 1024;
 
     enum State {
         WAITING,
@@ -27,10 +35,13 @@ final class Job {
         /** No worker gets it, because it waits for its second copy or is on its way to another owner. */
         HELD,
         LEASED,
+        /** It was given up, and waits for an operator. */
+        FAILED,
         CLOSED
     }
 
     final JobId id;
+    final String principal;
     /** Null once the job is closed, because a queue of the standby may still refer to it. */
     Packed message;
 
@@ -38,8 +49,11 @@ final class Job {
     /** The node that has the lease, or that is avoided; otherwise null. */
     NodeId node;
 
-    int deliveries;
+    JobStatus status;
+
+    /** When a delayed or avoiding job changes its state, or when a failed one has failed. */
     long dueNs;
+
     /** The number under which a publisher waits for the outcome, 0 for none. */
     long receipt;
     /** The number of its row in the data directory, 0 for none. */
@@ -63,15 +77,34 @@ final class Job {
 
     Job(JobCopy copy) {
         id = copy.id();
+        principal = copy.principal();
         message = copy.message();
-        deliveries = copy.deliveries();
+        status = copy.status();
     }
 
     JobCopy copy() {
-        return new JobCopy(id.group(), message, deliveries);
+        return new JobCopy(id.group(), message, status, principal);
+    }
+
+    /** An upper bound of its size in a note. */
+    int noteBytes() {
+        return bytes(message) + 3 * status.error().length();
+    }
+
+    static int bytes(Envelope message) {
+        return (int) Heap.ofArray(Packed.length(message, Packed.tail(message))) + OVERHEAD_BYTES;
     }
 
     static int bytes(Packed message) {
         return (int) Heap.ofArray(message.records().size()) + OVERHEAD_BYTES;
+    }
+
+    /** Removes as many outcomes as one note carries, which depends on their errors. */
+    static List<Outcome> takeForNote(Deque<Outcome> outcomes) {
+        List<Outcome> taken = new ArrayList<>();
+        for (int room = NOTE_ERROR_CHARS; room > 0 && !outcomes.isEmpty(); taken.add(outcomes.remove())) {
+            room -= outcomes.element().status().error().length();
+        }
+        return taken;
     }
 }

@@ -15,8 +15,14 @@ public interface JobDisk {
 
     boolean isFailing();
 
+    /** The wall clock, by which rows state times. */
+    long wallMs();
+
     /** Whether it is failing or full. */
     boolean isRefusing();
+
+    /** Why it takes no further job of a group; empty if it does. */
+    Optional<String> refusal(String group);
 
     /** Inserts or replaces a row. The message may be null. */
     void put(Table table, String key, long number, Bytes state, Envelope message);
@@ -26,6 +32,6 @@ public interface JobDisk {
     /** Runs an action, perhaps at once, when the changes so far are committed or have failed. It gets the failure. */
     void whenCommitted(Consumer<Optional<String>> proceed);
 
-    /** Reads the next committed rows of a key. A read that fails finds none. */
-    void read(Table table, String key, long afterNumber, int maxBytes, Consumer<List<Row>> reply);
+    /** Reads the next committed rows of a key. The reply is empty if the read fails. */
+    void read(Table table, String key, long afterNumber, int maxBytes, Consumer<Optional<List<Row>>> reply);
 }

@@ -2,8 +2,8 @@ package io.nexusd.core.jobs;
 
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
+import io.nexusd.model.Sender;
 import io.nexusd.model.note.JobNote.JobCopy;
-import io.nexusd.telemetry.Meters;
 import java.util.List;
 
 /** What a {@link JobNode} does besides sending notes: deliveries, receipts and entries in the ledger. No method may call back into it. */
@@ -23,10 +23,13 @@ public interface JobEffects {
     /** A copy of a job is not needed. */
     void superseded();
 
-    void dropped(Meters.Dropped reason, JobCopy job);
+    void dropped(Removal reason, JobCopy job);
+
+    /** Groups have not got a message that others have, for lack of room. One of them is named. */
+    void missed(String group, String topic, int groups);
 
     /** Spilled jobs were dropped unread. */
-    void dropped(Meters.Dropped reason, String group, long jobs);
+    void dropped(Removal reason, String group, long jobs);
 
     /** The publisher that waits under this number learns the outcome on a node. */
     void settled(long receipt, NodeId node, boolean isDelivered);
@@ -36,4 +39,13 @@ public interface JobEffects {
 
     /** The same for a group that began here at {@code until}, before this node had joined a mesh in which it was older. */
     List<Packed> missedBy(String group, long since, long until);
+
+    /** The table of groups was full, and this many idle ones have ended early. With 0, a new group has found no room. */
+    void groupsEvicted(int groups);
+
+    /** Counts a publish that is refused because the memory of the node is full, and returns the reason. */
+    String refusedForMemory();
+
+    /** The same for a publisher that has reached its limit for jobs. */
+    String refusedForLimit(Sender sender);
 }

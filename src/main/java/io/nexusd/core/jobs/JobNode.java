@@ -6,6 +6,7 @@ import io.nexusd.core.jobs.GroupTable.Group;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.model.RemovalReason;
+import io.nexusd.model.Topic;
 import io.nexusd.model.note.JobNote;
 import io.nexusd.model.note.JobNote.Census;
 import io.nexusd.model.note.JobNote.Copied;
@@ -23,7 +24,6 @@ import io.nexusd.model.note.JobNote.Pull;
 import io.nexusd.model.note.JobNote.Report;
 import io.nexusd.model.note.JobNote.TakeOver;
 import io.nexusd.model.note.JobNote.TookOver;
-import io.nexusd.telemetry.Meters;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -39,7 +39,12 @@ public final class JobNode {
     private final NotePeers peers;
     private final GroupTable groups;
     private final Backlog backlog;
+    private final Room room;
+    private final Admissions admissions;
     private final Intake intake;
+    private final Attempts attempts;
+    private final JobRetention retention;
+    private final GroupWarnings warnings;
     private final Grants grants;
     private final Workers workers;
     private final Leases leases;
@@ -56,10 +61,16 @@ public final class JobNode {
     public JobNode(NotePeers peers, JobRules rules, JobEffects effects, JobDisk disk) {
         this.peers = peers;
         groups = new GroupTable(peers.clock(), disk);
-        backlog = new Backlog(peers, groups, effects, disk);
-        intake = new Intake(peers.clock(), groups, backlog, effects, disk, () -> this.rules);
+        backlog = new Backlog(peers, effects, disk);
+        room = new Room(peers, groups, backlog, effects, disk, () -> this.rules);
+        admissions = new Admissions(groups, backlog, room, effects, disk, () -> this.rules);
+        attempts = new Attempts(peers, groups, backlog, effects);
+        retention = new JobRetention(peers.clock(), groups, backlog, effects);
+        groups.onFull(retention::evictGroups);
+        warnings = new GroupWarnings(groups, backlog);
+        intake = new Intake(peers.clock(), groups, backlog, room, effects, disk, () -> this.rules);
         workers = new Workers(peers.clock(), this::post);
-        leases = new Leases(peers, workers, backlog, effects);
+        leases = new Leases(peers, workers, attempts, effects);
         members = new GroupMembers(peers, groups, workers, new GroupMembers.Observer() {
             @Override
             public void onChanged(Group group, NodeId node, boolean isLearned) {
@@ -78,8 +89,8 @@ public final class JobNode {
                 }
             }
         });
-        grants = new Grants(peers, groups, members, backlog, effects, this::post);
-        adoption = new Adoption(peers, groups, backlog, grants, disk);
+        grants = new Grants(peers, groups, members, backlog, attempts, effects, this::post);
+        adoption = new Adoption(peers, groups, backlog, grants, attempts, disk);
         parcels = new JobParcels(peers, backlog, grants, effects);
         census = new GroupCensus(peers, groups, backlog, () -> this.rules.isDiskACopy());
         restoration = new Restoration(peers, disk, groups, backlog, effects);
@@ -88,6 +99,7 @@ public final class JobNode {
 
     public void setRules(JobRules changed) {
         rules = changed;
+        backlog.errors().setLimit(changed.backlogBytes() / 8);
         backlog.replication().setEnabled(changed.hasStandby());
         members.declare(changed.declared());
     }
@@ -95,6 +107,14 @@ public final class JobNode {
     /** Sets the memory that is left for the jobs of other nodes, whatever the rules allow. */
     public void setRoom(long bytes) {
         roomBytes = bytes;
+    }
+
+    public Admissions admissions() {
+        return admissions;
+    }
+
+    public GroupWarnings warnings() {
+        return warnings;
     }
 
     public Intake intake() {
@@ -124,8 +144,10 @@ public final class JobNode {
     private void addMissed(Group group, List<Packed> messages) {
         for (Packed message : messages) {
             boolean isNew = backlog.get(new JobId(group.key, message.source(), message.number())) == null;
-            boolean hasTwin = groups.matching(message.topic()).stream()
-                    .anyMatch(other -> other != group && other.isTwinOf(group));
+            boolean hasTwin = groups.named(group.shared.group()).stream()
+                    .anyMatch(other -> other != group
+                            && other.isTwinOf(group)
+                            && Topic.matches(other.shared.filter(), message.topic()));
             if (isNew && !hasTwin) {
                 intake.addLate(group.key, message);
             }
@@ -147,7 +169,7 @@ public final class JobNode {
             workers.onGrant(from, grant);
             grant.jobs().forEach(job -> leases.accept(from, job));
         } else if (note instanceof Report report) {
-            report.outcomes().forEach(outcome -> backlog.onOutcome(from, outcome));
+            report.outcomes().forEach(outcome -> attempts.onOutcome(from, outcome));
             parcels.onReport(from, report);
         } else if (note instanceof Copy copy) {
             adoption.onCopy(from, copy, rules.backlogBytes(), roomBytes);
@@ -256,10 +278,11 @@ public final class JobNode {
         waits |= parcels.advance();
         waits |= backlog.replication().advance();
         waits |= intake.advance();
+        room.advance();
         backlog.spill()
                 .advance(
-                        (group, wereInMemory) -> restoration.isCleared() && intake.hasRoomForPage(group, wereInMemory),
-                        intake.pageBytes());
+                        (table, group) -> restoration.isCleared() && room.hasRoomForPage(table, group),
+                        room.pageBytes());
         if (peers.isDraining(peers.self()) && backlog.isEmpty()) {
             adoption.passOnTakeovers();
         }
@@ -272,15 +295,12 @@ public final class JobNode {
         backlog.removeExpired();
         backlog.spill().tick();
         backlog.replication().reconsider();
-        for (Group group : List.copyOf(groups.all())) {
-            if (!group.isWanted() && peers.clock().nowNs() - group.idleFromNs() >= rules.groupLingerNs()) {
-                backlog.remove(group.key, Meters.Dropped.DISCONNECTED);
-                groups.remove(group);
-            }
-        }
+        retention.tick(rules);
+        room.tick();
+        grants.tick();
     }
 
-    /** Removes up to this many jobs of groups that have no worker, but members to which messages are pushed. They stay in the ledger. */
+    /** Removes up to this many jobs of groups that have no worker, but members on nodes of release 0.1. They stay in the ledger. */
     public List<JobCopy> takeStranded(Predicate<String> isPushed, int limit) {
         List<JobCopy> taken = new ArrayList<>();
         for (GroupQueue queue : backlog.queues()) {
@@ -307,13 +327,21 @@ public final class JobNode {
 
     /** The number of jobs that no worker has. */
     public long queued() {
-        return backlog.queues().stream().mapToLong(GroupQueue::queued).sum()
+        return backlog.queues().stream()
+                        .mapToLong(
+                                queue -> (long) queue.queued() + queue.failed().size())
+                        .sum()
                 + backlog.spill().jobs();
     }
 
     /** The memory of the jobs that this node owns. */
     public long bytes() {
-        return backlog.bytes();
+        return backlog.bytes() + backlog.errors().bytes();
+    }
+
+    /** The memory of the table of groups. */
+    public long groupBytes() {
+        return groups.bytes();
     }
 
     /** The memory of the copies that this node keeps for others. */

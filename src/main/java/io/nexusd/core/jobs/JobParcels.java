@@ -14,6 +14,7 @@ import io.nexusd.model.note.JobNote.TakeOver;
 import io.nexusd.model.note.JobNote.TookOver;
 import io.nexusd.model.note.Note;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,6 +36,9 @@ final class JobParcels implements Transfer.Cargo<List<Job>> {
 
     /** The members that have got jobs which workers may have. */
     private final Set<NodeId> heirsOfLeases = new LinkedHashSet<>();
+
+    /** The members whose last answer was that they have no room. */
+    private final Set<NodeId> full = new HashSet<>();
 
     private boolean isFinal;
 
@@ -70,7 +74,7 @@ final class JobParcels implements Transfer.Cargo<List<Job>> {
 
     /** Null if no job can leave at present. */
     private List<Job> nextParcel() {
-        List<Job> parcel = collect(List.of(State.WAITING, State.DELAYED));
+        List<Job> parcel = collect(List.of(State.WAITING, State.DELAYED, State.FAILED));
         if (parcel.isEmpty() && isFinal && !grants.awaitsAnswers()) {
             parcel = collect(List.of(State.LEASED, State.UNCERTAIN));
         }
@@ -87,7 +91,7 @@ final class JobParcels implements Transfer.Cargo<List<Job>> {
                     if (job.isLeaving) {
                         continue;
                     }
-                    room -= Job.bytes(job.message);
+                    room -= job.noteBytes();
                     if (room < 0 && !parcel.isEmpty()) {
                         return parcel;
                     }
@@ -100,6 +104,12 @@ final class JobParcels implements Transfer.Cargo<List<Job>> {
 
     @Override
     public boolean suits(NodeId member) {
+        // A node before 0.4 forgets the status of a job, and ends its group sooner.
+        if (!peers.has(member, Capability.JOB_STATUS)
+                && peers.standby(other -> peers.has(other, Capability.JOB_STATUS) && !full.contains(other))
+                        .isPresent()) {
+            return false;
+        }
         // A node of release 0.2 takes jobs whether it has room or not.
         return peers.has(member, Capability.TRANSFER)
                 || (peers.has(member, Capability.JOBS)
@@ -147,8 +157,10 @@ final class JobParcels implements Transfer.Cargo<List<Job>> {
 
     void onTookOver(NodeId from, TookOver answer) {
         if (answer.isTaken()) {
+            full.remove(from);
             transfer.onConfirmed(from, answer.serial());
         } else {
+            full.add(from);
             transfer.onDeclined(from, answer.serial());
         }
         if (peers.has(from, Capability.TRANSFER)) {

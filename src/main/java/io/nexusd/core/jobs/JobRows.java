@@ -2,24 +2,36 @@ package io.nexusd.core.jobs;
 
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.model.Bytes;
+import io.nexusd.model.JobStatus;
 import io.nexusd.model.Packed;
+import io.nexusd.model.Sender;
 import io.nexusd.model.note.JobNote.JobCopy;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 
 /**
  * The rows of jobs in the data directory. Their numbers ascend over all processes of a directory, so that one number says which of them a
- * standby has. The state of a row is the number of deliveries. Does no I/O. Not thread-safe.
+ * standby has. Does no I/O. Not thread-safe.
+ *
+ * <p>The state of a row is empty for a new job. Otherwise it has, in big-endian order, the deliveries (8 bytes), and optionally whether
+ * the job has failed (1 byte), the wall clock of that failure or of its due time in ms (8 bytes), and its error in UTF-8. Release 0.3
+ * reads the deliveries only.
  */
 final class JobRows {
     /** The bits below the generation of the process. */
     private static final int COUNTER_BITS = 40;
 
+    private static final int FIXED_BYTES = 2 * Long.BYTES + 1;
+
     private final JobDisk disk;
+    private final MeshClock clock;
     private long lastOfPredecessors;
     private long last;
 
-    JobRows(JobDisk disk) {
+    JobRows(JobDisk disk, MeshClock clock) {
+        this.clock = clock;
         this.disk = disk;
     }
 
@@ -48,13 +60,18 @@ final class JobRows {
         if (disk.isOn()) {
             remove(job);
             job.row = ++last;
-            update(job, job.deliveries);
+            update(job, job.status);
         }
     }
 
-    void update(Job job, int deliveries) {
+    void update(Job job, JobStatus status) {
         if (job.row != 0) {
-            disk.put(Table.JOBS, job.id.group(), job.row, encode(deliveries), job.message.unpack());
+            disk.put(
+                    Table.JOBS,
+                    job.id.group(),
+                    job.row,
+                    state(status),
+                    job.message.unpack().sentBy(Sender.named(job.principal)));
         }
     }
 
@@ -69,20 +86,50 @@ final class JobRows {
     }
 
     /** Stores a job that is not kept in memory, as the last row. */
-    void spill(JobCopy job) {
+    void spill(Table table, JobCopy job) {
         disk.put(
-                Table.SPILLED_JOBS,
+                table,
                 job.group(),
                 ++last,
-                encode(job.deliveries()),
-                job.message().unpack());
+                state(job.status()),
+                job.message().unpack().sentBy(Sender.named(job.principal())));
     }
 
-    static JobCopy job(Row row) {
+    JobCopy job(Row row) {
         Packed packed = Packed.of(row.message().orElseThrow());
         return new JobCopy(
-                row.key().intern(), new Packed(packed.source().intern(), packed.topic(), packed.records(), 0), (int)
-                        decode(row.state()));
+                row.key().intern(),
+                new Packed(packed.source().intern(), packed.topic(), packed.records(), 0),
+                status(row.state()),
+                row.message().orElseThrow().sender().principal().intern());
+    }
+
+    private Bytes state(JobStatus status) {
+        if (status.phase() == JobStatus.Phase.READY && status.error().isEmpty()) {
+            return encode(status.deliveries());
+        }
+        long offsetMs = status.isFailed() ? -status.failedMs(clock.nowNs()) : status.delayMs(clock.nowNs());
+        byte[] error = status.error().getBytes(StandardCharsets.UTF_8);
+        return Bytes.wrap(ByteBuffer.allocate(FIXED_BYTES + error.length)
+                .putLong(status.deliveries())
+                .put((byte) (status.isFailed() ? 1 : 0))
+                .putLong(status.isFailed() || offsetMs > 0 ? disk.wallMs() + offsetMs : 0)
+                .put(error)
+                .array());
+    }
+
+    private JobStatus status(Bytes state) {
+        int deliveries = (int) decode(state);
+        if (state.size() < FIXED_BYTES) {
+            return JobStatus.due(deliveries, 0, "", 0);
+        }
+        ByteBuffer in = ByteBuffer.wrap(state.array(), state.offset() + Long.BYTES, state.size() - Long.BYTES);
+        boolean isFailed = in.get() == 1;
+        long offsetMs = in.getLong() - disk.wallMs();
+        String error = state.slice(FIXED_BYTES, state.size()).toUtf8String();
+        return isFailed
+                ? JobStatus.failed(deliveries, -offsetMs, error, clock.nowNs())
+                : JobStatus.due(deliveries, offsetMs, error, clock.nowNs());
     }
 
     /** A number as a state: none for 0, otherwise eight bytes in big-endian order. */

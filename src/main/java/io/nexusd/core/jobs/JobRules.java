@@ -17,6 +17,7 @@ public record JobRules(
         int minCopies,
         boolean isDiskACopy,
         long groupLingerNs,
+        long failedRetentionNs,
         Settings.BacklogPolicy whenFull,
         long blockTimeoutNs,
         Map<String, Settings.BacklogPolicy> declared) {

@@ -4,6 +4,7 @@ import io.nexusd.bus.Jobs;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.Workers.Worker;
 import io.nexusd.model.BoundedMap;
+import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.note.JobNote.Holding;
 import io.nexusd.model.note.JobNote.Inquire;
@@ -12,7 +13,9 @@ import io.nexusd.model.note.JobNote.JobId;
 import io.nexusd.model.note.JobNote.Outcome;
 import io.nexusd.model.note.JobNote.Report;
 import io.nexusd.model.note.JobNote.Result;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,12 +28,15 @@ final class Leases {
     /** Covers the jobs that complete between the last copy of an owner and the inquiry of its standby. */
     private static final int REMEMBERED = 16_384;
 
+    /** Each may have an error of 1 KiB. */
+    private static final int REMEMBERED_FAILURES = 512;
+
     /** The first of the owners has granted it. Others have asked about it. */
     private record Lease(JobId job, Worker worker, int bytes, List<NodeId> owners) {}
 
     private final NotePeers peers;
     private final Workers workers;
-    private final Backlog backlog;
+    private final Attempts attempts;
     private final JobEffects effects;
     private final Map<Long, Lease> open = new HashMap<>();
     private final Map<JobId, Lease> byJob = new LinkedHashMap<>();
@@ -39,13 +45,20 @@ final class Leases {
 
     private final Map<JobId, Worker> failedAt = new BoundedMap<>(REMEMBERED);
     private final Set<JobId> completed = BoundedMap.newSet(REMEMBERED);
-    private final Map<NodeId, List<Outcome>> reports = new HashMap<>();
+
+    /** The last failed deliveries, whose reports may have ended with their owner. */
+    private final Map<JobId, Outcome> failures = new BoundedMap<>(REMEMBERED_FAILURES);
+
+    /** By open lease, the jobs of owners before 0.4. */
+    private final Map<Long, JobCopy> ofOlderOwners = new HashMap<>();
+
+    private final Map<NodeId, Deque<Outcome>> reports = new HashMap<>();
     private long lastId;
 
-    Leases(NotePeers peers, Workers workers, Backlog backlog, JobEffects effects) {
+    Leases(NotePeers peers, Workers workers, Attempts attempts, JobEffects effects) {
         this.peers = peers;
         this.workers = workers;
-        this.backlog = backlog;
+        this.attempts = attempts;
         this.effects = effects;
     }
 
@@ -68,11 +81,15 @@ final class Leases {
         Worker worker = workers.choose(job.group(), job.deliveries() == 0 ? null : failedAt.remove(id));
         Lease lease = new Lease(id, worker, Job.bytes(job.message()), new ArrayList<>(List.of(owner)));
         if (worker == null) {
-            report(lease, new Outcome(id, Result.RETURNED, job.deliveries(), 0));
+            report(lease, new Outcome(id, Result.RETURNED, job.status()));
             return;
         }
         open.put(++lastId, lease);
         byJob.put(id, lease);
+        failures.remove(id);
+        if (!attempts.keepsStatus(owner) && peers.isMember(owner)) {
+            ofOlderOwners.put(lastId, job);
+        }
         worker.leases++;
         worker.bytes += lease.bytes();
         worker.lastLease = lastId;
@@ -91,13 +108,40 @@ final class Leases {
         if (lease == null) {
             return;
         }
-        if (end.result() == Result.RETURNED) {
+        JobCopy ofOlderOwner = ofOlderOwners.remove(end.lease());
+        Outcome outcome = new Outcome(lease.job(), end.result(), status(end));
+        if (comesBack(outcome)) {
             returned.put(end.lease(), lease);
             failedAt.put(lease.job(), lease.worker());
+            if (!end.error().isEmpty()) {
+                failures.put(lease.job(), outcome);
+            }
         } else {
             completed.add(lease.job());
+            failures.remove(lease.job());
         }
-        report(lease, new Outcome(lease.job(), end.result(), end.deliveries(), end.delayMs()));
+        report(lease, outcome);
+        if (end.result() == Result.FAILED && ofOlderOwner != null) {
+            attempts.keepFailed(new JobCopy(ofOlderOwner.group(), ofOlderOwner.message(), outcome.status()));
+        }
+    }
+
+    private JobStatus status(Jobs.LeaseEnd end) {
+        return switch (end.result()) {
+            case FAILED ->
+                JobStatus.failed(end.deliveries(), 0, end.error(), peers.clock().nowNs());
+            case RETURNED ->
+                JobStatus.due(
+                        end.deliveries(),
+                        end.delayMs(),
+                        end.error(),
+                        peers.clock().nowNs());
+            case RUNNING, DONE, GIVEN_UP -> JobStatus.NEW;
+        };
+    }
+
+    private static boolean comesBack(Outcome outcome) {
+        return outcome.result() == Result.RETURNED || outcome.result() == Result.FAILED;
     }
 
     private void report(Lease lease, Outcome outcome) {
@@ -105,7 +149,7 @@ final class Leases {
         for (NodeId owner : lease.owners()) {
             staysHere |= report(owner, outcome);
         }
-        if (outcome.result() == Result.RETURNED && !staysHere) {
+        if (comesBack(outcome) && !staysHere) {
             if (peers.isMember(lease.owners().get(0))) {
                 effects.forwarded(lease.owners().get(0), 1);
             } else {
@@ -116,9 +160,9 @@ final class Leases {
 
     private boolean report(NodeId owner, Outcome outcome) {
         if (owner.equals(peers.self())) {
-            return backlog.onOutcome(owner, outcome);
+            return attempts.onOutcome(owner, outcome);
         }
-        reports.computeIfAbsent(owner, node -> new ArrayList<>()).add(outcome);
+        reports.computeIfAbsent(owner, node -> new ArrayDeque<>()).add(outcome);
         return false;
     }
 
@@ -130,7 +174,11 @@ final class Leases {
 
     /** Sends the collected reports. */
     void flush() {
-        reports.forEach((owner, outcomes) -> peers.send(owner, new Report(outcomes)));
+        reports.forEach((owner, outcomes) -> {
+            while (!outcomes.isEmpty()) {
+                peers.send(owner, new Report(Job.takeForNote(outcomes)));
+            }
+        });
         reports.clear();
     }
 
@@ -141,6 +189,11 @@ final class Leases {
         Predicate<JobId> isAsked =
                 job -> inquiry.sources().isEmpty() || inquiry.sources().contains(job.source());
         completed.stream().filter(isAsked).forEach(job -> outcomes.add(new Outcome(job, Result.DONE)));
+        if (attempts.keepsStatus(inquirer)) {
+            failures.values().stream()
+                    .filter(failure -> isAsked.test(failure.job()))
+                    .forEach(outcomes::add);
+        }
         for (Lease lease : byJob.values()) {
             if (isAsked.test(lease.job())) {
                 addOwner(lease, inquirer);

@@ -3,6 +3,7 @@ package io.nexusd.core.jobs;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Capability;
+import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.note.JobNote.Copied;
 import io.nexusd.model.note.JobNote.Copy;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * The owner's side of the second copy. Chooses the standby, sends it every open job and then the changes, and tells publishers when their
@@ -58,7 +60,7 @@ final class Replication {
     /** The nodes that may still have copies. They keep them until the present standby has all. */
     private final Set<NodeId> former = BoundedMap.newSet(MAX_FORMER);
 
-    private List<Outcome> changes = new ArrayList<>();
+    private final Deque<Outcome> changes = new ArrayDeque<>();
     /** Null while there is none. */
     private NodeId standby;
 
@@ -115,7 +117,8 @@ final class Replication {
     void onLeasedHere(Job job) {
         if (standby == null && !rows.isOn()) {
             job.isLeaseCopied = true;
-        } else if (job.deliveries > 0 || !job.id.source().equals(peers.self().value())) {
+        } else if (job.status.deliveries() > 0
+                || !job.id.source().equals(peers.self().value())) {
             copyLease(job);
         } else {
             leases.add(new Lease(job, peers.clock().nowNs() + LEASE_NS));
@@ -124,7 +127,7 @@ final class Replication {
 
     private void copyLease(Job job) {
         job.isLeaseCopied = true;
-        onChanged(job, new Outcome(job.id, Result.RETURNED, job.deliveries + 1, 0));
+        onChanged(job, job.status.started());
     }
 
     private void copyLeases() {
@@ -148,13 +151,18 @@ final class Replication {
         }
     }
 
-    void onChanged(Job job, Outcome outcome) {
-        copiedJobs -= job.wasCopied && job.state == Job.State.CLOSED ? 1 : 0;
-        if (outcome.result() == Result.RETURNED) {
-            rows.update(job, outcome.deliveries());
-        }
+    void onChanged(Job job, JobStatus status) {
+        rows.update(job, status);
         if (standby != null && job.isCopied) {
-            changes.add(outcome);
+            changes.add(new Outcome(job.id, Result.RETURNED, status));
+        }
+    }
+
+    /** The standby no longer needs its copy of a closed job. */
+    void discard(Job job) {
+        copiedJobs -= job.wasCopied ? 1 : 0;
+        if (standby != null && job.isCopied) {
+            changes.add(new Outcome(job.id, Result.DONE));
         }
     }
 
@@ -199,11 +207,10 @@ final class Replication {
         }
     }
 
-    /** Changes to a standby in another failure domain, if one has appeared. */
+    /** Changes to a standby in another failure domain, or of a newer release, if one has appeared. */
     void reconsider() {
         if (standby != null && !peers.isDraining(peers.self())) {
-            choose().filter(node -> peers.distance(node) > peers.distance(standby))
-                    .ifPresent(this::begin);
+            choose().filter(node -> rank(node) > rank(standby)).ifPresent(this::begin);
         }
     }
 
@@ -242,8 +249,16 @@ final class Replication {
 
     private Optional<NodeId> choose() {
         long nowNs = peers.clock().nowNs();
-        return peers.standby(
-                node -> peers.has(node, Capability.JOBS) && declinedUntilNs.getOrDefault(node, nowNs) - nowNs <= 0);
+        Predicate<NodeId> isWilling =
+                node -> peers.has(node, Capability.JOBS) && declinedUntilNs.getOrDefault(node, nowNs) - nowNs <= 0;
+        return peers.standby(isWilling)
+                .map(any -> peers.standby(isWilling.and(node -> rank(node) > rank(any)))
+                        .orElse(any));
+    }
+
+    /** The failure domain counts first. A standby before 0.4 keeps a job, but not its status. */
+    private int rank(NodeId node) {
+        return 2 * peers.distance(node) + (peers.has(node, Capability.JOB_STATUS) ? 1 : 0);
     }
 
     private void begin(NodeId node) {
@@ -270,25 +285,27 @@ final class Replication {
     }
 
     private void sendNext() {
+        List<Outcome> outcomes = Job.takeForNote(changes);
         List<JobCopy> copies = new ArrayList<>();
-        for (int room = NOTE_BYTES; !unsent.isEmpty(); unsent.remove()) {
+        // A job that has returned from the disk must not overtake the removal of its earlier copy.
+        for (int room = NOTE_BYTES; changes.isEmpty() && !unsent.isEmpty(); unsent.remove()) {
             Job job = unsent.peek();
             if (job.state != Job.State.CLOSED) {
-                room -= Job.bytes(job.message);
+                room -= job.noteBytes();
                 if (room < 0 && !copies.isEmpty()) {
                     break;
                 }
                 job.isCopied = true;
                 copiedJobs += job.wasCopied ? 0 : 1;
                 job.wasCopied = true;
-                copies.add(new JobCopy(job.id.group(), job.message, job.deliveries + (job.isLeaseCopied ? 1 : 0)));
+                copies.add(new JobCopy(
+                        job.id.group(), job.message, job.isLeaseCopied ? job.status.started() : job.status));
             }
         }
         long through = queued - unsent.size();
         progressNs = sent.isEmpty() ? peers.clock().nowNs() : progressNs;
         sent.add(new Sent(++serial, through, through >= initial));
-        peers.send(standby, new Copy(serial, isFirst, through >= initial, copies, changes, storedThrough(through)));
-        changes = new ArrayList<>();
+        peers.send(standby, new Copy(serial, isFirst, through >= initial, copies, outcomes, storedThrough(through)));
         isFirst = false;
     }
 

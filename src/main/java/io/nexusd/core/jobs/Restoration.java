@@ -11,7 +11,6 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings.BacklogPolicy;
 import io.nexusd.model.note.JobNote.Returned;
 import io.nexusd.model.note.JobNote.Succeeded;
-import io.nexusd.telemetry.Meters;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -155,7 +154,7 @@ public final class Restoration {
         List<Job> found = backlog.select(job -> job.row <= backlog.rows().lastOfPredecessors());
         found.stream()
                 .filter(job -> job.row <= through && job.state != Job.State.LEASED)
-                .forEach(job -> backlog.drop(job, Meters.Dropped.SUPERSEDED));
+                .forEach(job -> backlog.drop(job, Removal.MOVED));
         isInDoubt = backlog.spill().hasFound() || found.stream().anyMatch(job -> job.state != Job.State.CLOSED);
     }
 }

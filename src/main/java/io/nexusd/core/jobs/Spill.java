@@ -4,48 +4,64 @@ import io.nexusd.bus.Storage.Extent;
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.model.note.JobNote.JobCopy;
-import io.nexusd.telemetry.Meters;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.ObjLongConsumer;
 
 /**
- * The jobs that are on disk only: those that an earlier process had in memory, and after them those for which the memory was full. They
- * return to the backlog in order, a page at a time. Does no I/O. Not thread-safe.
+ * The jobs that are on disk only: those that an earlier process had in memory, after them those for which the memory was full, and apart
+ * from both the failed ones that have made room. They return to the backlog in order, a page at a time. Does no I/O. Not thread-safe.
  */
 final class Spill {
+    private static final List<Table> OPEN = List.of(Table.JOBS, Table.SPILLED_JOBS);
+
+    /** Looks at jobs without returning them to the backlog. */
+    interface Visitor {
+        /** Returns whether the job is to be removed from the disk. The visitor accounts for it then. */
+        boolean take(JobCopy job);
+
+        /** A page has ended with this row; 0 if no job follows, -1 if the disk has failed. */
+        void onPage(long lastRow);
+    }
+
+    private record Key(Table table, String group) {}
+
+    private record Visit(Key key, long afterRow, Visitor visitor) {}
+
     /** The rows of one group in one table. */
     private static final class Run {
-        private final Table table;
+        private final Key key;
+
+        /** Of the rows that this process has written. */
+        private final PrincipalBytes byPrincipal = new PrincipalBytes();
+
+        /** The jobs that a read may not find yet. Without them, a run would not end while publishers continue. */
+        private final NavigableMap<Long, JobCopy> uncommitted = new TreeMap<>();
 
         /** The last row that has returned. */
         private long cursor;
 
         private long jobs;
 
-        Run(Table table) {
-            this.table = table;
-        }
-    }
-
-    /** The jobs of one group. */
-    private static final class Tail {
-        private final Run found = new Run(Table.JOBS);
-        private final Run spilled = new Run(Table.SPILLED_JOBS);
-
-        /** The spilled jobs that a read may not find yet. Without them, a tail would not end while publishers continue. */
-        private final NavigableMap<Long, JobCopy> uncommitted = new TreeMap<>();
-
         /** Whether a read has found nothing, so that the next one waits for a tick or a commit. */
         private boolean isPaused;
 
         private boolean awaitsCommit;
 
-        long jobs() {
-            return found.jobs + spilled.jobs;
+        Run(Key key, long cursor) {
+            this.key = key;
+            this.cursor = cursor;
+        }
+
+        boolean isFound() {
+            return key.table() == Table.JOBS;
         }
     }
 
@@ -54,8 +70,11 @@ final class Spill {
     private final JobEffects effects;
     private final ObjLongConsumer<JobCopy> backlog;
 
-    /** The group whose turn it is comes first. */
-    private final Map<String, Tail> tails = new LinkedHashMap<>();
+    /** The run whose turn it is comes first. None is empty. */
+    private final Map<Key, Run> runs = new LinkedHashMap<>();
+
+    /** Each visitor has at most one. */
+    private final Deque<Visit> visits = new ArrayDeque<>();
 
     private long foundJobs;
 
@@ -63,6 +82,7 @@ final class Spill {
     private long takenThrough;
 
     private boolean isReading;
+    private boolean isTurnOfVisit;
 
     /** Creates the spill of a backlog, which gets each job with the row that it keeps, or 0. */
     Spill(JobDisk disk, JobRows rows, JobEffects effects, ObjLongConsumer<JobCopy> backlog) {
@@ -73,12 +93,14 @@ final class Spill {
     }
 
     void restore(Extent extent) {
-        Tail tail = tails.computeIfAbsent(extent.key(), group -> new Tail());
-        if (extent.table() == Table.JOBS) {
-            tail.found.jobs = extent.rows();
-            foundJobs += extent.rows();
-        } else {
-            tail.spilled.jobs = extent.rows();
+        count(runs.computeIfAbsent(new Key(extent.table(), extent.key()), key -> new Run(key, 0)), extent.rows());
+    }
+
+    private void count(Run run, long change) {
+        run.jobs += change;
+        foundJobs += run.isFound() ? change : 0;
+        if (run.jobs == 0) {
+            runs.remove(run.key, run);
         }
     }
 
@@ -92,121 +114,177 @@ final class Spill {
     }
 
     void add(JobCopy job) {
-        Tail tail = tails.computeIfAbsent(job.group(), group -> new Tail());
-        if (tail.spilled.jobs++ == 0) {
-            tail.spilled.cursor = rows.last();
-        }
-        rows.spill(job);
-        tail.uncommitted.put(rows.last(), job);
+        Table table = job.status().isFailed() ? Table.FAILED_JOBS : Table.SPILLED_JOBS;
+        Run run = runs.computeIfAbsent(new Key(table, job.group()), key -> new Run(key, rows.last()));
+        count(run, 1);
+        rows.spill(table, job);
+        run.byPrincipal.add(job.principal(), Job.bytes(job.message()));
+        run.uncommitted.put(rows.last(), job);
     }
 
+    long jobs(Table table, String group) {
+        Run run = runs.isEmpty() ? null : runs.get(new Key(table, group));
+        return run == null ? 0 : run.jobs;
+    }
+
+    /** The jobs of a group that are not known to have failed. */
     long jobs(String group) {
-        Tail tail = tails.get(group);
-        return tail == null ? 0 : tail.jobs();
+        return jobs(Table.JOBS, group) + jobs(Table.SPILLED_JOBS, group);
     }
 
     long jobs() {
-        return tails.values().stream().mapToLong(Tail::jobs).sum();
+        return runs.values().stream().mapToLong(run -> run.jobs).sum();
+    }
+
+    long bytesOf(String principal) {
+        return runs.values().stream()
+                .mapToLong(run -> run.byPrincipal.of(principal))
+                .sum();
     }
 
     boolean isEmpty() {
-        return tails.isEmpty();
+        return runs.isEmpty();
     }
 
-    /** Removes the jobs of a group, and returns their number. */
+    /** Removes the jobs of a group that are not known to have failed, and returns their number. */
     long remove(String group) {
-        Tail tail = tails.remove(group);
-        if (tail == null) {
+        return OPEN.stream().mapToLong(table -> remove(table, group)).sum();
+    }
+
+    long remove(Table table, String group) {
+        Run run = runs.get(new Key(table, group));
+        if (run == null) {
             return 0;
         }
-        if (tail.found.jobs > 0) {
-            foundJobs -= tail.found.jobs;
-            disk.delete(Table.JOBS, group, tail.found.cursor + 1, rows.lastOfPredecessors());
-        }
-        disk.delete(Table.SPILLED_JOBS, group, 0, rows.last());
-        return tail.jobs();
+        long jobs = run.jobs;
+        disk.delete(table, group, run.cursor + 1, run.isFound() ? rows.lastOfPredecessors() : rows.last());
+        count(run, -jobs);
+        return jobs;
     }
 
-    /**
-     * Reads a page of the next group that may have one.
-     *
-     * @param mayReturn gets a group, and whether its next jobs were in the memory of an earlier process
-     */
-    void advance(BiPredicate<String, Boolean> mayReturn, int pageBytes) {
-        if (tails.isEmpty() || disk.isFailing()) {
+    /** Shows a visitor the page after a row. */
+    void visit(Table table, String group, long afterRow, Visitor visitor) {
+        visits.add(new Visit(new Key(table, group), afterRow, visitor));
+    }
+
+    /** Reads one page: of the next run that may return, or for a visitor, in turns. */
+    void advance(BiPredicate<Table, String> mayReturn, int pageBytes) {
+        while (!visits.isEmpty()
+                && (disk.isFailing() || !runs.containsKey(visits.element().key()))) {
+            visits.remove().visitor().onPage(disk.isFailing() ? -1 : 0);
+        }
+        if (runs.isEmpty() || disk.isFailing()) {
             return;
         }
-        tails.values().forEach(this::forgetOnceCommitted);
-        if (!isReading) {
-            tails.entrySet().stream()
-                    .filter(one ->
-                            !one.getValue().isPaused && mayReturn.test(one.getKey(), one.getValue().found.jobs > 0))
-                    .findFirst()
-                    .ifPresent(one -> read(one.getKey(), one.getValue(), pageBytes));
+        runs.values().forEach(this::forgetOnceCommitted);
+        if (isReading) {
+            return;
+        }
+        Optional<Run> next = runs.values().stream()
+                .filter(run -> !run.isPaused
+                        && (run.isFound() || jobs(Table.JOBS, run.key.group()) == 0)
+                        && mayReturn.test(run.key.table(), run.key.group()))
+                .findFirst();
+        isTurnOfVisit = !visits.isEmpty() && (next.isEmpty() || !isTurnOfVisit);
+        if (isTurnOfVisit) {
+            show(visits.remove(), pageBytes);
+        } else {
+            next.ifPresent(run -> read(run, pageBytes));
         }
     }
 
     /** To be called about once a second. */
     void tick() {
-        tails.values().forEach(tail -> tail.isPaused = false);
+        runs.values().forEach(run -> run.isPaused = false);
     }
 
-    private void forgetOnceCommitted(Tail tail) {
-        if (!tail.uncommitted.isEmpty() && !tail.awaitsCommit) {
-            long through = tail.uncommitted.lastKey();
-            tail.awaitsCommit = true;
+    private void forgetOnceCommitted(Run run) {
+        if (!run.uncommitted.isEmpty() && !run.awaitsCommit) {
+            long through = run.uncommitted.lastKey();
+            run.awaitsCommit = true;
             disk.whenCommitted(failure -> {
-                tail.awaitsCommit = false;
-                tail.isPaused = false;
+                run.awaitsCommit = false;
+                run.isPaused = false;
                 if (failure.isEmpty()) {
-                    tail.uncommitted.headMap(through, true).clear();
+                    run.uncommitted.headMap(through, true).clear();
                 }
             });
         }
     }
 
-    private void read(String group, Tail tail, int pageBytes) {
-        Run run = tail.found.jobs > 0 ? tail.found : tail.spilled;
+    private void read(Run run, int pageBytes) {
         isReading = true;
-        disk.read(run.table, group, run.cursor, pageBytes, page -> {
+        disk.read(run.key.table(), run.key.group(), run.cursor, pageBytes, page -> {
             isReading = false;
-            if (tails.remove(group, tail)) {
-                page.stream().limit(run.jobs).forEach(row -> take(run, row));
-                if (run == tail.spilled) {
-                    endPage(group, tail);
-                }
-                if (tail.jobs() > 0) {
-                    tail.isPaused = page.isEmpty();
-                    tails.put(group, tail);
+            if (runs.remove(run.key, run)) {
+                runs.put(run.key, run);
+                run.isPaused = page.map(List::isEmpty).orElse(true);
+                page.orElse(List.of()).stream().limit(run.jobs).forEach(row -> take(run, row));
+                if (!run.isFound()) {
+                    endPage(run);
                 }
             }
         });
     }
 
     private void take(Run run, Row row) {
-        boolean isFound = run.table == Table.JOBS;
         run.cursor = row.number();
-        run.jobs--;
-        foundJobs -= isFound ? 1 : 0;
-        if (isFound && row.number() <= takenThrough) {
+        uncount(run, row);
+        if (run.isFound() && row.number() <= takenThrough) {
             effects.superseded();
         } else if (row.message().isEmpty()) {
-            effects.dropped(Meters.Dropped.UNDELIVERABLE, row.key(), 1);
+            effects.dropped(Removal.UNREADABLE, row.key(), 1);
         } else {
-            backlog.accept(JobRows.job(row), isFound ? row.number() : 0);
+            backlog.accept(rows.job(row), run.isFound() ? row.number() : 0);
             return;
         }
-        disk.delete(run.table, row.key(), row.number(), row.number());
+        disk.delete(row.table(), row.key(), row.number(), row.number());
     }
 
-    private void endPage(String group, Tail tail) {
-        Run run = tail.spilled;
-        tail.uncommitted.headMap(run.cursor, true).clear();
-        if (run.jobs > 0 && run.jobs == tail.uncommitted.size()) {
-            run.cursor = tail.uncommitted.lastKey();
-            run.jobs = 0;
-            tail.uncommitted.values().forEach(job -> backlog.accept(job, 0));
+    private void uncount(Run run, Row row) {
+        count(run, -1);
+        row.message()
+                .filter(any -> row.number() > rows.lastOfPredecessors())
+                .ifPresent(message -> run.byPrincipal.add(message.sender().principal(), -Job.bytes(message)));
+    }
+
+    private void endPage(Run run) {
+        run.uncommitted.headMap(run.cursor, true).clear();
+        if (run.jobs > 0 && run.jobs == run.uncommitted.size()) {
+            run.cursor = run.uncommitted.lastKey();
+            count(run, -run.jobs);
+            run.uncommitted.values().forEach(job -> backlog.accept(job, 0));
         }
-        disk.delete(Table.SPILLED_JOBS, group, 0, run.cursor);
+        disk.delete(run.key.table(), run.key.group(), 0, run.cursor);
+    }
+
+    /** Reads see committed rows only. So this one follows a commit, and the next one follows that of the rows that are taken. */
+    private void show(Visit visit, int pageBytes) {
+        Run run = runs.get(visit.key());
+        long afterRow = Math.max(Math.max(visit.afterRow(), run.cursor), run.isFound() ? takenThrough : 0);
+        isReading = true;
+        disk.whenCommitted(earlier -> disk.read(run.key.table(), run.key.group(), afterRow, pageBytes, page -> {
+            long lastRow = offer(run, page.orElse(List.of()), visit.visitor());
+            disk.whenCommitted(failure -> {
+                isReading = false;
+                visit.visitor().onPage(earlier.isPresent() || page.isEmpty() || failure.isPresent() ? -1 : lastRow);
+            });
+        }));
+    }
+
+    private long offer(Run run, List<Row> page, Visitor visitor) {
+        long lastRow = 0;
+        for (Row row : page) {
+            if (run.jobs == 0 || (run.isFound() && row.number() > rows.lastOfPredecessors())) {
+                return 0;
+            }
+            lastRow = row.number();
+            if (row.message().isPresent() && visitor.take(rows.job(row))) {
+                run.uncommitted.remove(lastRow);
+                disk.delete(row.table(), row.key(), lastRow, lastRow);
+                uncount(run, row);
+            }
+        }
+        return lastRow;
     }
 }

@@ -1,5 +1,6 @@
 package io.nexusd.core.jobs;
 
+import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.note.JobNote.Copy;
 import io.nexusd.model.note.JobNote.JobCopy;
@@ -28,15 +29,19 @@ final class StandbyCopies {
     }
 
     private final Map<NodeId, Kept> byOwner = new HashMap<>();
+    private final ErrorTexts errors = new ErrorTexts();
     private long bytes;
 
     /** Applies a note; false if earlier ones are missing or there is no room. Copies that were confirmed stay in any case. */
     boolean apply(NodeId owner, Copy note, long maxBytes) {
+        errors.setLimit(maxBytes / 8);
         Kept kept = byOwner.computeIfAbsent(owner, node -> new Kept());
         for (Outcome outcome : note.outcomes()) {
             if (outcome.result() == Result.RETURNED) {
-                kept.jobs.computeIfPresent(
-                        outcome.job(), (id, job) -> new JobCopy(job.group(), job.message(), outcome.deliveries()));
+                kept.jobs.computeIfPresent(outcome.job(), (id, job) -> {
+                    uncount(job);
+                    return count(job, outcome.status());
+                });
             } else {
                 uncount(kept.jobs.remove(outcome.job()));
             }
@@ -50,20 +55,19 @@ final class StandbyCopies {
         if (!kept.unconfirmed.isEmpty()) {
             note.jobs().forEach(job -> kept.unconfirmed.remove(job.id()));
         }
-        if (bytes > maxBytes && !note.jobs().stream().allMatch(job -> kept.jobs.containsKey(job.id()))) {
+        if (bytes() > maxBytes && !note.jobs().stream().allMatch(job -> kept.jobs.containsKey(job.id()))) {
             // An owner always sends its jobs in the same order, so the copies that it has not repeated before a new one
             // are outdated.
             kept.storedThrough = kept.unconfirmed.isEmpty() ? kept.storedThrough : 0;
             removeUnconfirmed(kept);
-            if (bytes > maxBytes) {
+            if (bytes() > maxBytes) {
                 return false;
             }
         }
         kept.serial = note.serial();
         kept.storedThrough = Math.max(kept.storedThrough, note.storedThrough());
         for (JobCopy job : note.jobs()) {
-            bytes += Job.bytes(job.message());
-            uncount(kept.jobs.put(job.id(), job));
+            uncount(kept.jobs.put(job.id(), count(job, job.status())));
         }
         if (note.isComplete()) {
             removeUnconfirmed(kept);
@@ -113,14 +117,22 @@ final class StandbyCopies {
     }
 
     long bytes() {
-        return bytes;
+        return bytes + errors.bytes();
     }
 
     List<NodeId> owners() {
         return List.copyOf(byOwner.keySet());
     }
 
+    private JobCopy count(JobCopy job, JobStatus status) {
+        bytes += Job.bytes(job.message());
+        return new JobCopy(job.group(), job.message(), errors.retain(status));
+    }
+
     private void uncount(JobCopy job) {
-        bytes -= job == null ? 0 : Job.bytes(job.message());
+        if (job != null) {
+            bytes -= Job.bytes(job.message());
+            errors.release(job.status());
+        }
     }
 }

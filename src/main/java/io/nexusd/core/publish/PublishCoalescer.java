@@ -85,7 +85,7 @@ public final class PublishCoalescer {
                 ? List.of()
                 : published.refused().stream()
                         .filter(at -> at.index() >= part.first() && at.index() < end)
-                        .map(at -> new Routing.Refused(at.index() - part.first(), at.reason(), at.isUnavailable()))
+                        .map(at -> new Routing.Refused(at.index() - part.first(), at.reason(), at.cause()))
                         .toList();
         List<Integer> jobs = published.jobs().isEmpty()
                 ? List.of()
@@ -93,6 +93,13 @@ public final class PublishCoalescer {
                         .filter(at -> Collections.binarySearch(published.jobs(), part.first() + at) >= 0)
                         .boxed()
                         .toList();
-        return new Published(published.receivers().subList(part.first(), end), full, refused, jobs, published.copies());
+        List<Routing.Missed> missed = published.missed().isEmpty()
+                ? List.of()
+                : published.missed().stream()
+                        .filter(at -> at.index() >= part.first() && at.index() < end)
+                        .map(at -> new Routing.Missed(at.index() - part.first(), at.group()))
+                        .toList();
+        return new Published(
+                published.receivers().subList(part.first(), end), full, refused, jobs, published.copies(), missed);
     }
 }

@@ -2,6 +2,7 @@ package io.nexusd.core.publish;
 
 import io.nexusd.codec.EventSize;
 import io.nexusd.codec.HeaderDecoder;
+import io.nexusd.model.JobHeaders;
 import io.nexusd.model.Settings;
 import java.util.Optional;
 
@@ -51,7 +52,10 @@ public final class PublishLimits {
                     PublishRefusal.Reason.INVALID,
                     "ttl_ms is " + request.ttlMs() + "; it must be 0 (the daemon's default) or more");
         }
-        return Optional.empty();
+        return request.headers().isEmpty()
+                ? Optional.empty()
+                : JobHeaders.problemWith(request.headers())
+                        .flatMap(problem -> refused(PublishRefusal.Reason.INVALID, problem));
     }
 
     private static Optional<PublishRefusal> refused(PublishRefusal.Reason reason, String text) {

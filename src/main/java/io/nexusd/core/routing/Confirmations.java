@@ -49,7 +49,8 @@ final class Confirmations {
         targets.put(
                 self,
                 batch.deliveries().stream().mapToInt(Routing.Delivery::targets).sum()
-                        + batch.jobs().size());
+                        + batch.jobs().size()
+                        + batch.missedJobs());
         for (Forwarding forwarding : batch.forwardings()) {
             for (Receiver receiver : forwarding.receivers()) {
                 targets.merge(receiver.id(), 1, Integer::sum);

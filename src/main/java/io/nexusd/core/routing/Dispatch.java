@@ -8,9 +8,11 @@ import io.nexusd.bus.Routing.Receiver;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.bus.Routing.Refused;
 import io.nexusd.core.cluster.Latecomers;
+import io.nexusd.core.jobs.JobPlan;
 import io.nexusd.core.retained.RetainedPublishes;
 import io.nexusd.core.store.History;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobHeaders;
 import io.nexusd.telemetry.Spans;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,17 +46,17 @@ final class Dispatch {
 
     /** The backlogs of the groups whose workers pull jobs. */
     interface Backlogs {
-        /** The shared filters for which a message on this topic is a job. */
-        List<String> groupsOf(String topic);
+        /** What becomes of a message in the groups of workers, if it is published. */
+        JobPlan plan(Envelope envelope, boolean isRequired);
 
         /** Whether no message is accepted at present, because any might be a job of a group that is not known here. */
         boolean refusesAll();
 
-        /** The refusal of the message with this index for these groups; empty if it may be published. */
-        Optional<Refused> refusal(List<String> groups, Envelope envelope, int index);
+        /** The refusal of the message with this index; empty if it may be published. */
+        Optional<Refused> refusal(JobPlan plan, Envelope envelope, boolean isRequired, int index);
 
-        /** Makes jobs of the numbered message with this index in the batch, and returns their number. */
-        int add(List<String> groups, Envelope envelope, boolean hasOtherReceivers, int index, DispatchBatch batch);
+        /** Makes jobs of the numbered message with this index in the batch. */
+        void add(JobPlan plan, Envelope envelope, boolean hasOtherReceivers, int index, DispatchBatch batch);
     }
 
     private final Backlogs backlogs;
@@ -94,12 +96,17 @@ final class Dispatch {
         for (int i = 0; i < accepted.size(); i++) {
             history.prefetch(topics, i, accepted.size());
             Envelope envelope = accepted.get(i);
-            List<String> jobGroups = backlogs.groupsOf(envelope.topic());
-            Optional<Refused> refusal =
-                    jobGroups.isEmpty() && !refusesAll ? Optional.empty() : backlogs.refusal(jobGroups, envelope, i);
+            String required =
+                    envelope.headers().isEmpty() ? null : envelope.headers().get(JobHeaders.REQUIRE_JOB);
+            boolean isRequired = "true".equals(required);
+            envelope = required == null ? envelope : envelope.without(JobHeaders.REQUIRE_JOB);
+            JobPlan plan = refusesAll ? JobPlan.NONE : backlogs.plan(envelope, isRequired);
+            Optional<Refused> refusal = plan.isEmpty() && !refusesAll && !isRequired
+                    ? Optional.empty()
+                    : backlogs.refusal(plan, envelope, isRequired, i);
             if (envelope.retain() && refusal.isEmpty()) {
                 int index = i;
-                refusal = retained.refusal(envelope).map(reason -> new Refused(index, reason, false));
+                refusal = retained.refusal(envelope).map(reason -> new Refused(index, reason, Refused.Cause.NO_ROOM));
                 if (refusal.isEmpty()) {
                     batch.addRetained(i);
                 }
@@ -112,7 +119,7 @@ final class Dispatch {
             publish(
                     i,
                     log.append(envelope.retain() ? retained.onPublish(envelope) : envelope, nowNs),
-                    jobGroups,
+                    plan,
                     nowNs,
                     span,
                     batch);
@@ -120,15 +127,14 @@ final class Dispatch {
         return batch;
     }
 
-    private void publish(
-            int index, Envelope envelope, List<String> jobGroups, long nowNs, Spans.Span span, DispatchBatch batch) {
+    private void publish(int index, Envelope envelope, JobPlan plan, long nowNs, Spans.Span span, DispatchBatch batch) {
         RouteTable.Route route = routes.route(envelope.topic());
         List<Assignment> assignments = List.of();
         List<Receiver> receivers = route.receivers();
         int interestedPeers = receivers.size();
         if (envelope.retain() || !route.sharedFilters().isEmpty()) {
             ReceiverList peers = new ReceiverList(route.peers());
-            assignments = assignToGroups(route.sharedFilters(), jobGroups, peers);
+            assignments = assignToGroups(route.sharedFilters(), plan.pulling(), peers);
             interestedPeers = peers.size();
             if (envelope.retain()) {
                 peers.addAll(routes.neighbours());
@@ -136,9 +142,10 @@ final class Dispatch {
             receivers = peers.receivers();
         }
         int subscriptions = route.subscriptions().size() + assignments.size();
-        int jobs = jobGroups.isEmpty()
-                ? 0
-                : backlogs.add(jobGroups, envelope, subscriptions + interestedPeers > 0, index, batch);
+        int jobs = plan.takers().size() + plan.missedCount();
+        if (jobs > 0) {
+            backlogs.add(plan, envelope, subscriptions + interestedPeers > 0, index, batch);
+        }
         int known = subscriptions + interestedPeers + jobs;
         if (known == 0 && envelope.headers().containsKey(REPLY_TO) && latecomers.mayFindReceivers(nowNs)) {
             // Its client would report that there is no responder, although one may still get the request.

@@ -39,6 +39,8 @@ final class DispatchBatch {
     private final List<OverflowCount> ofDispatch = new ArrayList<>(0);
     private final List<Routing.Refused> refused = new ArrayList<>(0);
     private final List<Integer> retainedIndexes = new ArrayList<>(0);
+    private final List<Routing.Missed> missed = new ArrayList<>(0);
+    private int missedJobs;
     private int copies;
     private long receipt;
     private long targets;
@@ -89,9 +91,23 @@ final class DispatchBatch {
                 && (jobIndexes.isEmpty() || jobIndexes.get(jobIndexes.size() - 1) != index)) {
             jobIndexes.add(index);
         }
+        if (admission == Admission.DROPPED) {
+            missed.add(new Routing.Missed(index, job.group()));
+        }
         if (hasDropped || isUnattended) {
             ofDispatch.add(new OverflowCount(index, hasDropped ? 1 : 0, 0, isUnattended ? 1 : 0));
         }
+    }
+
+    /** Adds the groups that had no room for a message, of which some are named. */
+    void addMissed(int index, List<String> named, int groups) {
+        named.forEach(group -> missed.add(new Routing.Missed(index, group)));
+        missedJobs += groups;
+        ofDispatch.add(new OverflowCount(index, groups, 0, 0));
+    }
+
+    int missedJobs() {
+        return missedJobs;
     }
 
     /** Adds a publish that is not routed. */
@@ -102,7 +118,7 @@ final class DispatchBatch {
 
     /** Refuses the publishes whose jobs were taken back. */
     void withdrawJobs(String reason) {
-        jobIndexes.forEach(index -> refused.add(new Routing.Refused(index, reason, true)));
+        jobIndexes.forEach(index -> refused.add(new Routing.Refused(index, reason, Routing.Refused.Cause.UNAVAILABLE)));
         jobIndexes.clear();
     }
 
@@ -131,7 +147,7 @@ final class DispatchBatch {
     private void fail(Stream<Integer> indexes, String reason) {
         Set<Integer> known = refused.stream().map(Routing.Refused::index).collect(Collectors.toSet());
         indexes.filter(index -> !known.contains(index))
-                .forEach(index -> refused.add(new Routing.Refused(index, reason, false)));
+                .forEach(index -> refused.add(new Routing.Refused(index, reason, Routing.Refused.Cause.NO_ROOM)));
     }
 
     void setCopies(int nodes) {
@@ -162,7 +178,8 @@ final class DispatchBatch {
                                 .toList(),
                 refused,
                 jobIndexes,
-                copies);
+                copies,
+                missed);
     }
 
     void countReceivers(int count) {

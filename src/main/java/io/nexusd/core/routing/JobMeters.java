@@ -47,10 +47,10 @@ final class JobMeters {
         limit.set(limitBytes);
         copies.set(node.copies());
         Set<String> ended = new HashSet<>(byGroup.keySet());
-        for (Figures figures : node.census().here()) {
+        for (Figures figures : node.census().foremost(MAX_GROUPS)) {
             if (ended.remove(figures.group())) {
                 byGroup.get(figures.group()).figures().set(figures);
-            } else if (byGroup.size() < MAX_GROUPS) {
+            } else {
                 byGroup.put(figures.group(), register(new AtomicReference<>(figures)));
             }
         }
@@ -61,7 +61,11 @@ final class JobMeters {
         return new OfGroup(
                 figures,
                 List.of(
-                        meter(MeterId.JOBS_BACKLOG, figures, Figures::waiting),
+                        meter(MeterId.JOBS_BACKLOG, figures, Figures::backlog),
+                        meter(MeterId.JOBS_WAITING, figures, Figures::waiting),
+                        meter(MeterId.JOBS_DELAYED, figures, Figures::delayed),
+                        meter(MeterId.JOBS_FAILED, figures, Figures::failed),
+                        meter(MeterId.JOBS_DONE, figures, Figures::done),
                         meter(MeterId.JOBS_RUNNING, figures, Figures::running),
                         meter(MeterId.JOBS_OLDEST_AGE_SECONDS, figures, of -> of.oldestAgeMs() / 1000.0),
                         meter(MeterId.JOBS_WORKERS, figures, Figures::workers),

@@ -1,30 +1,42 @@
 package io.nexusd.core.routing;
 
+import io.micrometer.core.instrument.Counter;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Jobs;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.JobEffects;
+import io.nexusd.core.jobs.Removal;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.replay.ReplayNode;
 import io.nexusd.core.store.History;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
+import io.nexusd.model.Sender;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.note.JobNote.JobCopy;
 import io.nexusd.model.note.ReplayNote.Page;
+import io.nexusd.security.Audit;
+import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.SafeText;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Carries out the effects of the {@code JobNode}: leases to the sessions, receipts, and the ledger. Lives on the event loop of the router. */
 final class JobOutlet implements JobEffects {
     private static final Logger LOG = LoggerFactory.getLogger(JobOutlet.class);
+    private static final int MAX_LINES = 20;
+
+    /** A full group may miss messages for days. */
+    private static final int TICKS_BETWEEN_MISSES = 60;
 
     private final Bus bus;
     private final Meters meters;
@@ -36,7 +48,18 @@ final class JobOutlet implements JobEffects {
     private final Dispatch.Listener listener;
     private final List<Jobs.Lease> leases = new ArrayList<>();
     /** The jobs that were lost since the last log line, by group and reason. */
-    private final Map<Map.Entry<String, Meters.Dropped>, Long> lost = new HashMap<>();
+    private final Map<Map.Entry<String, Removal>, Long> lost = new LinkedHashMap<>();
+
+    /** The messages that groups have missed since the last log line. */
+    private final Map<String, Long> missed = new LinkedHashMap<>();
+
+    private final Map<Removal, Counter> losses = new EnumMap<>(Removal.class);
+    private final Counter misses;
+    private final Audit audit;
+    private int ticks;
+
+    /** Null unless the table of groups was full since the last log line. */
+    private Integer evictedGroups;
     /** Null while no lease waits to be sent. */
     private GroupNumbers numbers;
 
@@ -57,6 +80,18 @@ final class JobOutlet implements JobEffects {
         this.replay = replay;
         this.confirmations = confirmations;
         this.listener = listener;
+        audit = new Audit(meters.security());
+        misses = counter(MeterId.JOBS_MISSED);
+        Stream.of(Removal.values())
+                .filter(Removal::isLoss)
+                .forEach(cause -> losses.put(cause, counter(MeterId.JOBS_LOST, Meters.text(cause))));
+    }
+
+    private Counter counter(MeterId id, String... labels) {
+        return Counter.builder(id.id())
+                .description(id.help())
+                .tags(id.tags(labels))
+                .register(meters.registry());
     }
 
     @Override
@@ -66,7 +101,14 @@ final class JobOutlet implements JobEffects {
         boolean mayBeKnown = job.deliveries() > 0
                 || !routes.route(envelope.topic()).subscriptions().isEmpty();
         numbers = numbers == null ? new GroupNumbers(history, routes) : numbers;
-        leases.add(new Jobs.Lease(id, handle, envelope, numbers.of(envelope, mayBeKnown), job.deliveries(), fromPeer));
+        leases.add(new Jobs.Lease(
+                id,
+                handle,
+                envelope,
+                numbers.of(envelope, mayBeKnown),
+                job.deliveries(),
+                fromPeer,
+                job.status().error()));
         if (fromPeer && !mayBeKnown) {
             listener.onRouted(envelope, true, 1, 0);
         }
@@ -102,28 +144,81 @@ final class JobOutlet implements JobEffects {
     }
 
     @Override
-    public void dropped(Meters.Dropped reason, JobCopy job) {
-        meters.dropped(reason, job.message().topic(), 1);
-        if (reason != Meters.Dropped.SUPERSEDED && reason != Meters.Dropped.EXPIRED) {
-            lost.merge(Map.entry(job.group(), reason), 1L, Long::sum);
+    public void dropped(Removal reason, JobCopy job) {
+        count(reason, job.group(), job.message().topic(), 1);
+    }
+
+    @Override
+    public void dropped(Removal reason, String group, long jobs) {
+        if (jobs > 0) {
+            count(reason, group, SharedFilter.filterOf(group), jobs);
+        }
+    }
+
+    private void count(Removal reason, String group, String topic, long jobs) {
+        meters.dropped(reason.counted(), topic, jobs);
+        if (reason.isLoss()) {
+            losses.get(reason).increment((double) jobs);
+        }
+        if (!reason.explanation().isEmpty()) {
+            boolean isNamed = lost.size() < MAX_LINES || lost.containsKey(Map.entry(group, reason));
+            lost.merge(Map.entry(isNamed ? group : "others", reason), jobs, Long::sum);
         }
     }
 
     @Override
-    public void dropped(Meters.Dropped reason, String group, long jobs) {
-        if (jobs > 0) {
-            meters.dropped(reason, SharedFilter.filterOf(group), jobs);
-            lost.merge(Map.entry(group, reason), jobs, Long::sum);
-        }
+    public void missed(String group, String topic, int groups) {
+        meters.targets(groups);
+        meters.dropped(Meters.Dropped.QUEUE_FULL, topic, groups);
+        misses.increment(groups);
+        missed.merge(missed.size() < MAX_LINES || missed.containsKey(group) ? group : "others", 1L, Long::sum);
     }
 
+    @Override
+    public void groupsEvicted(int groups) {
+        evictedGroups = Objects.requireNonNullElse(evictedGroups, 0) + groups;
+    }
+
+    @Override
+    public String refusedForMemory() {
+        meters.memoryPressure(Meters.Pressure.REFUSED, 1);
+        return bus.memory().refusal("a further job");
+    }
+
+    @Override
+    public String refusedForLimit(Sender sender) {
+        return audit.jobLimitReached(sender);
+    }
+
+    void warn(String text) {
+        LOG.warn("{}", SafeText.escaped(text));
+    }
+
+    /** To be called once a second. */
     void logLosses() {
-        lost.forEach((what, jobs) -> LOG.warn(
-                "jobs dropped group={} reason={} jobs={}",
-                SafeText.excerpt(what.getKey()),
-                Meters.text(what.getValue()),
-                jobs));
+        lost.forEach((what, jobs) -> (what.getValue().isLoss() ? LOG.atError() : LOG.atWarn())
+                .log(
+                        "jobs dropped group={} reason={} jobs={}: {}",
+                        SafeText.excerpt(what.getKey()),
+                        Meters.text(what.getValue().counted()),
+                        jobs,
+                        what.getValue().explanation()));
         lost.clear();
+        ticks = Math.max(0, ticks - 1);
+        if (ticks == 0 && !missed.isEmpty()) {
+            missed.forEach((group, messages) -> LOG.warn(
+                    "a full group misses messages group={} messages={}; start workers, or delete the group if it is unused",
+                    SafeText.excerpt(group),
+                    messages));
+            missed.clear();
+            ticks = TICKS_BETWEEN_MISSES;
+        }
+        if (evictedGroups != null) {
+            LOG.error(
+                    "too many groups: idle ones end early, and without any a new one gets no jobs ended={}; reuse the names of groups",
+                    evictedGroups);
+            evictedGroups = null;
+        }
     }
 
     @Override

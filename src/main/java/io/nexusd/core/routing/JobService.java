@@ -6,12 +6,14 @@ import io.nexusd.bus.Jobs;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Routing;
+import io.nexusd.bus.Routing.Refused.Cause;
 import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.disk.Disk;
 import io.nexusd.core.jobs.Intake;
 import io.nexusd.core.jobs.Intake.Admission;
 import io.nexusd.core.jobs.JobNode;
+import io.nexusd.core.jobs.JobPlan;
 import io.nexusd.core.jobs.JobRules;
 import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
@@ -19,6 +21,7 @@ import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.core.memory.Shares;
 import io.nexusd.model.Capability;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Packed;
@@ -37,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** Connects the {@link JobNode} to publishers, sessions and the drain. Lives on the event loop of the router. */
 final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
@@ -55,7 +59,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     private final MemoryBudget budget;
     private final Account ownMemory;
     private final Account copyMemory;
-    private final Meters allMeters;
+    private final Account groupMemory;
     private final NoteExchange notes;
     private final NotePeers peers;
     private final RouteTable routes;
@@ -83,7 +87,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
         this.budget = budget;
         ownMemory = budget.open(Holder.JOBS);
         copyMemory = budget.open(Holder.JOB_COPIES);
-        allMeters = meters;
+        groupMemory = budget.open(Holder.SUBSCRIPTIONS);
         this.notes = notes;
         this.peers = notes.peers();
         this.routes = routes;
@@ -111,7 +115,8 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
                 jobs.minCopies(),
                 disk.isOn() && settings.data().outlivesHost(),
                 jobs.groupLingerMs() * 1_000_000,
-                BacklogPolicy.of(settings.delivery().backpressurePolicy()),
+                jobs.failedRetentionMs() * 1_000_000,
+                jobs.undeclaredWhenFull(),
                 settings.delivery().blockTimeoutMs() * 1_000_000L,
                 declared);
     }
@@ -169,11 +174,13 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
             }
         } else {
             node.members().addPlain(member.handle(), groups);
+            node.warnings().onPlainMember(member.handle(), member.id(), groups, outlet::warn);
         }
     }
 
     void onLeft(long handle) {
         node.members().remove(handle);
+        node.warnings().onLeft(handle);
     }
 
     private boolean hasOlderMembers(String group) {
@@ -200,9 +207,25 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
                                 !node.members().hasStated(peer, group) && !routes.isRouted(peer, List.of(group)));
     }
 
+    /** The shared filters for which a message on this topic is a job. */
+    List<String> groupsOf(String topic) {
+        return node.admissions().groupsOf(topic, hasOlderMembers);
+    }
+
     @Override
-    public List<String> groupsOf(String topic) {
-        return node.intake().groupsOf(topic, hasOlderMembers);
+    public JobPlan plan(Envelope envelope, boolean isRequired) {
+        return node.admissions().isCollected(envelope.topic())
+                ? node.admissions()
+                        .plan(envelope, isRequired, hasOlderMembers, pulling -> hasOtherReceivers(envelope, pulling))
+                : JobPlan.NONE;
+    }
+
+    private boolean hasOtherReceivers(Envelope envelope, List<String> pulling) {
+        RouteTable.Route route = routes.route(envelope.topic());
+        return envelope.retain()
+                || !route.subscriptions().isEmpty()
+                || !route.peers().isEmpty()
+                || !pulling.containsAll(route.sharedFilters());
     }
 
     @Override
@@ -211,46 +234,59 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     }
 
     @Override
-    public Optional<Routing.Refused> refusal(List<String> groups, Envelope envelope, int index) {
-        if (refusesAll() || !node.intake().hasEnoughNodes()) {
-            return Optional.of(new Routing.Refused(index, refusesAll() ? NOT_JOINED : NO_STANDBY, true));
+    public Optional<Routing.Refused> refusal(JobPlan plan, Envelope envelope, boolean isRequired, int index) {
+        if (refusesAll() || (!plan.takers().isEmpty() && !node.intake().hasEnoughNodes())) {
+            return Optional.of(new Routing.Refused(index, refusesAll() ? NOT_JOINED : NO_STANDBY, Cause.UNAVAILABLE));
         }
-        return lackOfRoom(groups, envelope).map(reason -> new Routing.Refused(index, reason, false));
-    }
-
-    private Optional<String> lackOfRoom(List<String> groups, Envelope envelope) {
-        if (disk.refusal().isPresent() || node.intake().spills()) {
-            return disk.refusal();
+        if (plan.refusal().isPresent() || !isRequired || !plan.takers().isEmpty()) {
+            return plan.refusal().map(reason -> new Routing.Refused(index, reason, Cause.NO_ROOM));
         }
-        long bytes = (long) envelope.memoryBytes() * groups.size();
-        // A backlog at its own limit does not grow: its policy applies.
-        if (bytes > budget.room(Holder.JOBS)
-                && node.bytes() + bytes <= node.intake().capacityBytes()) {
-            allMeters.memoryPressure(Meters.Pressure.REFUSED, 1);
-            return Optional.of(budget.refusal("a further job"));
-        }
-        return node.intake().refusal(groups, envelope.payload().size());
+        String problem = "the publish requires a job, but no group of workers is known for the topic '"
+                + envelope.topic() + "'; ";
+        return Optional.of(
+                peers.joining().isMissingItsMesh() || awaitsGroups()
+                        ? new Routing.Refused(
+                                index,
+                                problem + "this node is still joining its mesh, so publish again later",
+                                Cause.UNAVAILABLE)
+                        : new Routing.Refused(
+                                index,
+                                problem + "start a worker that acknowledges, or declare its group in jobs.groups",
+                                Cause.NO_GROUP));
     }
 
     @Override
-    public int add(List<String> groups, Envelope envelope, boolean hasOtherReceivers, int index, DispatchBatch batch) {
-        List<String> distinct = node.intake().distinct(groups);
-        Packed message = Packed.of(envelope);
-        for (String group : distinct) {
-            Admission admission = node.intake().add(group, message, !hasOtherReceivers && distinct.size() == 1);
+    public void add(JobPlan plan, Envelope envelope, boolean hasOtherReceivers, int index, DispatchBatch batch) {
+        Packed message = plan.takers().isEmpty() ? null : Packed.of(envelope);
+        String principal =
+                envelope.sender().jobs().isLimited() ? envelope.sender().principal() : "";
+        for (String group : plan.takers()) {
+            Admission admission = node.intake()
+                    .add(
+                            new JobCopy(group, message, JobStatus.NEW, principal),
+                            !hasOtherReceivers && plan.takers().size() == 1);
             batch.addJob(index, new JobId(group, envelope.source(), envelope.number()), admission);
         }
+        if (plan.missedCount() > 0) {
+            outlet.missed(plan.missed().get(0), envelope.topic(), plan.missedCount());
+            batch.addMissed(index, plan.missed(), plan.missedCount());
+        }
         charge();
-        return distinct.size();
     }
 
     /** Those of these groups that get a job of their own. */
     List<String> distinct(List<String> groups) {
-        return node.intake().distinct(groups);
+        return IntStream.range(0, groups.size())
+                .filter(i -> !node.admissions().hasTwin(groups.get(i), groups.subList(0, i)))
+                .mapToObj(groups::get)
+                .toList();
     }
 
     /** Reports the outcomes of the jobs of a batch under its receipt. */
     void track(DispatchBatch batch) {
+        for (int i = 0; i < batch.missedJobs(); i++) {
+            outlet.settled(batch.receipt(), peers.self(), false);
+        }
         for (JobId job : batch.jobs()) {
             if (!node.intake().confirmAs(job, batch.receipt())) {
                 outlet.settled(batch.receipt(), peers.self(), false);
@@ -302,7 +338,8 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     }
 
     private void pushStranded(int limit) {
-        List<JobCopy> stranded = node.takeStranded(group -> !isPulled(group), limit);
+        List<JobCopy> stranded = node.takeStranded(
+                group -> hasOlderMembers(group) && node.members().hasOnlyWorkers(group), limit);
         if (!stranded.isEmpty()) {
             push.accept(stranded.stream()
                     .map(job ->
@@ -346,6 +383,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     private void charge() {
         ownMemory.set(node.bytes());
         copyMemory.set(node.copyBytes());
+        groupMemory.set(node.groupBytes());
     }
 
     @Override
@@ -353,6 +391,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
         node.tick();
         pushStranded(STRANDED_PER_TICK);
         outlet.logLosses();
+        node.warnings().tick(outlet::warn);
         charge();
         meters.update(node, rules.backlogBytes());
     }

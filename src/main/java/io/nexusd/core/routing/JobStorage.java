@@ -39,6 +39,11 @@ record JobStorage(Disk disk, Runnable wake) implements JobDisk {
     }
 
     @Override
+    public long wallMs() {
+        return System.currentTimeMillis();
+    }
+
+    @Override
     public boolean isFailing() {
         return disk.isFailing();
     }
@@ -46,6 +51,11 @@ record JobStorage(Disk disk, Runnable wake) implements JobDisk {
     @Override
     public boolean isRefusing() {
         return disk.refusal().isPresent();
+    }
+
+    @Override
+    public Optional<String> refusal(String group) {
+        return disk.refusal();
     }
 
     @Override
@@ -71,10 +81,13 @@ record JobStorage(Disk disk, Runnable wake) implements JobDisk {
     }
 
     @Override
-    public void read(Table table, String key, long afterNumber, int maxBytes, Consumer<List<Row>> reply) {
-        disk.read(table, key, afterNumber, maxBytes).otherwise(List.of()).onSuccess(rows -> {
-            reply.accept(rows);
-            wake.run();
-        });
+    public void read(Table table, String key, long afterNumber, int maxBytes, Consumer<Optional<List<Row>>> reply) {
+        disk.read(table, key, afterNumber, maxBytes)
+                .map(Optional::of)
+                .otherwise(Optional.empty())
+                .onSuccess(rows -> {
+                    reply.accept(rows);
+                    wake.run();
+                });
     }
 }

@@ -5,7 +5,6 @@ import io.nexusd.core.session.Acknowledgement.Outcome;
 import io.nexusd.model.Position;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.Meters.Dropped;
-import io.nexusd.telemetry.Meters.Redelivered;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -214,10 +213,14 @@ abstract class AcknowledgedDeliveries {
         }
         inFlight.onReported(oldest, nowNs);
         if (report.givesUp()) {
-            rejected.forEach(message -> giveUp(message, Redelivered.REJECTED));
+            rejected.forEach(message -> giveUp(message, DeliveryFailure.rejected(report.error())));
             rejected.clear();
         }
-        fail(rejected, Redelivered.REJECTED, nowNs + InFlightMessages.toNs(report.redeliveryDelayMs()), nowNs);
+        fail(
+                rejected,
+                DeliveryFailure.rejected(report.error()),
+                nowNs + InFlightMessages.toNs(report.redeliveryDelayMs()),
+                nowNs);
         return new Outcome(accepted + through.size(), unknown);
     }
 
@@ -287,7 +290,7 @@ abstract class AcknowledgedDeliveries {
 
     /** Ends the deliveries whose time has expired. To be called while there is a stream. */
     void tick(long nowNs) {
-        fail(inFlight.removeTimedOut(nowNs), Redelivered.TIMED_OUT, nowNs, nowNs);
+        fail(inFlight.removeTimedOut(nowNs), DeliveryFailure.TIMED_OUT, nowNs, nowNs);
     }
 
     /** Drops the messages that expired while they waited for another delivery. */
@@ -299,7 +302,7 @@ abstract class AcknowledgedDeliveries {
     /** Ends every outstanding delivery. One that no handler has started does not count as a failure. */
     final void failOutstanding(long nowNs) {
         List<QueuedMessage> unstarted = inFlight.releaseUnstarted();
-        fail(inFlight.removeThrough(Long.MAX_VALUE), Redelivered.DISCONNECTED, nowNs, nowNs);
+        fail(inFlight.removeThrough(Long.MAX_VALUE), DeliveryFailure.DISCONNECTED, nowNs, nowNs);
         unstarted.forEach(message -> deliverAgain(message, nowNs, nowNs));
     }
 
@@ -309,18 +312,23 @@ abstract class AcknowledgedDeliveries {
     }
 
     /** Retries or dead-letters failed deliveries. */
-    private void fail(List<QueuedMessage> messages, Redelivered reason, long dueNs, long nowNs) {
+    private void fail(List<QueuedMessage> messages, DeliveryFailure failure, long dueNs, long nowNs) {
         for (QueuedMessage message : messages) {
             if (message.envelope().expiredAt(nowNs)) {
                 expired(message);
             } else if (isExhausted(message)) {
-                giveUp(message, reason);
+                giveUp(message, failure);
             } else {
-                meters.redelivered(reason);
+                meters.redelivered(failure.reason());
                 redelivered++;
-                deliverAgain(message, dueNs, nowNs);
+                retry(message, failure, dueNs, nowNs);
             }
         }
+    }
+
+    /** As {@link #deliverAgain}, after a delivery that has failed. */
+    void retry(QueuedMessage message, DeliveryFailure failure, long dueNs, long nowNs) {
+        deliverAgain(message, dueNs, nowNs);
     }
 
     /** Whether a message was delivered as often as the subscription allows. */
@@ -328,8 +336,8 @@ abstract class AcknowledgedDeliveries {
         return rules.maxDeliveries() > 0 && message.deliveries() >= rules.maxDeliveries();
     }
 
-    final void giveUp(QueuedMessage message, Redelivered reason) {
-        outlet.giveUp(subscriber, message, reason);
+    final void giveUp(QueuedMessage message, DeliveryFailure failure) {
+        outlet.giveUp(subscriber, message, failure);
         if (message.lease() == 0) {
             settled(message, false);
         }

@@ -12,6 +12,7 @@ import java.util.OptionalInt;
  * @param rejected the deliveries whose messages are to be delivered again
  * @param redeliveryDelayMs the time before rejected messages are delivered again
  * @param givesUp whether rejected messages become dead letters instead
+ * @param error why they were rejected; empty if the application does not say
  */
 public record Acknowledgement(
         String id,
@@ -20,7 +21,8 @@ public record Acknowledgement(
         List<Long> rejected,
         long redeliveryDelayMs,
         LeaseChanges leases,
-        boolean givesUp) {
+        boolean givesUp,
+        String error) {
     public Acknowledgement {
         processed = List.copyOf(processed);
         rejected = List.copyOf(rejected);
@@ -34,7 +36,7 @@ public record Acknowledgement(
             List<Long> rejected,
             long redeliveryDelayMs,
             LeaseChanges leases) {
-        this(id, processed, upTo, rejected, redeliveryDelayMs, leases, false);
+        this(id, processed, upTo, rejected, redeliveryDelayMs, leases, false, "");
     }
 
     /** A report that changes no lease. */

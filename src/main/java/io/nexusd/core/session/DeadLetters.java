@@ -7,14 +7,17 @@ import io.nexusd.core.publish.Publication;
 import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.core.publish.Publisher;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobHeaders;
 import io.nexusd.model.MessageIds;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.SharedFilter;
+import io.nexusd.model.Topic;
+import io.nexusd.model.note.JobNote.Result;
 import io.nexusd.security.Access;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Refusal;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.Meters.Dropped;
-import io.nexusd.telemetry.Meters.Redelivered;
 import io.nexusd.telemetry.RateLimitedLog;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
@@ -30,12 +33,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles messages that were delivered as often as their subscription allows: they are published on its dead letter topic, or dropped.
- * Lives on the event loop of the sessions.
+ * Handles messages that were delivered as often as their subscription allows: they are published on its dead letter topic. A job stays
+ * as failed unless a group takes that letter. Lives on the event loop of the sessions.
  */
 final class DeadLetters {
     /** The original topic of the message. */
-    static final String TOPIC_HEADER = "nexusd-dead-letter-topic";
+    static final String TOPIC_HEADER = JobHeaders.DEAD_LETTER_TOPIC;
 
     /** The reason why its last delivery failed: {@code rejected}, {@code timed_out} or {@code disconnected}. */
     static final String REASON_HEADER = "nexusd-dead-letter-reason";
@@ -83,8 +86,8 @@ final class DeadLetters {
         return access.rights(caller).flatMap(rights -> Access.publishing(caller, rights, topic, false));
     }
 
-    /** Publishes a message of a session on its dead letter topic, or drops it, and counts the outcome. The result is false for a job that has to stay, because its dead letter was refused for now. */
-    Future<Boolean> giveUp(Subscriber subscriber, QueuedMessage message, Redelivered reason) {
+    /** Publishes a message of a session on its dead letter topic, if it has one, and counts the outcome. The result is what becomes of a job. */
+    Future<Result> giveUp(Subscriber subscriber, QueuedMessage message, DeliveryFailure failure) {
         String topic = subscriber
                 .options()
                 .acknowledgement()
@@ -96,24 +99,26 @@ final class DeadLetters {
                     subscriber.id(),
                     SafeText.excerpt(message.topic()),
                     message.deliveries(),
-                    Meters.text(reason),
+                    Meters.text(failure.reason()),
                     topic);
         }
-        Publication letter = letter(subscriber, message, topic, reason);
+        Publication letter = letter(subscriber, message, topic, failure);
         // Subscriptions may match their own dead letter topics, or those of each other.
         Optional<String> problem = topic.equals(message.topic())
                         || earlierTopics(message.envelope()).contains(topic)
                 ? Optional.of("it has failed on this topic before")
                 : Optional.empty();
         if (topic.isEmpty()) {
-            meters.dropped(Dropped.UNDELIVERABLE, message.topic(), 1);
-            return Future.succeededFuture(true);
+            if (message.lease() == 0) {
+                meters.dropped(Dropped.UNDELIVERABLE, message.topic(), 1);
+            }
+            return Future.succeededFuture(Result.FAILED);
         }
         problem = problem.or(
                 () -> publisher.refusalOfDeadLetter(subscriber.caller(), letter).map(PublishRefusal::text));
         if (problem.isPresent()) {
             onLost(message, topic, problem.get());
-            return Future.succeededFuture(true);
+            return Future.succeededFuture(Result.FAILED);
         }
         return publisher
                 .acceptOne(
@@ -126,16 +131,21 @@ final class DeadLetters {
                 .otherwise(e -> onRefused(message, topic, "the node is stopping"));
     }
 
-    private boolean onPublished(QueuedMessage message, String topic, Routing.Published published) {
-        if (published.receivers().get(0) > 0) {
-            meters.deadLettered(message.topic());
-        } else {
+    private Result onPublished(QueuedMessage message, String topic, Routing.Published published) {
+        if (published.receivers().get(0) == 0) {
             onLost(message, topic, "nobody subscribes to its topic; declare a group for it in jobs.groups");
+            return Result.FAILED;
         }
-        return true;
+        meters.deadLettered(message.topic());
+        if (message.lease() == 0 || !published.jobs().isEmpty()) {
+            return Result.GIVEN_UP;
+        }
+        // The job has left the ledger as a dead letter, and enters it again as failed.
+        meters.targets(1);
+        return Result.FAILED;
     }
 
-    private boolean onRefused(QueuedMessage message, String topic, String why) {
+    private Result onRefused(QueuedMessage message, String topic, String why) {
         if (message.lease() == 0) {
             onLost(message, topic, why);
         } else if (lossLog.tryAcquire()) {
@@ -145,10 +155,20 @@ final class DeadLetters {
                     topic,
                     why);
         }
-        return message.lease() == 0;
+        return Result.RETURNED;
     }
 
     private void onLost(QueuedMessage message, String topic, String why) {
+        if (message.lease() != 0) {
+            if (lossLog.tryAcquire()) {
+                LOG.warn(
+                        "dead letter not delivered, its job stays as failed topic={} dead_letter_topic={}: {}",
+                        SafeText.excerpt(message.topic()),
+                        topic,
+                        why);
+            }
+            return;
+        }
         meters.dropped(Dropped.UNDELIVERABLE, message.topic(), 1);
         if (lossLog.tryAcquire()) {
             LOG.warn(
@@ -170,16 +190,31 @@ final class DeadLetters {
                         .toList();
     }
 
-    private static Publication letter(Subscriber subscriber, QueuedMessage message, String topic, Redelivered reason) {
+    private static Publication letter(
+            Subscriber subscriber, QueuedMessage message, String topic, DeliveryFailure failure) {
         Envelope original = message.envelope();
         Map<String, String> headers = new HashMap<>(original.headers());
         List<String> earlier = earlierTopics(original);
         headers.compute(PATH_HEADER, (name, stated) -> earlier.isEmpty() ? null : String.join("#", earlier));
         headers.put(TOPIC_HEADER, original.topic());
-        headers.put(REASON_HEADER, Meters.text(reason));
+        headers.put(REASON_HEADER, Meters.text(failure.reason()));
+        headers.put(JobHeaders.DEAD_LETTER_ID, original.messageId());
+        // MQTT and HTTP cannot carry control characters in a header.
+        headers.put(JobHeaders.DEAD_LETTER_ERROR, failure.error().replaceAll("\\p{Cc}", " "));
+        headers.compute(
+                JobHeaders.DEAD_LETTER_GROUP, (name, stated) -> groupOf(subscriber.options(), original.topic()));
         headers.put(DELIVERIES_HEADER, String.valueOf(message.deliveries()));
         headers.put(SUBSCRIPTION_HEADER, subscriber.id());
         return new PlainPublication(
                 topic, original.payload(), original.contentType(), false, original.correlationId(), 0, headers);
+    }
+
+    /** The group, as name/filter, in which a subscription gets a topic; null if it is in none. */
+    private static String groupOf(SubscribeOptions options, String topic) {
+        return options.filters().stream()
+                .filter(filter -> !options.group().isEmpty() && Topic.matches(filter, topic))
+                .findFirst()
+                .map(filter -> new SharedFilter(options.group(), filter).declaration())
+                .orElse(null);
     }
 }

@@ -30,8 +30,17 @@ final class GroupWorker extends AcknowledgedDeliveries {
         super(subscriber, sources, meters, outlet);
     }
 
-    void addJob(QueuedMessage job) {
-        jobs.add(job);
+    void addJob(QueuedMessage job, String lastError) {
+        if (isExhausted(job) && !job.envelope().expiredAt(outlet.nowNs())) {
+            // Its last worker has failed together with its node, or its dead letter was refused.
+            giveUp(
+                    job,
+                    lastError.isEmpty()
+                            ? DeliveryFailure.DISCONNECTED
+                            : new DeliveryFailure(Redelivered.DISCONNECTED, lastError));
+        } else {
+            jobs.add(job);
+        }
     }
 
     @Override
@@ -41,9 +50,7 @@ final class GroupWorker extends AcknowledgedDeliveries {
             QueuedMessage job = jobs.remove();
             if (job.envelope().expiredAt(nowNs)) {
                 expired(job);
-            } else if (isExhausted(job)) {
-                // Its last worker has failed together with its node.
-                giveUp(job, Redelivered.DISCONNECTED);
+
             } else if (inFlight.freeSlots() <= 0) {
                 outlet.leaseEnded(job, Result.RETURNED, 0);
             } else if (job.deliveries() > 0
@@ -59,11 +66,15 @@ final class GroupWorker extends AcknowledgedDeliveries {
         return bytes;
     }
 
-    /** A job that the sink cannot carry is offered to other workers a few times. */
+    /** A job that the sink cannot carry is offered to other workers a few times, and then fails. */
     @Override
     void refused(QueuedMessage message) {
-        if (message.lease() != 0 && message.deliveries() < MAX_REFUSALS) {
-            outlet.leaseEnded(message.deliveredAs(0), Result.RETURNED, 0);
+        if (message.lease() != 0) {
+            outlet.leaseEnded(
+                    message.deliveredAs(0),
+                    message.deliveries() < MAX_REFUSALS ? Result.RETURNED : Result.FAILED,
+                    0,
+                    "the connection of its worker cannot carry it");
         } else {
             super.refused(message);
         }
@@ -104,7 +115,7 @@ final class GroupWorker extends AcknowledgedDeliveries {
         // The job has left the ledger of this session, and its owner counts the copy that is no longer needed.
         meters.targets(1);
         countProcessed(late.type());
-        outlet.leaseEnded(new Jobs.LeaseEnd(late.lease(), Result.DONE, 0, 0));
+        outlet.leaseEnded(new Jobs.LeaseEnd(late.lease(), Result.DONE, 0, 0, ""));
         return true;
     }
 
@@ -134,6 +145,15 @@ final class GroupWorker extends AcknowledgedDeliveries {
         credit = 0;
         inFlight.drain().forEach(delayed -> forOthers.add(delayed.redelivery()));
         return takeForOthers();
+    }
+
+    @Override
+    void retry(QueuedMessage message, DeliveryFailure failure, long dueNs, long nowNs) {
+        if (message.lease() == 0) {
+            super.retry(message, failure, dueNs, nowNs);
+        } else {
+            outlet.leaseEnded(message, Result.RETURNED, (dueNs - nowNs) / 1_000_000, failure.error());
+        }
     }
 
     @Override

@@ -364,8 +364,8 @@ final class Mailbox {
     }
 
     /** Adds a job for a worker of a group. */
-    void addJob(QueuedMessage job) {
-        ((GroupWorker) acknowledged).addJob(job);
+    void addJob(QueuedMessage job, String lastError) {
+        ((GroupWorker) acknowledged).addJob(job, lastError);
     }
 
     /** Ends a delivery as processed and returns its message; null if it is not outstanding. */

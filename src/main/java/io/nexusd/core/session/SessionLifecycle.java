@@ -125,7 +125,8 @@ final class SessionLifecycle {
                                 options.retained(),
                                 options.acknowledgement().isPresent(),
                                 options.backpressure(),
-                                registry.isHeld(session)))
+                                registry.isHeld(session),
+                                session.id()))
                 .andThen(added -> {
                     if (added.succeeded()) {
                         session.mailbox().begin(added.result().start());

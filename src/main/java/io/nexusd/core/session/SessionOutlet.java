@@ -6,7 +6,6 @@ import io.nexusd.bus.Recovery;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.model.note.JobNote.Result;
-import io.nexusd.telemetry.Meters.Redelivered;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -65,19 +64,21 @@ class SessionOutlet {
     }
 
     /** The session has delivered the message as often as its subscription allows. Counts the outcome of the message. */
-    void giveUp(Subscriber subscriber, QueuedMessage message, Redelivered reason) {
+    void giveUp(Subscriber subscriber, QueuedMessage message, DeliveryFailure failure) {
         // The lease outlasts the publish, so that a kill in between loses neither the job nor its dead letter.
-        deadLetters.giveUp(subscriber, message, reason).onSuccess(isEnded -> {
-            if (message.lease() != 0 && isEnded) {
-                leaseEnded(message, Result.GIVEN_UP, 0);
-            } else if (message.lease() != 0) {
-                leaseEnded(message, Result.RETURNED, DEAD_LETTER_RETRY_MS);
+        deadLetters.giveUp(subscriber, message, failure).onSuccess(result -> {
+            if (message.lease() != 0) {
+                leaseEnded(message, result, result == Result.RETURNED ? DEAD_LETTER_RETRY_MS : 0, failure.error());
             }
         });
     }
 
     final void leaseEnded(QueuedMessage job, Result result, long delayMs) {
-        leaseEnded(new Jobs.LeaseEnd(job.lease(), result, job.deliveries(), delayMs));
+        leaseEnded(job, result, delayMs, "");
+    }
+
+    final void leaseEnded(QueuedMessage job, Result result, long delayMs, String error) {
+        leaseEnded(new Jobs.LeaseEnd(job.lease(), result, job.deliveries(), delayMs, error));
     }
 
     void leaseEnded(Jobs.LeaseEnd end) {

@@ -399,9 +399,9 @@ final class SessionRegistry {
         for (Jobs.Lease lease : leased.leases()) {
             Session session = byHandle.get(lease.handle());
             if (session == null) {
-                outlet.leaseEnded(new Jobs.LeaseEnd(lease.id(), JobNote.Result.RETURNED, lease.deliveries(), 0));
+                outlet.leaseEnded(new Jobs.LeaseEnd(lease.id(), JobNote.Result.RETURNED, lease.deliveries(), 0, ""));
             } else {
-                session.mailbox().addJob(QueuedMessage.of(lease, nowNs));
+                session.mailbox().addJob(QueuedMessage.of(lease, nowNs), lease.lastError());
                 addUnflushed(session);
             }
         }

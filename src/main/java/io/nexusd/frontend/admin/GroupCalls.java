@@ -110,7 +110,7 @@ final class GroupCalls {
     private Future<GroupTotals> apply(Caller caller, CountGroups order) {
         return bus.request(Jobs.CENSUS, order).onSuccess(totals -> {
             for (Figures group : totals.groups()) {
-                long jobs = group.waiting() + (order.action() == Action.DELETE ? group.running() : 0);
+                long jobs = group.backlog() + (order.action() == Action.DELETE ? group.running() + group.failed() : 0);
                 audit.droppedJobs(
                         caller,
                         order.action().name().toLowerCase(Locale.ROOT),
@@ -131,15 +131,22 @@ final class GroupCalls {
     }
 
     private static List<JobGroup> render(GroupTotals totals) {
-        return totals.groups().stream().map(GroupCalls::render).toList();
+        return totals.groups().stream()
+                .map(group -> render(group, totals.warnings(group)))
+                .toList();
     }
 
-    private static JobGroup render(Figures figures) {
+    private static JobGroup render(Figures figures, List<String> warnings) {
         SharedFilter shared = SharedFilter.of(figures.group()).orElseThrow();
         return JobGroup.newBuilder()
                 .setName(shared.group())
                 .setFilter(shared.filter())
-                .setBacklog(figures.waiting())
+                .setBacklog(figures.backlog())
+                .setWaiting(figures.waiting())
+                .setDelayed(figures.delayed())
+                .setFailed(figures.failed())
+                .setDone(figures.done())
+                .addAllWarnings(warnings)
                 .setOldestAgeMs(figures.oldestAgeMs())
                 .setRunning(figures.running())
                 .setRedelivered(figures.redelivered())

@@ -1,5 +1,6 @@
 package io.nexusd.frontend.grpc;
 
+import com.google.protobuf.ByteString;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.OverflowCount;
 import io.nexusd.bus.Routing.Published;
@@ -41,7 +42,7 @@ final class PublishBurst implements Publisher.Accepted {
         private int blocked;
         private int waiting;
         private int copies;
-        /** The encoded field with the receipts; empty unless the publisher waits for them. */
+        /** The encoded fields with the receipts and the missed groups, which most responses lack. */
         private byte[] receipts = NONE;
 
         private Result(String messageId, byte[] error) {
@@ -61,9 +62,12 @@ final class PublishBurst implements Publisher.Accepted {
         }
 
         void receipts(List<NodeReceipt> newReceipts) {
-            receipts = PublishResponse.newBuilder()
-                    .addAllReceipts(newReceipts)
-                    .build()
+            append(PublishResponse.newBuilder().addAllReceipts(newReceipts));
+        }
+
+        private void append(PublishResponse.Builder fields) {
+            receipts = ByteString.copyFrom(receipts)
+                    .concat(fields.build().toByteString())
                     .toByteArray();
         }
 
@@ -222,9 +226,17 @@ final class PublishBurst implements Publisher.Accepted {
             Result result = result(first + refused.index());
             result.messageId = "";
             result.error = refused.reason().getBytes(StandardCharsets.UTF_8);
-            GrpcStatus status = refused.isUnavailable() ? GrpcStatus.UNAVAILABLE : GrpcStatus.RESOURCE_EXHAUSTED;
+            GrpcStatus status =
+                    switch (refused.cause()) {
+                        case NO_ROOM -> GrpcStatus.RESOURCE_EXHAUSTED;
+                        case UNAVAILABLE -> GrpcStatus.UNAVAILABLE;
+                        case NO_GROUP -> GrpcStatus.FAILED_PRECONDITION;
+                    };
             result.errorCode = status.code;
             routerRefusal = routerRefusal.or(() -> Optional.of(new GrpcStatusException(status, refused.reason())));
+        }
+        for (Routing.Missed missed : published.missed()) {
+            result(first + missed.index()).append(PublishResponse.newBuilder().addMissedGroups(missed.declaration()));
         }
         for (int job : published.jobs()) {
             result(first + job).copies = published.copies();

@@ -11,6 +11,7 @@ import io.nexusd.codec.Utf8StringCache;
 import io.nexusd.codec.Utf8StringCache.Utf8String;
 import io.nexusd.core.publish.Publication;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobHeaders;
 import io.nexusd.model.Topic;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.WaitFor;
@@ -37,6 +38,7 @@ public final class PublishRequestDecoder implements Publication {
     private Utf8String contentType;
     private boolean retain;
     private String correlationId;
+    private boolean requiresJob;
     private long ttlMs;
     private int waitFor;
     private int waitTimeoutMs;
@@ -72,6 +74,7 @@ public final class PublishRequestDecoder implements Publication {
             HeaderDecoder.check(message, PublishRequest.HEADERS_FIELD_NUMBER);
             copy(message.parsed(PublishRequest.parser()));
         }
+        headers = JobHeaders.requiringJob(headers, requiresJob);
     }
 
     @Override
@@ -175,6 +178,7 @@ public final class PublishRequestDecoder implements Publication {
         payloadTo = 0;
         contentType = Utf8String.EMPTY;
         retain = false;
+        requiresJob = false;
         correlationId = "";
         ttlMs = 0;
         waitFor = 0;
@@ -210,6 +214,10 @@ public final class PublishRequestDecoder implements Publication {
                 correlationId = Utf8StringCache.decode(bytes, start, end);
                 return delimited && correlationId != null;
             }
+            case PublishRequest.REQUIRE_JOB_FIELD_NUMBER -> {
+                requiresJob = fields.value() != 0;
+                return number;
+            }
             case PublishRequest.TTL_MS_FIELD_NUMBER -> {
                 ttlMs = fields.value();
                 return number;
@@ -238,6 +246,7 @@ public final class PublishRequestDecoder implements Publication {
         payloadTo = bytes.length;
         contentType = Utf8String.of(request.getContentType());
         retain = request.getRetain();
+        requiresJob = request.getRequireJob();
         correlationId = request.getCorrelationId();
         ttlMs = request.getTtlMs();
         waitFor = request.getWaitForValue();

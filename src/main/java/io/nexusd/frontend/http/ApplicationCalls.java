@@ -4,6 +4,7 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Inspection;
 import io.nexusd.bus.Inspection.InspectTopic;
 import io.nexusd.bus.Inspection.TopicHoldings;
+import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.OverflowCount;
 import io.nexusd.bus.Routing.Published;
 import io.nexusd.codec.BoundedResponse;
@@ -59,10 +60,16 @@ public final class ApplicationCalls {
                         request.message(),
                         request.awaitsReceipts() ? PublishRules.waitMs(request.waitTimeoutMs()) : 0)
                 .recover(e -> unavailable(StatusTexts.NOT_READY))
-                // A full backlog is 503 too, which invites a retry; RESOURCE_EXHAUSTED would be 413.
                 .compose(outcome -> outcome.published().refused().isEmpty()
                         ? Future.succeededFuture(json(outcome))
-                        : unavailable(outcome.published().refused().get(0).reason()));
+                        : refuse(outcome.published().refused().get(0)));
+    }
+
+    /** A full backlog is 503 too, which invites a retry; RESOURCE_EXHAUSTED would be 413. */
+    private static <T> Future<T> refuse(Routing.Refused refused) {
+        return refused.cause() == Routing.Refused.Cause.NO_GROUP
+                ? Future.failedFuture(new GrpcStatusException(GrpcStatus.FAILED_PRECONDITION, refused.reason()))
+                : unavailable(refused.reason());
     }
 
     private static <T> Future<T> unavailable(String text) {
@@ -83,6 +90,7 @@ public final class ApplicationCalls {
         if (!published.jobs().isEmpty() && published.copies() > 0) {
             response.setCopies(published.copies());
         }
+        published.missed().forEach(missed -> response.addMissedGroups(missed.declaration()));
         outcome.receipts().forEach(receipt -> response.addReceipts(PublishRules.receipt(receipt)));
         return ProtoJson.write(response.build());
     }

@@ -4,6 +4,7 @@ import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobHeaders;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.HashMap;
@@ -105,6 +106,7 @@ final class MessageHeaders {
             case "nexusd-retain" -> message.retain = Parameters.flag(name, value);
             case "nexusd-ttl-ms" -> message.ttlMs = Parameters.number(name, value, Long.MAX_VALUE);
             case "nexusd-correlation-id" -> message.correlationId = value;
+            case JobHeaders.REQUIRE_JOB -> message.headers.put(name, String.valueOf(Parameters.flag(name, value)));
             case "nexusd-wait-for" -> message.awaitsReceipts = awaitsReceipts(value);
             case "nexusd-wait-timeout-ms" ->
                 message.waitTimeoutMs = (int) Parameters.number(name, value, Integer.MAX_VALUE);
@@ -114,7 +116,7 @@ final class MessageHeaders {
                 } else {
                     throw invalid("the header " + SafeText.excerpt(name)
                             + " is unknown; there are nexusd-retain, nexusd-ttl-ms, nexusd-correlation-id, nexusd-wait-for,"
-                            + " nexusd-wait-timeout-ms and nexusd-header-<name>");
+                            + " nexusd-wait-timeout-ms, nexusd-require-job and nexusd-header-<name>");
                 }
             }
         }

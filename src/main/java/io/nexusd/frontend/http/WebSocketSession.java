@@ -6,6 +6,7 @@ import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.frontend.SubscriptionRequests;
 import io.nexusd.model.Bytes;
+import io.nexusd.model.JobHeaders;
 import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
@@ -266,7 +267,7 @@ final class WebSocketSession implements OpenCall {
                         stated.getRetain(),
                         stated.getCorrelationId(),
                         stated.getTtlMs(),
-                        stated.getHeadersMap()),
+                        JobHeaders.requiringJob(stated.getHeadersMap(), stated.getRequireJob())),
                 stated.getWaitFor() == WaitFor.WAIT_DELIVERED,
                 stated.getWaitTimeoutMs());
     }

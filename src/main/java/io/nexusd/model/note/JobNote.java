@@ -1,5 +1,6 @@
 package io.nexusd.model.note;
 
+import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Settings;
@@ -122,8 +123,20 @@ public sealed interface JobNote extends Note {
     /** Identifies a job by its group, and the origin and number of its message. */
     record JobId(String group, String source, long number) {}
 
-    /** A job, and how often handlers have started it. */
-    record JobCopy(String group, Packed message, int deliveries) {
+    /**
+     * A job, as nodes and disks exchange it.
+     *
+     * @param principal its publisher, on the node where that one has a limit for jobs; otherwise empty
+     */
+    record JobCopy(String group, Packed message, JobStatus status, String principal) {
+        public JobCopy(String group, Packed message, JobStatus status) {
+            this(group, message, status, "");
+        }
+
+        public int deliveries() {
+            return status.deliveries();
+        }
+
         public JobId id() {
             return new JobId(group, message.source(), message.number());
         }
@@ -133,16 +146,18 @@ public sealed interface JobNote extends Note {
     enum Result {
         RUNNING,
         DONE,
-        /** It has expired, or was delivered as often as its worker allows. */
+        /** It has expired, or a group has taken its dead letter. */
         GIVEN_UP,
+        /** It was given up, and stays in its group. */
+        FAILED,
         /** It is to be delivered again. */
         RETURNED
     }
 
-    /** What has become of a job. The last two components concern returned jobs. */
-    record Outcome(JobId job, Result result, int deliveries, long delayMs) {
+    /** What has become of a job. The status concerns returned and failed jobs. */
+    record Outcome(JobId job, Result result, JobStatus status) {
         public Outcome(JobId job, Result result) {
-            this(job, result, 0, 0);
+            this(job, result, JobStatus.NEW);
         }
     }
 
@@ -173,7 +188,7 @@ public sealed interface JobNote extends Note {
     /** What an operator does to groups. */
     enum Action {
         NONE,
-        /** Drops the jobs that are not running. */
+        /** Drops the waiting and delayed jobs. */
         PURGE,
         /** Drops all jobs, and ends the groups that have no worker and are not declared. */
         DELETE
@@ -182,15 +197,18 @@ public sealed interface JobNote extends Note {
     /**
      * The figures of a group on one node, or their sum.
      *
-     * @param waiting the jobs that no worker has
+     * @param backlog the waiting and the delayed jobs
      * @param running the leased jobs, prefetched ones included
-     * @param bytes the memory of both
+     * @param bytes the memory of the jobs in all states
      * @param oldestAgeMs the age of the oldest waiting job
      * @param singleCopy the jobs that no standby has
+     * @param done the jobs that workers have completed
+     * @param plainMembers the members without acknowledgements
+     * @param overlaps the filters of other groups with this name that get some of the same messages
      */
     record Figures(
             String group,
-            long waiting,
+            long backlog,
             long running,
             long bytes,
             long oldestAgeMs,
@@ -198,11 +216,25 @@ public sealed interface JobNote extends Note {
             long deadLetters,
             int workers,
             long singleCopy,
-            boolean isDeclared) {
+            boolean isDeclared,
+            long delayed,
+            long failed,
+            long done,
+            int plainMembers,
+            List<String> overlaps) {
+        public Figures {
+            overlaps = List.copyOf(overlaps);
+        }
+
+        /** The jobs that a free worker would get now. */
+        public long waiting() {
+            return backlog - delayed;
+        }
+
         public Figures plus(Figures other) {
             return new Figures(
                     group,
-                    waiting + other.waiting,
+                    backlog + other.backlog,
                     running + other.running,
                     bytes + other.bytes,
                     Math.max(oldestAgeMs, other.oldestAgeMs),
@@ -210,7 +242,12 @@ public sealed interface JobNote extends Note {
                     deadLetters + other.deadLetters,
                     workers + other.workers,
                     singleCopy + other.singleCopy,
-                    isDeclared || other.isDeclared);
+                    isDeclared || other.isDeclared,
+                    delayed + other.delayed,
+                    failed + other.failed,
+                    done + other.done,
+                    plainMembers + other.plainMembers,
+                    overlaps.isEmpty() ? other.overlaps : overlaps);
         }
     }
 }

@@ -13,6 +13,7 @@ import io.nexusd.bus.Routing.Receiver;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.core.cluster.Latecomers;
 import io.nexusd.core.compat.V1Messages;
+import io.nexusd.core.jobs.JobPlan;
 import io.nexusd.core.retained.RetainedPublishes;
 import io.nexusd.core.store.History;
 import io.nexusd.core.store.Store;
@@ -43,8 +44,8 @@ class DispatchTest {
             (envelope, nowNs) -> envelope,
             new Dispatch.Backlogs() {
                 @Override
-                public List<String> groupsOf(String topic) {
-                    return List.of();
+                public JobPlan plan(Envelope envelope, boolean isRequired) {
+                    return JobPlan.NONE;
                 }
 
                 @Override
@@ -53,12 +54,13 @@ class DispatchTest {
                 }
 
                 @Override
-                public Optional<Routing.Refused> refusal(List<String> groups, Envelope envelope, int index) {
+                public Optional<Routing.Refused> refusal(
+                        JobPlan plan, Envelope envelope, boolean isRequired, int index) {
                     throw new AssertionError("no message is a job");
                 }
 
                 @Override
-                public int add(List<String> groups, Envelope envelope, boolean others, int index, DispatchBatch batch) {
+                public void add(JobPlan plan, Envelope envelope, boolean others, int index, DispatchBatch batch) {
                     throw new AssertionError("no message is a job");
                 }
             },

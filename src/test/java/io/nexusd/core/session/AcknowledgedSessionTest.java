@@ -355,7 +355,8 @@ class AcknowledgedSessionTest {
         }
 
         @Override
-        void giveUp(Subscriber from, QueuedMessage message, Redelivered reason) {
+        void giveUp(Subscriber from, QueuedMessage message, DeliveryFailure failure) {
+            Redelivered reason = failure.reason();
             assertThat(message.deliveries()).isEqualTo(rules.maxDeliveries());
             givenUp++;
             meters.dropped(Dropped.UNDELIVERABLE, message.topic(), 1);

@@ -1,7 +1,6 @@
 package io.nexusd.core.session;
 
 import io.nexusd.bus.Routing.Redelivery;
-import io.nexusd.telemetry.Meters.Redelivered;
 import java.util.List;
 
 /** The outlet of sessions without acknowledgements, which is never used. */
@@ -21,7 +20,7 @@ final class NoOutlet extends DetachedOutlet {
     }
 
     @Override
-    void giveUp(Subscriber subscriber, QueuedMessage message, Redelivered reason) {
+    void giveUp(Subscriber subscriber, QueuedMessage message, DeliveryFailure failure) {
         throw new AssertionError("given up " + message.envelope());
     }
 }

@@ -59,9 +59,15 @@ final class MeshQueries {
         return groups.get().map(request.visible()::ofGroups).map(totals -> {
             // If the list is cut, it keeps the groups that need attention.
             List<Figures> sorted = totals.groups().stream()
-                    .sorted(Comparator.comparingLong(Figures::waiting).reversed())
+                    .sorted(Comparator.comparingLong((Figures group) -> group.backlog() + group.failed())
+                            .thenComparingInt(Figures::workers)
+                            .reversed())
                     .toList();
-            return putList(new JsonObject(), "groups", sorted, MeshQueries::group)
+            return putList(
+                            new JsonObject(),
+                            "groups",
+                            sorted,
+                            group -> group(group).put("warnings", new JsonArray(totals.warnings(group))))
                     .put("silent_nodes", new JsonArray(totals.silent()));
         });
     }
@@ -71,7 +77,11 @@ final class MeshQueries {
         return new JsonObject()
                 .put("group", shared.group())
                 .put("filter", shared.filter())
-                .put("backlog", figures.waiting())
+                .put("backlog", figures.backlog())
+                .put("waiting", figures.waiting())
+                .put("delayed", figures.delayed())
+                .put("failed", figures.failed())
+                .put("done", figures.done())
                 .put("oldest_age_ms", figures.oldestAgeMs())
                 .put("running", figures.running())
                 .put("redelivered", figures.redelivered())

@@ -1,0 +1,180 @@
+package io.nexusd.core.jobs;
+
+import io.nexusd.core.jobs.GroupTable.Group;
+import io.nexusd.model.Envelope;
+import io.nexusd.model.Sender;
+import io.nexusd.model.Settings.BacklogPolicy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Decides which groups take a message as a job, which miss it, and whether it is refused. Does no I/O. Not thread-safe. */
+public final class Admissions {
+    private static final int MAX_NAMED = 16;
+
+    private final GroupTable groups;
+    private final Backlog backlog;
+    private final Room room;
+    private final JobEffects effects;
+    private final JobDisk disk;
+    private final Supplier<JobRules> rules;
+
+    Admissions(
+            GroupTable groups, Backlog backlog, Room room, JobEffects effects, JobDisk disk, Supplier<JobRules> rules) {
+        this.groups = groups;
+        this.backlog = backlog;
+        this.room = room;
+        this.effects = effects;
+        this.disk = disk;
+        this.rules = rules;
+    }
+
+    /** Whether any group has a filter for a topic. */
+    public boolean isCollected(String topic) {
+        return !groups.matching(topic).isEmpty();
+    }
+
+    /**
+     * The groups for which a message on this topic is a job.
+     *
+     * @param hasOlderMembers whether a group has members on a node that cannot pull; its messages are pushed to all members in turn
+     */
+    public List<String> groupsOf(String topic, Predicate<String> hasOlderMembers) {
+        return groups.matching(topic).stream()
+                .flatMap(of -> Stream.concat(of.singles().stream(), of.crowd().stream()))
+                .filter(group -> isPulled(group, false, hasOlderMembers))
+                .map(group -> group.key)
+                .toList();
+    }
+
+    /** A member without acknowledgements does not keep a publisher that insists on a job from a group that is in use. */
+    private static boolean isPulled(Group group, boolean isRequired, Predicate<String> hasOlderMembers) {
+        return (!group.hasPlainMembers || (isRequired && group.isWanted())) && !hasOlderMembers.test(group.key);
+    }
+
+    /** Whether one of some groups has the name and the workers of this one: a worker with two matching filters gets a message once. */
+    public boolean hasTwin(String key, List<String> others) {
+        Group group = groups.get(key);
+        return groups.named(group.shared.group()).size() > 1
+                && others.stream().anyMatch(other -> groups.get(other).isTwinOf(group));
+    }
+
+    /**
+     * Plans a message, and makes room for its jobs.
+     *
+     * @param isRequired whether its publisher would rather be refused than have a group miss it
+     * @param hasOtherReceivers whether anybody wants it besides the given groups
+     */
+    public JobPlan plan(
+            Envelope message,
+            boolean isRequired,
+            Predicate<String> hasOlderMembers,
+            Predicate<List<String>> hasOtherReceivers) {
+        int bytes = Job.bytes(message);
+        Sender sender = message.sender();
+        long allowed = sender.jobs().bytes() - (sender.jobs().isLimited() ? backlog.bytesOf(sender.principal()) : 0);
+        List<String> pulling = new ArrayList<>(1);
+        List<String> takers = new ArrayList<>(1);
+        List<String> missed = new ArrayList<>(0);
+        List<GroupIndex.OfFilter> matching = groups.matching(message.topic());
+        for (GroupIndex.OfFilter of : matching) {
+            for (Group group : of.singles()) {
+                if (!isPulled(group, isRequired, hasOlderMembers)) {
+                    continue;
+                }
+                boolean isTwin = !pulling.isEmpty() && hasTwin(group.key, pulling);
+                pulling.add(group.key);
+                if (isTwin) {
+                    continue;
+                }
+                long needed = (long) bytes * (takers.size() + 1);
+                if (needed > allowed) {
+                    return JobPlan.refused(effects.refusedForLimit(sender));
+                }
+                if (hasRoom(group, needed, isRequired)) {
+                    takers.add(group.key);
+                } else if (isRequired
+                        || room.policy(group) != BacklogPolicy.KEEP
+                        || (disk.isFailing() && group.isWanted())) {
+                    return refusal(group, needed);
+                } else {
+                    missed.add(group.key);
+                }
+            }
+        }
+        int missedCount = missed.size();
+        for (GroupIndex.OfFilter of : matching) {
+            List<Group> crowd = of.crowd();
+            if (crowd.isEmpty()) {
+                continue;
+            }
+            long needed = (long) bytes * (takers.size() + crowd.size());
+            if (!disk.isRefusing() && needed <= allowed && room.isFree(needed)) {
+                crowd.forEach(group -> takers.add(group.key));
+            } else {
+                missed.add(crowd.get(0).key);
+                missedCount += crowd.size();
+            }
+        }
+        if (missedCount > 0 && (isRequired || (takers.isEmpty() && !hasOtherReceivers.test(pulling)))) {
+            return refusal(groups.get(missed.get(0)), bytes);
+        }
+        return new JobPlan(
+                takers,
+                missed.size() > MAX_NAMED ? missed.subList(0, MAX_NAMED) : missed,
+                missedCount,
+                pulling,
+                Optional.empty());
+    }
+
+    private boolean hasRoom(Group group, long bytes, boolean isRequired) {
+        if (disk.refusal(group.key).isPresent()) {
+            return false;
+        }
+        if (room.spills()) {
+            return true;
+        }
+        BacklogPolicy policy = room.policy(group);
+        if (!policy.dropsJobs()
+                || (isRequired && (policy == BacklogPolicy.DROP_NEWEST || !hasOlderJobs(group, bytes)))) {
+            return room.reserve(group, bytes);
+        }
+        // A backlog at its own limit does not grow: its policy applies.
+        return room.hasMemory(bytes) || backlog.bytes() + bytes > room.capacity();
+    }
+
+    /** Whether dropping waiting jobs of a group would free this much. */
+    private boolean hasOlderJobs(Group group, long bytes) {
+        GroupQueue queue = backlog.queue(group.key);
+        long found = 0;
+        for (Job job : queue == null ? Set.<Job>of() : queue.jobs(Job.State.WAITING)) {
+            found += Job.bytes(job.message);
+            if (found >= bytes) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private JobPlan refusal(Group group, long bytes) {
+        if (disk.refusal(group.key).isPresent()) {
+            return JobPlan.refused(disk.refusal(group.key).orElseThrow());
+        }
+        if (!room.hasMemory(bytes) && backlog.bytes() + bytes <= room.capacity()) {
+            return JobPlan.refused(effects.refusedForMemory());
+        }
+        return JobPlan.refused("the backlog of the group '" + group.shared.group() + "' on '" + group.shared.filter()
+                + "' is full: this node has "
+                + backlog.bytes() + " bytes of jobs, and " + rules.get().backlogBytes()
+                + " are allowed (jobs.backlog-bytes); publish later, start more workers, "
+                + (group.isWanted()
+                        ? ""
+                        : "delete the group if its " + (group.isCutOff ? "unreachable " : "")
+                                + "workers are gone for good, ")
+                + "or raise the limit");
+    }
+}

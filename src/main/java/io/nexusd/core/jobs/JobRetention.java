@@ -1,0 +1,77 @@
+package io.nexusd.core.jobs;
+
+import io.nexusd.core.cluster.MeshClock;
+import io.nexusd.core.jobs.GroupTable.Group;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/** Ends groups without workers, and failed jobs, when their time is up. Does no I/O. Not thread-safe. */
+final class JobRetention {
+    /** After an outage or a restore, an operator has this time for the failed jobs that were found on disk. */
+    private static final long GRACE_NS = TimeUnit.DAYS.toNanos(1);
+
+    /** Choosing groups sorts the table, so several are evicted at once. */
+    private static final int EVICTED_AT_ONCE = 256;
+
+    private final MeshClock clock;
+    private final GroupTable groups;
+    private final Backlog backlog;
+    private final JobEffects effects;
+    private final long startedNs;
+
+    JobRetention(MeshClock clock, GroupTable groups, Backlog backlog, JobEffects effects) {
+        this.clock = clock;
+        this.groups = groups;
+        this.backlog = backlog;
+        this.effects = effects;
+        startedNs = clock.nowNs();
+    }
+
+    /** To be called about once a second. */
+    void tick(JobRules rules) {
+        long nowNs = clock.nowNs();
+        boolean isInGrace = backlog.rows().isOn() && nowNs - startedNs < Math.min(GRACE_NS, rules.failedRetentionNs());
+        for (GroupQueue queue : backlog.queues()) {
+            while (!isInGrace
+                    && !queue.failed().isEmpty()
+                    && nowNs - queue.failed().first().status.atNs() >= rules.failedRetentionNs()) {
+                backlog.drop(queue.failed().first(), Removal.FAILED_EXPIRED);
+            }
+        }
+        groups.all().stream()
+                .filter(group -> !group.isWanted() && nowNs - group.idleFromNs() >= rules.groupLingerNs())
+                .toList()
+                .forEach(this::expire);
+    }
+
+    private void expire(Group group) {
+        if (backlog.failed(group.key) == 0) {
+            backlog.remove(group.key, Removal.GROUP_EXPIRED);
+            groups.remove(group);
+        } else if (!group.isExpired) {
+            backlog.purge(group.key, Removal.GROUP_EXPIRED);
+            groups.expire(group);
+        }
+    }
+
+    /** Makes room in a full table by ending the groups that are idle longest: empty ones if there are any, else abandoned ones. */
+    void evictGroups() {
+        List<Group> empty = longestIdle(group -> !backlog.has(group.key));
+        List<Group> evicted = empty.isEmpty() ? longestIdle(group -> group.isAbandoned(clock.nowNs())) : empty;
+        for (Group group : evicted) {
+            backlog.remove(group.key, Removal.GROUP_ABANDONED);
+            groups.remove(group);
+        }
+        effects.groupsEvicted(evicted.size());
+    }
+
+    private List<Group> longestIdle(Predicate<Group> condition) {
+        return groups.all().stream()
+                .filter(group -> !group.isWanted() && condition.test(group))
+                .sorted(Comparator.comparingLong(group -> group.idleSinceNs - startedNs))
+                .limit(EVICTED_AT_ONCE)
+                .toList();
+    }
+}

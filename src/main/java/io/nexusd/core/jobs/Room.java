@@ -1,0 +1,291 @@
+package io.nexusd.core.jobs;
+
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.jobs.GroupTable.Group;
+import io.nexusd.core.jobs.Intake.Admission;
+import io.nexusd.model.Settings.BacklogPolicy;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Divides the memory for jobs among the groups. A job keeps its room, unless it has failed and failed jobs exceed their share, its group
+ * is abandoned, or the policy of its group drops jobs. Does no I/O. Not thread-safe.
+ */
+final class Room {
+    /** The part of the limit above it that small groups may use, and below it from which publishers are slowed. */
+    private static final int MARGIN_DIVISOR = 8;
+
+    private static final int MAX_PAGE_BYTES = 512 * 1024;
+
+    private final NotePeers peers;
+    private final GroupTable groups;
+    private final Backlog backlog;
+    private final JobEffects effects;
+    private final JobDisk disk;
+    private final Supplier<JobRules> rules;
+
+    /** The queues of abandoned groups at the last tick, the largest first. */
+    private final Deque<GroupQueue> abandoned = new ArrayDeque<>();
+
+    /** The queues whose policy drops jobs. */
+    private final Set<GroupQueue> dropping = new LinkedHashSet<>();
+
+    /** The queue that had the most failed jobs, until it has lost a page of them. Null if it is to be found again. */
+    private GroupQueue mostFailed;
+
+    private long mostFailedBytes;
+
+    /** The jobs that were moved to the disk alone, and whose standby keeps them until that is committed. */
+    private final List<Job> stowed = new ArrayList<>();
+
+    private boolean awaitsCommit;
+
+    Room(
+            NotePeers peers,
+            GroupTable groups,
+            Backlog backlog,
+            JobEffects effects,
+            JobDisk disk,
+            Supplier<JobRules> rules) {
+        this.peers = peers;
+        this.groups = groups;
+        this.backlog = backlog;
+        this.effects = effects;
+        this.disk = disk;
+        this.rules = rules;
+    }
+
+    BacklogPolicy policy(Group group) {
+        if (group.isCutOff) {
+            return group.isLongIdle(peers.clock().nowNs()) ? BacklogPolicy.KEEP : BacklogPolicy.REFUSE;
+        }
+        return group.whenFull.orElse(rules.get().whenFull());
+    }
+
+    /** Whether jobs for which the memory is full are kept on disk alone. */
+    boolean spills() {
+        return disk.isOn() && !rules.get().needsStandby();
+    }
+
+    private long limit() {
+        return rules.get().backlogBytes();
+    }
+
+    private long margin() {
+        return limit() / MARGIN_DIVISOR;
+    }
+
+    /** The room that failed jobs keep when new ones need it. With a disk for them, it is what they keep in memory. */
+    private long failedShare() {
+        return limit() / (spills() ? 4 : 2);
+    }
+
+    /** The size up to which the backlog drops nothing. Jobs that were taken over from another node do not displace any. */
+    long capacity() {
+        return limit() + backlog.inheritedBytes();
+    }
+
+    /** The memory of the jobs of a group that have not failed. */
+    private long bytes(Group group) {
+        GroupQueue queue = backlog.queue(group.key);
+        return queue == null ? 0 : queue.bytes - queue.failedBytes;
+    }
+
+    boolean hasMemory(long bytes) {
+        return bytes <= effects.memoryLeft(backlog.bytes() + backlog.errors().bytes());
+    }
+
+    /** Whether jobs fit without the margin, and without displacing any. */
+    boolean isFree(long bytes) {
+        return backlog.bytes() + bytes <= limit() && hasMemory(bytes);
+    }
+
+    /** Whether a job can stay in memory, on a node that {@link #spills}. */
+    boolean fitsInMemory(Group group, int bytes) {
+        return backlog.spill().jobs(group.key) == 0
+                && hasMemory(bytes)
+                && (fits(bytes, limit()) || fitsInMargin(group, bytes));
+    }
+
+    private boolean fits(long bytes, long limit) {
+        return backlog.bytes() + bytes <= limit || backlog.isEmpty();
+    }
+
+    /** Half of the margin is reserved for groups that are in use, however many idle ones there are. */
+    private boolean fitsInMargin(Group group, long bytes) {
+        return bytes(group) < margin()
+                && backlog.bytes() + bytes <= base(group) + (group.isWanted() ? margin() : margin() / 2);
+    }
+
+    private long base(Group group) {
+        return spills() || policy(group) != BacklogPolicy.KEEP ? limit() : capacity();
+    }
+
+    /** Whether a group that drops none of its own jobs has room for more, if need be at the cost of those that yield. */
+    boolean reserve(Group group, long bytes) {
+        while (!hasMemory(bytes) || !fits(bytes, base(group))) {
+            if (dropOfLarger(group)) {
+                continue;
+            }
+            if (hasMemory(bytes) && fitsInMargin(group, bytes)) {
+                return true;
+            }
+            if (!reclaim(group)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Makes room for a job of a group whose policy drops jobs. */
+    Admission displace(Group group, int bytes) {
+        // The backlog may be above a limit that was lowered. A new job then displaces only its own size.
+        long limit = Math.max(capacity(), backlog.bytes());
+        Admission admission = Admission.QUEUED;
+        while (!fits(bytes, limit)) {
+            if (dropOfLarger(group)) {
+                continue;
+            }
+            if (fitsInMargin(group, bytes)) {
+                break;
+            }
+            if (!reclaim(group)) {
+                GroupQueue own = backlog.queue(group.key);
+                if (policy(group) == BacklogPolicy.DROP_NEWEST || own == null || own.oldest() == null) {
+                    return Admission.DROPPED;
+                }
+                backlog.drop(own.oldest(), Removal.POLICY);
+                admission = Admission.DISPLACING;
+            }
+        }
+        Optional.ofNullable(backlog.queue(group.key)).ifPresent(dropping::add);
+        return admission;
+    }
+
+    private boolean dropOfLarger(Group group) {
+        if (dropping.isEmpty()) {
+            return false;
+        }
+        long own = bytes(group);
+        Optional<GroupQueue> larger = dropping.stream()
+                .filter(queue -> queue.bytes - queue.failedBytes > own && queue.oldest() != null && drops(queue))
+                .max(Comparator.comparingLong(queue -> queue.bytes));
+        larger.ifPresent(queue -> backlog.drop(queue.oldest(), Removal.POLICY));
+        return larger.isPresent();
+    }
+
+    private boolean drops(GroupQueue queue) {
+        Group group = groups.get(queue.group);
+        return group != null && policy(group).dropsJobs();
+    }
+
+    private boolean isAbandoned(GroupQueue queue) {
+        Group group = groups.get(queue.group);
+        return group != null && group.isAbandoned(peers.clock().nowNs());
+    }
+
+    /** Removes one job that has to yield to a group; false if there is none. */
+    private boolean reclaim(Group group) {
+        for (; group.workers > 0 && !abandoned.isEmpty(); abandoned.remove()) {
+            if (abandoned.element().oldest() != null && isAbandoned(abandoned.element())) {
+                backlog.drop(abandoned.element().oldest(), Removal.GROUP_ABANDONED);
+                return true;
+            }
+        }
+        if (backlog.failedBytes() > failedShare()
+                && (group.isWanted() || mostFailed().group.equals(group.key))) {
+            backlog.drop(mostFailed().failed().first(), Removal.FAILED_OVERFLOW);
+            return true;
+        }
+        return false;
+    }
+
+    private GroupQueue mostFailed() {
+        if (mostFailed == null
+                || mostFailed.failed().isEmpty()
+                || mostFailed.failedBytes < mostFailedBytes - pageBytes()) {
+            mostFailed = Collections.max(backlog.queues(), Comparator.comparingLong(queue -> queue.failedBytes));
+            mostFailedBytes = mostFailed.failedBytes;
+        }
+        return mostFailed;
+    }
+
+    /** Whether the backlog is nearly full, and a group has enough of it that its workers can make room. */
+    boolean isTight(Group group) {
+        return backlog.bytes() > limit() - margin() && bytes(group) >= margin() / 2;
+    }
+
+    /** The size in which spilled jobs return. */
+    int pageBytes() {
+        return (int) Math.min(MAX_PAGE_BYTES, margin());
+    }
+
+    /**
+     * Whether jobs of a group may return from the disk: while the memory is half empty, and whenever its workers are about to run out.
+     * Those that an earlier process had in memory return in any case, and get their second copy.
+     */
+    boolean hasRoomForPage(Table table, String key) {
+        if (!hasMemory(pageBytes()) && !backlog.isEmpty()) {
+            return false;
+        }
+        boolean isHalfEmpty = backlog.bytes() < limit() / 2;
+        if (table == Table.FAILED_JOBS) {
+            return isHalfEmpty && stowed.isEmpty() && backlog.failedBytes() < failedShare() / 4;
+        }
+        Group group = groups.get(key);
+        GroupQueue queue = backlog.queue(key);
+        return table == Table.JOBS
+                || isHalfEmpty
+                || (group != null
+                        && group.workers > 0
+                        && (queue == null || queue.queued() == 0 || fitsInMargin(group, 0)));
+    }
+
+    /** Moves failed jobs beyond their share to the disk. The oldest stay, because they expire first. */
+    void advance() {
+        if (awaitsCommit || !disk.isOn() || disk.isFailing()) {
+            return;
+        }
+        // A quarter of the share stays even if the jobs are large, or they would return at once.
+        long keptBytes = Math.max(failedShare(), backlog.failedBytes() - 4L * MAX_PAGE_BYTES);
+        while (spills()
+                && backlog.failedBytes() > keptBytes
+                && !peers.isDraining(peers.self())
+                && backlog.failedBytes() - Job.bytes(mostFailed().failed().last().message) >= failedShare() / 4) {
+            Job newest = mostFailed().failed().last();
+            backlog.stow(newest);
+            stowed.add(newest);
+        }
+        if (!stowed.isEmpty()) {
+            awaitsCommit = true;
+            disk.whenCommitted(failure -> {
+                awaitsCommit = false;
+                if (failure.isEmpty()) {
+                    stowed.stream().filter(job -> backlog.get(job.id) == null).forEach(backlog.replication()::discard);
+                    stowed.clear();
+                }
+            });
+        }
+    }
+
+    /** To be called about once a second. */
+    void tick() {
+        mostFailed = null;
+        abandoned.clear();
+        dropping.clear();
+        backlog.queues().stream()
+                .filter(queue -> queue.bytes > 0 && isAbandoned(queue))
+                .sorted(Comparator.comparingLong(queue -> -queue.bytes))
+                .forEach(abandoned::add);
+        backlog.queues().stream().filter(this::drops).forEach(dropping::add);
+    }
+}

@@ -1,0 +1,48 @@
+package io.nexusd.model;
+
+import io.nexusd.telemetry.SafeText;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** The reserved headers of jobs and dead letters. */
+public final class JobHeaders {
+    /** With {@code true}, a publish fails unless every group of workers for its topic takes it. Receivers do not see this header. */
+    public static final String REQUIRE_JOB = "nexusd-require-job";
+
+    /** The names of all headers that a dead letter has beyond those of its message begin with this. */
+    public static final String DEAD_LETTER = "nexusd-dead-letter-";
+
+    /** The original topic of a dead letter. */
+    public static final String DEAD_LETTER_TOPIC = DEAD_LETTER + "topic";
+
+    /** The id of the message that has failed. */
+    public static final String DEAD_LETTER_ID = DEAD_LETTER + "id";
+
+    /** The group in which it has failed, as name/filter. */
+    public static final String DEAD_LETTER_GROUP = DEAD_LETTER + "group";
+
+    /** The error of its last delivery. */
+    public static final String DEAD_LETTER_ERROR = DEAD_LETTER + "error";
+
+    private JobHeaders() {}
+
+    /** The headers of a request that has the option as a field. */
+    public static Map<String, String> requiringJob(Map<String, String> headers, boolean isRequired) {
+        if (!isRequired) {
+            return headers;
+        }
+        Map<String, String> all = new LinkedHashMap<>(headers);
+        all.put(REQUIRE_JOB, "true");
+        return all;
+    }
+
+    /** The rule that a reserved header breaks; empty if all are valid. */
+    public static Optional<String> problemWith(Map<String, String> headers) {
+        String value = headers.get(REQUIRE_JOB);
+        return value == null || value.equals("true") || value.equals("false")
+                ? Optional.empty()
+                : Optional.of("the header " + REQUIRE_JOB + " is '" + SafeText.excerpt(value)
+                        + "'; it must be true or false");
+    }
+}
