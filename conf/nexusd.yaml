@@ -373,9 +373,13 @@ history:
   # Maximum size of the history of all topics; beyond it the least recently used topic is removed. With 0 there is no history.
   # Value: an integer from 0 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
   max-bytes: 52428800
-  # Time for which a paused subscription, or one with a name, can be resumed.
-  # Value: an integer from 0 to 315360000000.
-  paused-subscription-ttl-ms: 300000
+  # Time for which a paused subscription can be resumed.
+  # Value: an integer from 0 to 315360000000. Not set: 300000.
+  paused-subscription-ttl-ms:
+  # Time for which a durable subscription and its messages last without a subscriber. Downtime of its node does not count. If only
+  # history.paused-subscription-ttl-ms is set, that applies.
+  # Value: an integer from 0 to 315360000000. Not set: 86400000.
+  durable-subscription-ttl-ms:
   # Time for which a subscription can be resumed after its stream broke.
   # Value: an integer from 0 to 86400000.
   linger-ms: 30000

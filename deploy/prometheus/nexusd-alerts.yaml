@@ -103,13 +103,28 @@ groups:
           summary: "The data directory of {{ $labels.instance }} is full or fails"
           description: "Publishes that need the disk are refused. The log has the cause; the node recovers without a restart."
       - alert: NexusdDataNearLimit
-        expr: nexusd_data_bytes / (nexusd_data_max_bytes > 0) > 0.8
+        expr: nexusd_data_bytes / (nexusd_data_max_bytes > 0) > 0.6
         for: 1m
         labels:
           severity: warning
         annotations:
           summary: "The data of {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its limit"
-          description: "At data.max-bytes, publishes that need the disk are refused. nexusd-cli GROUPS shows the backlogs."
+          description: "One group is refused from 75% of data.max-bytes. nexusd-cli GROUPS shows the backlogs."
+      - alert: NexusdDiskStalled
+        expr: nexusd_data_stalled == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "The disk of {{ $labels.instance }} does not answer"
+          description: "Publishes that need it are refused, and other messages flow. Check the volume; the node recovers without a restart."
+      - alert: NexusdDurableBehind
+        expr: nexusd_durable_oldest_age_seconds > 300
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The durable subscription {{ $labels.name }} is {{ $value | humanizeDuration }} behind"
+          description: "It loses messages when its queue is full or it expires. Start its subscriber, or remove it with nexusd-cli DURABLES DELETE."
       - alert: NexusdJobsWithoutCopy
         expr: nexusd_jobs_copies == 1 and nexusd_jobs_bytes > 0
         for: 5m

@@ -635,7 +635,7 @@ type SubscribeRequest struct {
 	// Extension, without group: a name of at most 1024 characters, which belongs to the principal. A later subscription with this name, on
 	// any node, continues after the last acknowledged message, or with ACK_NONE the last written one. Its topics and options replace the
 	// earlier ones. The stream that has the name ends with FAILED_PRECONDITION. Without a stream the name is kept for
-	// history.paused-subscription-ttl-ms. Unsubscribe deletes it, unless it pauses. A name that the mesh does not know begins with gap_detected.
+	// history.durable-subscription-ttl-ms. Unsubscribe deletes it, unless it pauses. A name that the mesh does not know begins with gap_detected.
 	// ResumeSubscribe with the name in its options is refused with FAILED_PRECONDITION while a later subscription has a stream.
 	Durable       string `protobuf:"bytes,16,opt,name=durable,proto3" json:"durable,omitempty"`
 	unknownFields protoimpl.UnknownFields

@@ -13,7 +13,9 @@ tests:
       - {series: 'nexusd_jobs_bytes', values: 50x8}
       - {series: 'nexusd_jobs_limit_bytes', values: 100x8}
       - {series: 'nexusd_jobs_copies', values: 2x8}
-      - {series: 'nexusd_data_bytes', values: 80x8}
+      - {series: 'nexusd_data_bytes', values: 60x8}
+      - {series: 'nexusd_data_stalled', values: 0x8}
+      - {series: 'nexusd_durable_oldest_age_seconds', values: 300x8}
       - {series: 'nexusd_data_max_bytes', values: 100x8}
       - {series: 'nexusd_data_refusing', values: 1x3 0x4}
       - {series: 'nexusd_memory_committed_ratio', values: 0.8x8}
@@ -52,7 +54,9 @@ tests:
       - {series: 'nexusd_memory_committed_ratio', values: 0.81x8}
       - {series: 'nexusd_memory_pressure_total{action="dropped"}', values: 0x4 1x3}
       - {series: 'nexusd_jobs_bytes', values: 51x8}
-      - {series: 'nexusd_data_bytes', values: 81x8}
+      - {series: 'nexusd_data_bytes', values: 61x8}
+      - {series: 'nexusd_data_stalled', values: 0x7 1}
+      - {series: 'nexusd_durable_oldest_age_seconds', values: 301x8}
       - {series: 'nexusd_data_max_bytes', values: 100x8}
       - {series: 'nexusd_data_refusing', values: 0x6 1 0}
       - {series: 'nexusd_jobs_limit_bytes', values: 100x8}
@@ -68,5 +72,7 @@ tests:
           - {labels: '{alertname="NexusdJobBacklogHigh"}', value: 1}
           - {labels: '{alertname="NexusdDataRefusing"}', value: 1}
           - {labels: '{alertname="NexusdDataNearLimit"}', value: 1}
+          - {labels: '{alertname="NexusdDiskStalled"}', value: 1}
+          - {labels: '{alertname="NexusdDurableBehind"}', value: 1}
           - {labels: '{alertname="NexusdJobsWithoutCopy"}', value: 1}
           - {labels: '{alertname="NexusdDeadLettersLost"}', value: 1}

@@ -33,13 +33,17 @@ public final class Roaming {
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
     public static final Address<Released> RELEASED = new Address<>("roaming.released");
 
-    /** This node holds a session from now on. It replaces one under the same id. */
+    /** This node holds a session from now on. It takes the place and the messages of one under the same id. */
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
     public static final Address<Parcel> ARRIVED = new Address<>("roaming.arrived");
 
-    /** A session has arrived after its client has got a new one, so that its messages are lost. */
+    /** A session has arrived after its client has got a new one, which takes its messages if it was stored. */
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
     public static final Address<Parcel> OUTDATED = new Address<>("roaming.outdated");
+
+    /** A stored session was ended on purpose, so that its copies on other disks end too. */
+    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
+    public static final Address<Title> ENDED = new Address<>("roaming.ended");
 
     /** A session has become one that its principal cannot return to, or the opposite; or a name has lost its stream. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
@@ -165,8 +169,10 @@ public final class Roaming {
         TAKEOVER,
         /** Its client is connecting to a node that publishes the will. */
         TAKEOVER_WITH_WILL,
-        /** Its client has got a new session while this node was out of reach. Its messages are lost, and its will is too late. */
-        OUTDATED
+        /** Its client has got a new session while this node was out of reach. Its will is too late. */
+        OUTDATED,
+        /** It was ended on purpose while this node was out of reach. Its will is too late. */
+        ENDED
     }
 
     /** A session to give up. Unless it {@code moves}, it ends. */

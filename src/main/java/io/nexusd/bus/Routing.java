@@ -261,8 +261,9 @@ public final class Routing {
      * Messages for local subscriptions, in order.
      *
      * @param elsewhere whether the publishes of the burst have other receivers too, on other nodes or at another frontend
+     * @param awaitsCommit whether a publisher waits until stored sessions have the messages on disk
      */
-    public record Deliver(List<Delivery> deliveries, boolean elsewhere) {
+    public record Deliver(List<Delivery> deliveries, boolean elsewhere, boolean awaitsCommit) {
         public Deliver {
             deliveries = List.copyOf(deliveries);
         }

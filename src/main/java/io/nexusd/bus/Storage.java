@@ -6,7 +6,9 @@ import static io.nexusd.bus.Component.STORAGE;
 
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The data directory, as tables of rows in the order of key and number. Without {@code data.dir} nobody sends or answers these. */
@@ -17,7 +19,7 @@ public final class Storage {
             to = STORAGE)
     public static final Query<Void, Found> FOUND = new Query<>("storage.found");
 
-    /** Applies changes in one transaction. The reply follows when they would survive a power loss, or says why nothing was changed. */
+    /** Applies changes together. The reply follows when they would survive a power loss, or says why they have to be repeated. */
     @Flow(
             from = {CORE_ROUTING, FRONTEND_GRPC},
             to = STORAGE)
@@ -29,7 +31,7 @@ public final class Storage {
             to = STORAGE)
     public static final Query<Read, Page> READ = Query.patient("storage.read");
 
-    /** The directory has become full, or has room again. */
+    /** The directory or a share of it has become full, its disk hangs, or that is over. */
     @Flow(
             from = STORAGE,
             to = {CORE_ROUTING, FRONTEND_GRPC})
@@ -41,6 +43,8 @@ public final class Storage {
     public enum Table {
         RETAINED(1),
         SESSIONS(2),
+        /** The sessions that were ended on purpose. */
+        ENDINGS(20),
         /** The jobs that their process has in memory too, by group. */
         JOBS(3),
         /** The jobs for which its memory was full, by group. */
@@ -61,6 +65,11 @@ public final class Storage {
 
         public int id() {
             return id;
+        }
+
+        /** Empty for a table of a later release. */
+        public static Optional<Table> withId(int id) {
+            return Arrays.stream(values()).filter(table -> table.id == id).findAny();
         }
     }
 
@@ -101,13 +110,36 @@ public final class Storage {
      *
      * @param jobs the rows of all tables of jobs
      * @param awayMs the time since the last process was known to run; too long by up to a minute after a kill
+     * @param jobBytes the size of those rows
      */
-    public record Found(long awayMs, List<Extent> jobs, Room room) {
+    public record Found(long awayMs, List<Extent> jobs, long jobBytes, Room room) {
         public Found {
             jobs = List.copyOf(jobs);
         }
     }
 
-    /** Why nothing new is to be stored, with the remedy; empty while there is room. */
-    public record Room(Optional<String> refusal) {}
+    /** What has a share of the directory: the jobs of a group, or with an empty group all rows of another table. */
+    public record Share(Table table, String group) {
+        /** The share to which a row belongs. */
+        public static Share of(Table table, String key) {
+            return table == Table.JOBS || table == Table.SPILLED_JOBS || table == Table.FAILED_JOBS
+                    ? new Share(Table.JOBS, key)
+                    : new Share(table, "");
+        }
+    }
+
+    /**
+     * What may be stored. Each text has the reason and the remedy.
+     *
+     * @param refusal why nothing new is to be stored; empty while there is room
+     * @param isStalled whether that is because the disk does not answer, so that nobody is to wait for it
+     * @param full the shares that are used up
+     */
+    public record Room(Optional<String> refusal, boolean isStalled, Map<Share, String> full) {
+        public static final Room ENOUGH = new Room(Optional.empty(), false, Map.of());
+
+        public Room {
+            full = Map.copyOf(full);
+        }
+    }
 }

@@ -167,7 +167,7 @@ public final class Subscribe {
     /**
      * Gives the subscription a name. A later process with this name, on any node, gets the messages after the last one that this one has
      * processed: whose handler has ended, or with acknowledgements that was acknowledged. After a kill some may come again. The mesh keeps the
-     * messages for {@code history.paused-subscription-ttl-ms} without a connection. A name that it does not know begins with a
+     * messages for {@code history.durable-subscription-ttl-ms} without a connection. A name that it does not know begins with a
      * {@link SubscriptionEvent.Gap} of unknown size. The newer of two subscriptions with one name wins, and the older one gets
      * {@link SubscriptionEvent.Ended}. In a {@link #group}, or on a daemon before 0.3.0, it is only an id that one node knows.
      *

@@ -55,6 +55,33 @@ public final class EnvelopeEncoder {
         return new MessageHead(head);
     }
 
+    /** The same message with its payload inside a cached head, in which form it takes as much memory as when it was accepted. */
+    public static Envelope withHead(Envelope message) {
+        if (!message.encoded().isEmpty()) {
+            return message;
+        }
+        byte[] head = headOf(message);
+        int size = message.payload().size();
+        int offset = fieldBytes(Utf8String.of(message.messageId()).utf8().length)
+                + payloadOffset("", Utf8String.of(message.topic()), size);
+        return new Envelope(
+                message.messageId(),
+                message.topic(),
+                Bytes.wrap(head, offset, size),
+                message.contentType(),
+                message.timestampMs(),
+                message.source(),
+                message.retain(),
+                message.correlationId(),
+                message.ttlMs(),
+                message.headers(),
+                message.expiresNs(),
+                message.publishedNs(),
+                new MessageHead(head),
+                message.number(),
+                message.sender());
+    }
+
     /** The offset of the payload in a head with these fields. */
     public static int payloadOffset(String messageId, Utf8String topic, int payloadBytes) {
         return fieldBytes(messageId.length())

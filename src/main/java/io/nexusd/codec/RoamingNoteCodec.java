@@ -63,6 +63,8 @@ final class RoamingNoteCodec {
                     .setSerial(piece.serial())
                     .setOffset(piece.offset())
                     .setLast(piece.isLast())
+                    .setStoredBytes(piece.storedBytes())
+                    .setPassed(EnvelopeEncoder.toProto(content.passed()))
                     .setTitle(toWire(content.title()))
                     .setState(EnvelopeEncoder.toProto(content.state()))
                     .addAllMessages(NoteCodec.toWire(
@@ -72,6 +74,13 @@ final class RoamingNoteCodec {
                             nowNs));
         } else if (note instanceof Taken taken) {
             out.setTaken(taken.serial());
+        } else if (note instanceof RoamingNote.Declined declined) {
+            out.setSessionDeclined(declined.serial());
+        } else if (note instanceof RoamingNote.Ended ended) {
+            out.getTitlesBuilder()
+                    .addAllEnded(ended.titles().stream()
+                            .map(RoamingNoteCodec::toWire)
+                            .toList());
         } else if (note instanceof Titles titles) {
             out.getTitlesBuilder()
                     .addAllTitles(titles.titles().stream()
@@ -117,10 +126,15 @@ final class RoamingNoteCodec {
             case ROLL -> RollCodec.fromWire(in.getRoll());
             case PIECE -> fromWire(in.getPiece(), nowNs);
             case TAKEN -> new Taken(in.getTaken());
+            case SESSION_DECLINED -> new RoamingNote.Declined(in.getSessionDeclined());
             case TITLES ->
-                new Titles(in.getTitles().getTitlesList().stream()
-                        .map(RoamingNoteCodec::fromWire)
-                        .toList());
+                in.getTitles().getEndedCount() > 0
+                        ? new RoamingNote.Ended(in.getTitles().getEndedList().stream()
+                                .map(RoamingNoteCodec::fromWire)
+                                .toList())
+                        : new Titles(in.getTitles().getTitlesList().stream()
+                                .map(RoamingNoteCodec::fromWire)
+                                .toList());
             default -> null;
         };
     }
@@ -135,7 +149,9 @@ final class RoamingNoteCodec {
                         Bytes.wrap(in.getState().toByteArray()),
                         NoteCodec.fromWire(in.getMessagesList(), nowNs).stream()
                                 .map(RoamingNoteCodec::unpack)
-                                .toList()));
+                                .toList(),
+                        Bytes.wrap(in.getPassed().toByteArray())),
+                in.getStoredBytes());
     }
 
     /** A record needs a number above 0, which retained messages and those of older nodes lack. */

@@ -8,26 +8,48 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.Position;
 import io.nexusd.model.note.RoamingNote.Title;
 import io.nexusd.proto.disk.SessionRows;
+import io.nexusd.proto.mqtt.Stored;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
 /** The states of the rows of sessions on disk; see {@code session_rows.proto}. Decoding throws an {@link IllegalArgumentException}. */
 public final class SessionRowCodec {
+    /** The number of the first row of a session. */
+    public static final long HEAD = 0;
+    /** A reference to a message has this number plus that of the message. */
+    public static final long FIRST_MESSAGE = 1L << 32;
+
     /** What all sessions of a node share. */
-    public record Node(Optional<Position> floor, int members, long writtenAtMs) {}
+    public record Node(Optional<Position> floor, int members, long writtenAtMs, long uptimeMs, long memoryLimitBytes) {}
 
     /** A session without its messages and parts. */
-    public record Head(Title title, long writtenAtMs, boolean isConnected, Bytes state) {}
+    public record Head(Title title, long writtenAtMs, long uptimeMs, boolean isConnected, Bytes state) {}
 
     /** The position of a session, and whether it may lack messages from before the floor of its node. */
     public record Progress(Position position, boolean isBehind) {}
 
+    /** The messages from one number to another of the origin with this hash. */
+    public record Run(long origin, long first, long last) {}
+
     private SessionRowCodec() {}
+
+    /** The result is never empty. */
+    public static Bytes encode(List<Run> runs) {
+        SessionRows.Passed.Builder out = SessionRows.Passed.newBuilder().setStored(true);
+        runs.forEach(run -> out.addRunsBuilder()
+                .setOrigin(run.origin())
+                .setFirst(run.first())
+                .setLast(run.last()));
+        return bytes(out);
+    }
 
     public static Bytes encode(Node node) {
         return bytes(SessionRows.NodeRow.newBuilder()
                 .setFloor(node.floor().map(Position::text).orElse(""))
                 .setMembers(node.members())
+                .setUptimeMs(node.uptimeMs())
+                .setMemoryLimitBytes(node.memoryLimitBytes())
                 .setWrittenAtMs(node.writtenAtMs()));
     }
 
@@ -38,6 +60,7 @@ public final class SessionRowCodec {
                 .setStamp(head.title().stamp())
                 .setWrittenAtMs(head.writtenAtMs())
                 .setConnected(head.isConnected())
+                .setUptimeMs(head.uptimeMs())
                 .setState(UnsafeByteOperations.unsafeWrap(state.array(), state.offset(), state.size())));
     }
 
@@ -57,7 +80,9 @@ public final class SessionRowCodec {
         return new Node(
                 Optional.of(row.getFloor()).filter(text -> !text.isEmpty()).map(Position::parse),
                 row.getMembers(),
-                row.getWrittenAtMs());
+                row.getWrittenAtMs(),
+                row.getUptimeMs(),
+                row.getMemoryLimitBytes());
     }
 
     public static Head head(String key, Bytes state) {
@@ -65,8 +90,22 @@ public final class SessionRowCodec {
         return new Head(
                 new Title(key, row.getOwner(), row.getStamp()),
                 row.getWrittenAtMs(),
+                row.getUptimeMs(),
                 row.getConnected(),
                 Bytes.wrap(row.getState().toByteArray()));
+    }
+
+    /** The name of a subscription, or the client id of an MQTT session. */
+    public static String shownName(Head head) {
+        return head.title().isName()
+                ? NameState.decode(head.state()).name()
+                : parse(Stored.Session.parser(), head.state()).getShownId();
+    }
+
+    public static List<Run> runs(Bytes state) {
+        return parse(SessionRows.Passed.parser(), state).getRunsList().stream()
+                .map(run -> new Run(run.getOrigin(), run.getFirst(), run.getLast()))
+                .toList();
     }
 
     public static Progress progress(Bytes state) {

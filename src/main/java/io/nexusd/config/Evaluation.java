@@ -1,6 +1,7 @@
 package io.nexusd.config;
 
 import io.nexusd.config.keys.CrossRules;
+import io.nexusd.config.keys.DeliveryKeys;
 import io.nexusd.config.keys.DiscoveryKeys;
 import io.nexusd.config.keys.JobKeys;
 import io.nexusd.config.keys.Keys;
@@ -91,6 +92,13 @@ public final class Evaluation {
                     .ifPresent(peers -> byKey.put(DiscoveryKeys.PEERS_STATIC, peers));
         }
         JobKeys.inheritPolicy(byKey);
+        // Until release 0.3, the time of paused subscriptions was that of durable ones too.
+        Value<?> paused = byKey.get(DeliveryKeys.PAUSED_SUBSCRIPTION_TTL_MS);
+        if (paused != null && !paused.source().equals("default")) {
+            byKey.computeIfPresent(
+                    DeliveryKeys.DURABLE_SUBSCRIPTION_TTL_MS,
+                    (key, own) -> own.source().equals("default") ? paused : own);
+        }
         return new Values(Keys.TABLE, byKey);
     }
 

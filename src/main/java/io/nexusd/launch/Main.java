@@ -10,6 +10,8 @@ import io.nexusd.config.EffectiveConfig;
 import io.nexusd.config.LoadResult;
 import io.nexusd.model.Version;
 import io.nexusd.storage.BackupCommand;
+import io.nexusd.storage.InspectCommand;
+import io.nexusd.storage.RestoreCommand;
 import io.nexusd.systemd.ServiceManager;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -51,6 +53,8 @@ public final class Main {
             case "certs" -> exit(CertsCommand.run(rest, System.out, System.err));
             case "cli" -> exit(Cli.run(rest, System.in, OUT, System.err));
             case "backup" -> exit(BackupCommand.run(rest, System.out, System.err));
+            case "restore" -> exit(RestoreCommand.run(rest, System.out, System.err));
+            case "data" -> exit(InspectCommand.run(rest, System.out, System.err));
             case "acl" -> exit(AclCommand.run(rest, System.getenv(), System.out, System.err));
             case "token" -> exit(TokenCommand.run(rest, System.out, System.err));
             case "cds-train-cli" -> exit(CdsTraining.run());

@@ -21,6 +21,8 @@ public enum Capability {
     NAMES(4096),
     /** The node keeps failed jobs, and the due times and errors of jobs. */
     JOB_STATUS(1 << 15),
+    /** The node merges two copies of a session, and states which sessions were ended on purpose. */
+    MERGE(1 << 20),
     /** The node answers surveys, and passes them on to its neighbours. */
     SURVEY(64),
     /** The node relays membership and interest, and needs lasting links to its neighbours only. */
@@ -31,6 +33,7 @@ public enum Capability {
             | STORAGE.flag
             | JOB_STATUS.flag
             | NAMES.flag
+            | MERGE.flag
             | CALLS.flag
             | SURVEY.flag
             | REPLAY.flag

@@ -287,7 +287,12 @@ public record Settings(
 
     /** Section {@code history}. */
     public record History(
-            int messagesPerTopic, long maxBytes, long pausedSubscriptionTtlMs, int lingerMs, long logBytes) {}
+            int messagesPerTopic,
+            long maxBytes,
+            long pausedSubscriptionTtlMs,
+            long durableSubscriptionTtlMs,
+            int lingerMs,
+            long logBytes) {}
 
     /** Section {@code retained}. */
     public record Retained(int maxMessages, long maxBytes) {}

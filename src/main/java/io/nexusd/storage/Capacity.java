@@ -1,26 +1,93 @@
 package io.nexusd.storage;
 
+import io.nexusd.bus.Storage;
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.telemetry.SafeText;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
-/** Decides whether a directory is full. Does no I/O. */
+/**
+ * Decides whether a directory is full, and which shares of it are. A share shrinks with the free room, so however many holders fill theirs,
+ * room remains for one that keeps up. Does no I/O.
+ */
 final class Capacity {
     /** Deleting rows needs room in the log, so new work stops before the file system is full. */
     private static final long RESERVE_BYTES = 32L * 1024 * 1024;
 
     private static final int RESERVE_DIVISOR = 4;
+    /** The last eighth of the room is for small holders. Each of them may have an eighth of what is free. */
+    private static final int SMALL_DIVISOR = 8;
+    /** A large holder may have this multiple of the other free room, which makes three quarters for a single one. */
+    private static final int LARGE_FACTOR = 6;
+    /** The least share of all sessions, and of all retained messages. */
+    private static final int GUARANTEED_DIVISOR = 16;
 
     private Capacity() {}
 
-    /** The reason to refuse new work, with the remedy; empty while there is room. It has no figure that changes with each commit. */
-    static Optional<String> refusal(Database.Usage usage, long maxBytes) {
+    /** Its texts have no figure that changes with each commit. */
+    static Storage.Room room(Database.Usage usage, long maxBytes) {
         long reserve = Math.min(RESERVE_BYTES, usage.totalBytes() / RESERVE_DIVISOR);
-        if (usage.bytes() >= maxBytes) {
-            return Optional.of("the data directory of this node is full: " + maxBytes
+        if (usage.freeBytes() < reserve) {
+            return refusing("the disk of this node is full: less than " + reserve
+                    + " bytes are free for data.dir; try again later, start more workers, or make room on it");
+        }
+        long capacity = Math.min(maxBytes, usage.bytes() + usage.freeBytes() - reserve);
+        // Pages are between half full and full.
+        double scale = Math.min(
+                2,
+                (double) usage.bytes()
+                        / Math.max(
+                                1,
+                                usage.shares().values().stream()
+                                        .mapToLong(Long::longValue)
+                                        .sum()));
+        // After the limit was lowered, large holders have more than they could get now. That is not held against the
+        // others.
+        long large = usage.shares().values().stream()
+                .mapToLong(bytes -> (long) (bytes * scale))
+                .filter(bytes -> bytes > capacity / SMALL_DIVISOR)
+                .sum();
+        long excess = Math.max(0, large - (capacity - capacity / SMALL_DIVISOR));
+        long free = Math.min(maxBytes - usage.bytes() + excess, usage.freeBytes() - reserve);
+        if (free <= 0) {
+            return refusing("the data directory of this node is full: " + maxBytes
                     + " bytes are allowed (data.max-bytes); try again later, start more workers, or raise the limit");
         }
-        return usage.freeBytes() < reserve
-                ? Optional.of("the disk of this node is full: less than " + reserve
-                        + " bytes are free for data.dir; try again later, start more workers, or make room on it")
-                : Optional.empty();
+        long allowed = Math.max(LARGE_FACTOR * (free - capacity / SMALL_DIVISOR), free / SMALL_DIVISOR);
+        Map<Storage.Share, String> full = new HashMap<>();
+        usage.shares().forEach((share, bytes) -> {
+            if (bytes * scale
+                    >= (share.table() == Table.JOBS ? allowed : Math.max(allowed, capacity / GUARANTEED_DIVISOR))) {
+                text(share, capacity < maxBytes ? "the disk of data.dir" : maxBytes + " bytes (data.max-bytes)")
+                        .ifPresent(text -> full.put(share, text));
+            }
+        });
+        return new Storage.Room(Optional.empty(), false, full);
+    }
+
+    private static Storage.Room refusing(String text) {
+        return new Storage.Room(Optional.of(text), false, Map.of());
+    }
+
+    private static Optional<String> text(Storage.Share share, String whole) {
+        String form =
+                "the data directory of this node is full for %s share of %s; try again later, %s, or give it more room";
+        return Optional.ofNullable(
+                switch (share.table()) {
+                    case JOBS ->
+                        form.formatted(
+                                "the group '" + SafeText.excerpt(share.group()) + "', which has its",
+                                whole,
+                                "start more workers");
+                    case SESSIONS ->
+                        form.formatted(
+                                "MQTT sessions and durable subscriptions, which have their",
+                                whole,
+                                "delete unused ones");
+                    case RETAINED ->
+                        form.formatted("retained messages, which have their", whole, "clear unused topics");
+                    default -> null;
+                });
     }
 }

@@ -20,10 +20,13 @@ import org.sqlite.SQLiteException;
 /** The files of a data directory, while this process holds its lock. Nothing is written to a database that has not passed its check. */
 final class DataDirectory {
     static final String DATABASE = "nexusd.db";
+    static final String LOG_FILE = DATABASE + "-wal";
+    static final String LOG_INDEX = DATABASE + "-shm";
+    /** A checked backup that is about to become the database. */
+    static final String RESTORED = DATABASE + ".restored";
 
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
-    private static final String LOCK = "lock";
-    private static final String LOG_FILE = DATABASE + "-wal";
+    static final String LOCK = "lock";
 
     /** Closing any channel of a file ends the lock of the whole process, so a second node of the process must not open one. */
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
@@ -36,14 +39,18 @@ final class DataDirectory {
         this.lock = lock;
     }
 
-    static Database open(Path path, String cluster) throws StorageException {
-        DataDirectory directory;
+    /** Creates a directory if it is missing, and keeps other processes out until {@link #release}. */
+    static DataDirectory hold(Path path) throws StorageException {
         try {
             OwnerOnly.createDirectories(path);
-            directory = lock(path.toRealPath());
+            return lock(path.toRealPath());
         } catch (IOException e) {
             throw unusable(path, e);
         }
+    }
+
+    static Database open(Path path, String cluster) throws StorageException {
+        DataDirectory directory = hold(path);
         try {
             return directory.openDatabase(cluster);
         } catch (StorageException e) {
@@ -81,9 +88,14 @@ final class DataDirectory {
     private Database openDatabase(String cluster) throws StorageException {
         NativeLibrary.load(path);
         try {
+            if (Files.exists(path.resolve(RESTORED))) {
+                throw new StorageException(
+                        "a restore into " + path + " (data.dir) was interrupted; run 'nexusd restore' again");
+            }
             if (!Files.exists(file())) {
                 create(cluster);
             }
+            LogPairing.check(path);
             Format.Content content;
             try (Connection reader = Format.connect(file(), true)) {
                 content = Format.check(reader, false);
@@ -93,10 +105,10 @@ final class DataDirectory {
                         + SafeText.excerpt(content.cluster()) + "', and cluster.id is '" + cluster
                         + "'; correct cluster.id, or name another directory");
             }
-            List.of(LOCK, DATABASE, LOG_FILE, DATABASE + "-shm")
-                    .forEach(name -> OwnerOnly.restrict(path.resolve(name)));
-            LOG.info("data directory opened path={} format={} rows={}", path, Format.VERSION, content.rows());
-            return new SqliteDatabase(this, content);
+            List.of(LOCK, DATABASE, LOG_FILE, LOG_INDEX).forEach(name -> OwnerOnly.restrict(path.resolve(name)));
+            SqliteDatabase database = new SqliteDatabase(this, content);
+            LOG.info("data directory opened path={} format={} rows={}", path, Format.VERSION, database.rows());
+            return database;
         } catch (Format.NewerException e) {
             throw new StorageException(
                     file() + " " + e.getMessage() + "; run the later release that wrote it, or restore a backup", e);
@@ -127,7 +139,7 @@ final class DataDirectory {
         return isDamage(cause) ? damaged(cause.getMessage()) : unusable(path, cause);
     }
 
-    private static boolean isDamage(SQLException failure) {
+    static boolean isDamage(SQLException failure) {
         // The low byte is the primary code.
         int code = failure instanceof SQLiteException own ? own.getResultCode().code & 0xff : 0;
         return code <= SQLiteErrorCode.SQLITE_ERROR.code

@@ -3,6 +3,7 @@ package io.nexusd.storage;
 import io.nexusd.bus.Storage;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /** The rows of a data directory. Every method blocks, and all are called on one thread. */
 public interface Database {
@@ -19,8 +20,9 @@ public interface Database {
      * @param bytes the size of the data, without pages that wait for reuse
      * @param freeBytes those pages, and what the file system still gives to this process
      * @param totalBytes the size of the file system
+     * @param shares the size of the rows of the largest holders
      */
-    record Usage(long bytes, long freeBytes, long totalBytes) {}
+    record Usage(long bytes, long freeBytes, long totalBytes, Map<Storage.Share, Long> shares) {}
 
     /** Opens a directory for this process alone, after it has created or checked it. */
     static Database open(Path directory, String cluster) throws StorageException {
@@ -33,7 +35,15 @@ public interface Database {
     /** The rows of jobs at the time of opening. */
     List<Storage.Extent> jobs();
 
-    /** Deletes and then writes rows, all or none, and returns when that would survive a power loss. */
+    /** A number that changes while a long operation makes progress. May be called on any thread. */
+    default long steps() {
+        return 0;
+    }
+
+    /**
+     * Deletes and then writes rows, and returns when that would survive a power loss. After a failure or a kill, all or none of it is done,
+     * except that a commit of several megabytes may have written rows with messages only. These are unreferenced or duplicates then.
+     */
     void commit(List<Storage.Range> deletes, List<Entry> puts) throws StorageException;
 
     List<Entry> read(Storage.Read wanted) throws StorageException;

@@ -1,6 +1,5 @@
 package io.nexusd.storage;
 
-import io.nexusd.bus.Storage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -9,8 +8,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.zip.CRC32C;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteOpenMode;
@@ -32,7 +29,7 @@ final class Format {
     private static final int THOROUGH_PAGES = 16_384;
 
     /** What a sound file holds. */
-    record Content(String cluster, long aliveAtMs, long rows, List<Storage.Extent> jobs) {}
+    record Content(String cluster, long aliveAtMs) {}
 
     /** A file that a later release has written. */
     static final class NewerException extends SQLException {
@@ -56,14 +53,21 @@ final class Format {
 
     /** Connects to a file that exists. A connection that only reads also leaves the log as it is. */
     static Connection connect(Path file, boolean isReadOnly) throws SQLException {
+        return connect(file, isReadOnly, "");
+    }
+
+    /** Connects with the parameters of an SQLite URI. */
+    static Connection connect(Path file, boolean isReadOnly, String query) throws SQLException {
         SQLiteConfig config = new SQLiteConfig();
         config.setReadOnly(isReadOnly);
         config.resetOpenMode(SQLiteOpenMode.CREATE);
         config.setBusyTimeout(BUSY_MS);
         config.setTempStore(SQLiteConfig.TempStore.MEMORY);
-        config.setSynchronous(SQLiteConfig.SynchronousMode.FULL);
+        if (!isReadOnly) {
+            config.setSynchronous(SQLiteConfig.SynchronousMode.FULL);
+        }
         config.setGetGeneratedKeys(false);
-        String uri = file.toUri().toString();
+        String uri = file.toUri() + query;
         return new JDBC4Connection("jdbc:sqlite:" + uri, uri, config.toProperties());
     }
 
@@ -87,10 +91,22 @@ final class Format {
         }
     }
 
+    static boolean isExtended(Connection connection) throws SQLException {
+        return number(connection, "SELECT count(*) FROM sqlite_schema WHERE name = 'tallies'") > 0;
+    }
+
+    /** Adds what release 0.3 lacks and does not mind, within a transaction. */
+    static void extend(Connection connection) throws SQLException {
+        try (Statement sql = connection.createStatement()) {
+            Tallies.create(sql);
+            sql.executeUpdate(Deletions.SCHEMA);
+        }
+    }
+
     /**
      * Fails if a file is damaged or of a later release.
      *
-     * @param isThorough whether a large file is read whole too; otherwise only its index is, and each row is checked when it is used
+     * @param isThorough whether a large file is read whole too; otherwise each row is checked when it is used
      */
     static Content check(Connection connection, boolean isThorough) throws SQLException {
         if (number(connection, "PRAGMA application_id") != APPLICATION_ID) {
@@ -105,13 +121,11 @@ final class Format {
                 checkPages(sql);
                 checkRows(sql);
             }
-            List<Storage.Extent> jobs = countJobs(sql);
             try (ResultSet node = sql.executeQuery("SELECT cluster, alive_at_ms FROM node")) {
                 if (!node.next()) {
                     throw new SQLException("it names no cluster");
                 }
-                return new Content(
-                        node.getString(1), node.getLong(2), number(connection, "SELECT count(*) FROM entries"), jobs);
+                return new Content(node.getString(1), node.getLong(2));
             }
         }
     }
@@ -122,19 +136,6 @@ final class Format {
                 throw new SQLException(verdict.getString(1).replace('\n', ' '));
             }
         }
-    }
-
-    private static List<Storage.Extent> countJobs(Statement sql) throws SQLException {
-        List<Storage.Extent> jobs = new ArrayList<>();
-        for (Storage.Table table : Database.JOB_TABLES) {
-            try (ResultSet counts =
-                    sql.executeQuery("SELECT key, count(*) FROM entries WHERE tbl = " + table.id() + " GROUP BY key")) {
-                while (counts.next()) {
-                    jobs.add(new Storage.Extent(table, counts.getString(1), counts.getLong(2)));
-                }
-            }
-        }
-        return jobs;
     }
 
     /** Goes by the index, so that a damaged key there shows in a checksum too. */

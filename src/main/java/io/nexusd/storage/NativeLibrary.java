@@ -21,12 +21,25 @@ final class NativeLibrary {
     private NativeLibrary() {}
 
     /** Unpacks the library into the data directory, or else into the temporary one, and deletes it once it is loaded. */
-    static synchronized void load(Path dataDirectory) throws StorageException {
+    static void load(Path dataDirectory) throws StorageException {
+        load(List.of(dataDirectory, temporary()));
+    }
+
+    /** Loads it for a command that only reads a data directory, and uses that as the last resort. */
+    static void loadBeside(Path dataDirectory) throws StorageException {
+        load(List.of(temporary(), dataDirectory));
+    }
+
+    static Path temporary() {
+        return Path.of(System.getProperty("java.io.tmpdir"));
+    }
+
+    static synchronized void load(List<Path> directories) throws StorageException {
         if (System.getProperty(PATH_PROPERTY) != null) {
             return;
         }
         List<String> problems = new ArrayList<>();
-        for (Path directory : List.of(dataDirectory, Path.of(System.getProperty("java.io.tmpdir")))) {
+        for (Path directory : directories) {
             try {
                 loadFrom(directory.toAbsolutePath());
                 return;

@@ -12,8 +12,13 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,8 +29,12 @@ final class SqliteDatabase implements Database {
     /** What a row counts for in a page besides its content. */
     private static final int ROW_BYTES = 256;
 
-    /** Unused pages beyond these are returned, in steps of as many. */
+    /** Unused pages beyond these are returned, so many a second. */
     private static final int SPARE_PAGES = 2048;
+
+    private static final int VACUUM_STEP_PAGES = 256;
+    /** Messages of this size end a transaction, so that the log stays within the reserve of the disk. */
+    private static final int STEP_BYTES = 4 * 1024 * 1024;
 
     /** Each write of the time costs a page, which wears flash memory. */
     private static final long ALIVE_MS = 60_000;
@@ -42,11 +51,15 @@ final class SqliteDatabase implements Database {
     private final FileStore fileSystem;
     private final Object fileKey;
     private final long pageBytes;
+    private final Deletions deletions;
+    private final List<Storage.Extent> jobs;
+    private final AtomicLong steps = new AtomicLong();
+    private boolean mayHaveDeletions = true;
 
     private String cluster;
     private long notedAtMs;
 
-    SqliteDatabase(DataDirectory directory, Format.Content content) throws SQLException, IOException {
+    SqliteDatabase(DataDirectory directory, Format.Content content) throws SQLException, IOException, StorageException {
         this.directory = directory;
         this.content = content;
         cluster = content.cluster();
@@ -56,7 +69,16 @@ final class SqliteDatabase implements Database {
         try {
             execute("PRAGMA journal_mode = WAL; PRAGMA journal_size_limit = 8388608; PRAGMA fullfsync = ON");
             pageBytes = Format.number(connection, "PRAGMA page_size");
-        } catch (SQLException e) {
+            if (!Format.isExtended(connection)) {
+                execute("BEGIN IMMEDIATE");
+                Format.extend(connection);
+                execute("COMMIT");
+            }
+            deletions = new Deletions(connection);
+            finishDeletions();
+            LogPairing.begin(directory.file().getParent(), connection);
+            jobs = Tallies.jobs(connection);
+        } catch (SQLException | IOException | StorageException e) {
             connection.close();
             throw e;
         }
@@ -69,56 +91,99 @@ final class SqliteDatabase implements Database {
 
     @Override
     public List<Storage.Extent> jobs() {
-        return content.jobs();
+        return jobs;
+    }
+
+    long rows() throws SQLException {
+        return Tallies.rows(connection);
+    }
+
+    @Override
+    public long steps() {
+        return steps.get();
     }
 
     @Override
     public void commit(List<Storage.Range> deletes, List<Entry> puts) throws StorageException {
+        finishDeletions();
         transact(() -> {
-            if (!deletes.isEmpty()) {
-                delete(deletes);
-            }
+            Map<Deletions.Key, NavigableSet<Long>> written = new HashMap<>();
+            deletes.forEach(range -> written.computeIfAbsent(
+                    new Deletions.Key(range.table().id(), range.key()), key -> new TreeSet<>()));
             if (!puts.isEmpty()) {
-                put(puts);
+                put(puts, written);
             }
+            mayHaveDeletions = !deletes.isEmpty() && deletions.begin(deletes, written);
             if (isNoteOlder(ALIVE_IN_COMMITS_MS)) {
                 noteAlive();
             }
         });
+        finishDeletions();
     }
 
-    private void delete(List<Storage.Range> ranges) throws SQLException {
-        try (PreparedStatement delete = connection.prepareStatement(
-                "DELETE FROM entries WHERE tbl = ? AND key = ? AND number BETWEEN ? AND ?")) {
-            for (Storage.Range range : ranges) {
-                delete.setInt(1, range.table().id());
-                delete.setString(2, range.key());
-                delete.setLong(3, range.from());
-                delete.setLong(4, range.to());
-                delete.addBatch();
+    private void finishDeletions() throws StorageException {
+        if (!mayHaveDeletions) {
+            return;
+        }
+        try {
+            // A step that a power loss undoes is repeated.
+            execute("PRAGMA synchronous = NORMAL");
+            try {
+                while (deletions.areLeft()) {
+                    transact(deletions::step);
+                }
+            } finally {
+                execute("PRAGMA synchronous = FULL");
             }
-            delete.executeBatch();
+            mayHaveDeletions = false;
+        } catch (SQLException e) {
+            throw new StorageException(e.getMessage(), e);
         }
     }
 
-    private void put(List<Entry> entries) throws SQLException {
+    /** Writes the rows with messages, in several transactions if they are many, and then the others. Adds their numbers to present sets. */
+    private void put(List<Entry> entries, Map<Deletions.Key, NavigableSet<Long>> written) throws SQLException {
         try (PreparedStatement put = connection.prepareStatement("INSERT INTO entries (" + Format.COLUMNS
                 + ") VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT DO UPDATE"
                 + " SET state = excluded.state, message = excluded.message, checksum = excluded.checksum")) {
+            List<Entry> last = new ArrayList<>();
+            long bytes = 0;
             for (Entry entry : entries) {
-                put.setInt(1, entry.table());
-                put.setString(2, entry.key());
-                put.setLong(3, entry.number());
-                put.setBytes(4, entry.state());
-                put.setBytes(5, entry.message());
-                put.setInt(6, Format.checksum(entry, entry.key().getBytes(StandardCharsets.UTF_8)));
-                put.executeUpdate();
+                NavigableSet<Long> numbers = written.get(new Deletions.Key(entry.table(), entry.key()));
+                if (numbers != null) {
+                    numbers.add(entry.number());
+                }
+                if (entry.message().length == 0) {
+                    last.add(entry);
+                    continue;
+                }
+                if (bytes >= STEP_BYTES) {
+                    execute("COMMIT; BEGIN IMMEDIATE");
+                    bytes = 0;
+                }
+                bytes += ROW_BYTES + entry.message().length;
+                put(put, entry);
+            }
+            for (Entry entry : last) {
+                put(put, entry);
             }
         }
+    }
+
+    private void put(PreparedStatement put, Entry entry) throws SQLException {
+        put.setInt(1, entry.table());
+        put.setString(2, entry.key());
+        put.setLong(3, entry.number());
+        put.setBytes(4, entry.state());
+        put.setBytes(5, entry.message());
+        put.setInt(6, Format.checksum(entry, entry.key().getBytes(StandardCharsets.UTF_8)));
+        put.executeUpdate();
+        steps.incrementAndGet();
     }
 
     @Override
     public List<Entry> read(Storage.Read wanted) throws StorageException {
+        finishDeletions();
         String after = wanted.staysInKey() ? "key = ? AND number > ?" : "(key, number) > (?, ?)";
         try (PreparedStatement select = connection.prepareStatement(
                 "SELECT " + Format.COLUMNS + " FROM entries WHERE tbl = ? AND " + after + " ORDER BY key, number")) {
@@ -161,9 +226,11 @@ final class SqliteDatabase implements Database {
         }
         try {
             if (Format.number(connection, "PRAGMA freelist_count") > 2 * SPARE_PAGES) {
-                execute("PRAGMA incremental_vacuum(" + SPARE_PAGES + "); PRAGMA wal_checkpoint(PASSIVE)");
+                // Each page that moves passes through the log.
+                int step = fileSystem.getUsableSpace() > 3 * SPARE_PAGES * pageBytes ? SPARE_PAGES : VACUUM_STEP_PAGES;
+                execute("PRAGMA incremental_vacuum(" + step + "); PRAGMA wal_checkpoint(PASSIVE)");
             }
-        } catch (SQLException e) {
+        } catch (SQLException | IOException e) {
             throw new StorageException(e.getMessage(), e);
         }
     }
@@ -175,7 +242,8 @@ final class SqliteDatabase implements Database {
             return new Usage(
                     Format.number(connection, "PRAGMA page_count") * pageBytes - unused,
                     unused + fileSystem.getUsableSpace(),
-                    fileSystem.getTotalSpace());
+                    fileSystem.getTotalSpace(),
+                    Tallies.largest(connection));
         } catch (SQLException | IOException e) {
             throw new StorageException(e.getMessage(), e);
         }
@@ -183,9 +251,12 @@ final class SqliteDatabase implements Database {
 
     @Override
     public void close() throws StorageException {
-        try (connection) {
-            transact(this::noteAlive);
-        } catch (SQLException e) {
+        try {
+            try (connection) {
+                transact(this::noteAlive);
+            }
+            LogPairing.end(directory.file().getParent());
+        } catch (SQLException | IOException e) {
             throw new StorageException(e.getMessage(), e);
         } finally {
             directory.release();
@@ -198,6 +269,7 @@ final class SqliteDatabase implements Database {
 
     private void noteAlive() throws SQLException {
         notedAtMs = System.currentTimeMillis();
+        Tallies.prune(connection);
         try (PreparedStatement update = connection.prepareStatement("UPDATE node SET cluster = ?, alive_at_ms = ?")) {
             update.setString(1, cluster);
             update.setLong(2, notedAtMs);
@@ -214,6 +286,7 @@ final class SqliteDatabase implements Database {
             execute("BEGIN IMMEDIATE");
             work.run();
             execute("COMMIT");
+            steps.incrementAndGet();
         } catch (SQLException | IOException e) {
             notedAtMs = 0;
             StorageException failure =

@@ -10,6 +10,8 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.WorkerExecutor;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +23,14 @@ import org.slf4j.LoggerFactory;
 public final class StorageVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(StorageVerticle.class);
     private static final long TICK_MS = 1000;
+    /** A disk that ends no operation for so many ticks hangs. A pause of the process takes one tick, however long it is. */
+    private static final int STALLED_TICKS = 5;
+
+    private static final Storage.Room STALLED = new Storage.Room(
+            Optional.of("the disk of this node is stalled: it has not answered for " + STALLED_TICKS
+                    + " seconds; try again later or use another node, and check the disk of data.dir"),
+            true,
+            Map.of());
 
     /** A directory that is full may change between refusing and accepting with every commit. */
     private static final long LOG_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
@@ -33,17 +43,24 @@ public final class StorageVerticle extends VerticleBase {
 
     private final AtomicLong maxBytes = new AtomicLong();
     private final AtomicLong refusing = new AtomicLong();
+    private final AtomicLong stalled = new AtomicLong();
 
     private Settings settings;
     private WorkerExecutor thread;
     private Database database;
     private long awayMs;
-    private Optional<String> lackOfRoom = Optional.empty();
+    private long jobBytes;
+    private Storage.Room room = Storage.Room.ENOUGH;
+    private Storage.Room announced = room;
     private Optional<String> writeFailure = Optional.empty();
     private Optional<String> readFailure = Optional.empty();
     private Optional<String> logged = Optional.empty();
     private long quietUntilNs = System.nanoTime();
-    private boolean isStopped;
+    private long timer;
+    private boolean isMaintaining;
+    private int operations;
+    private int silentTicks;
+    private long steps;
 
     public StorageVerticle(Bus bus, Settings settings, Meters meters) {
         this.bus = bus;
@@ -64,7 +81,9 @@ public final class StorageVerticle extends VerticleBase {
                     return offLoop(thread, opened::usage);
                 })
                 .onSuccess(usage -> {
+                    usage.shares().forEach((share, size) -> jobBytes += share.table() == Storage.Table.JOBS ? size : 0);
                     onUsage(usage);
+                    report();
                     listen();
                 });
     }
@@ -73,18 +92,19 @@ public final class StorageVerticle extends VerticleBase {
         meters.gauge(MeterId.DATA_BYTES, bytes);
         meters.gauge(MeterId.DATA_MAX_BYTES, maxBytes);
         meters.gauge(MeterId.DATA_REFUSING, refusing);
+        meters.gauge(MeterId.DATA_STALLED, stalled);
         bus.answer(
                 Storage.FOUND,
-                () -> Future.succeededFuture(new Storage.Found(awayMs, database.jobs(), new Storage.Room(lackOfRoom))));
+                () -> Future.succeededFuture(new Storage.Found(awayMs, database.jobs(), jobBytes, announced)));
         bus.answer(Storage.COMMIT, this::commit);
         bus.answer(Storage.READ, this::read);
         bus.on(Lifecycle.CONFIG_CHANGED, changed -> settings = changed.after());
-        vertx.setTimer(TICK_MS, timer -> tick());
+        timer = vertx.setPeriodic(TICK_MS, id -> tick());
     }
 
     @Override
     public Future<?> stop() {
-        isStopped = true;
+        vertx.cancelTimer(timer);
         return offLoop(thread, () -> {
                     database.close();
                     return null;
@@ -94,7 +114,7 @@ public final class StorageVerticle extends VerticleBase {
     }
 
     private Future<Optional<String>> commit(Storage.Changes changes) {
-        return offLoop(thread, () -> {
+        return watched(() -> {
                     database.commit(changes.deletes(), RowCodec.encode(changes.puts()));
                     return database.usage();
                 })
@@ -109,7 +129,7 @@ public final class StorageVerticle extends VerticleBase {
     }
 
     private Future<Storage.Page> read(Storage.Read wanted) {
-        return offLoop(thread, () -> new Storage.Page(RowCodec.decode(wanted.table(), database.read(wanted))))
+        return watched(() -> new Storage.Page(RowCodec.decode(wanted.table(), database.read(wanted))))
                 .andThen(result -> {
                     readFailure = Optional.ofNullable(result.cause()).map(e -> failure("read", e));
                     report();
@@ -121,9 +141,28 @@ public final class StorageVerticle extends VerticleBase {
                 + "; try again later or use another node, and check the disk of data.dir";
     }
 
+    private <T> Future<T> watched(Callable<T> work) {
+        operations++;
+        return offLoop(thread, work).andThen(result -> {
+            operations--;
+            silentTicks = 0;
+        });
+    }
+
     private void tick() {
+        long before = steps;
+        steps = database.steps();
+        silentTicks = operations > 0 && steps == before ? silentTicks + 1 : 0;
+        report();
+        if (!isMaintaining) {
+            maintain();
+        }
+    }
+
+    private void maintain() {
+        isMaintaining = true;
         String cluster = settings.cluster().id();
-        offLoop(thread, () -> {
+        watched(() -> {
                     try {
                         database.maintain(cluster);
                     } catch (StorageException e) {
@@ -134,30 +173,35 @@ public final class StorageVerticle extends VerticleBase {
                 })
                 .onSuccess(this::onUsage)
                 .onComplete(any -> {
-                    if (!isStopped) {
-                        report();
-                        vertx.setTimer(TICK_MS, timer -> tick());
-                    }
+                    isMaintaining = false;
+                    report();
                 });
     }
 
     private void onUsage(Database.Usage usage) {
         bytes.set(usage.bytes());
         maxBytes.set(settings.data().maxBytes());
-        Optional<String> refusal = Capacity.refusal(usage, settings.data().maxBytes());
-        if (!refusal.equals(lackOfRoom)) {
-            lackOfRoom = refusal;
-            bus.publish(Storage.ROOM, new Storage.Room(refusal));
-        }
+        room = Capacity.room(usage, settings.data().maxBytes());
     }
 
     private void report() {
-        Optional<String> problem = writeFailure.or(() -> readFailure).or(() -> lackOfRoom);
+        Storage.Room present = silentTicks >= STALLED_TICKS ? STALLED : room;
+        if (!present.equals(announced)) {
+            announced = present;
+            bus.publish(Storage.ROOM, present);
+        }
+        Optional<String> problem = present.isStalled()
+                ? present.refusal()
+                : writeFailure
+                        .or(() -> readFailure)
+                        .or(room::refusal)
+                        .or(() -> room.full().values().stream().min(Comparator.naturalOrder()));
+        stalled.set(present.isStalled() ? 1 : 0);
         refusing.set(problem.isPresent() ? 1 : 0);
         if (problem.isEmpty() && logged.isPresent()) {
             logged = problem;
             LOG.info("the data directory works again");
-        } else if (!problem.equals(logged) && System.nanoTime() - quietUntilNs >= 0) {
+        } else if (!problem.equals(logged) && (present.isStalled() || System.nanoTime() - quietUntilNs >= 0)) {
             logged = problem;
             quietUntilNs = System.nanoTime() + LOG_INTERVAL_NS;
             LOG.error("{}", problem.orElseThrow());

@@ -71,9 +71,28 @@ public enum MeterId {
             "filter"),
     JOBS_DEAD_LETTERS(
             "nexusd.jobs.dead.letters", Kind.COUNTER, "Jobs of this node that were given up", "group", "filter"),
+    DURABLE_SUBSCRIPTIONS("nexusd.durable.subscriptions", Kind.GAUGE, "Durable subscriptions on this node", "state"),
+    DURABLE_BACKLOG(
+            "nexusd.durable.backlog",
+            Kind.GAUGE,
+            "Messages that a durable subscription has yet to process",
+            "name",
+            "principal"),
+    DURABLE_OLDEST_AGE_SECONDS(
+            "nexusd.durable.oldest.age.seconds",
+            Kind.GAUGE,
+            "Age of the oldest of these messages",
+            "name",
+            "principal"),
+    DURABLE_EXPIRED("nexusd.durable.expired", Kind.COUNTER, "Durable subscriptions that have expired with messages"),
     DATA_BYTES("nexusd.data.bytes", Kind.GAUGE, "Size of the data in the data directory"),
     DATA_MAX_BYTES("nexusd.data.max.bytes", Kind.GAUGE, "The limit of that size"),
-    DATA_REFUSING("nexusd.data.refusing", Kind.GAUGE, "1 while the data directory is full or fails, otherwise 0"),
+    DATA_REFUSING(
+            "nexusd.data.refusing",
+            Kind.GAUGE,
+            "1 while the data directory or a share of it is full, or its disk fails or hangs, otherwise 0"),
+    DATA_STALLED(
+            "nexusd.data.stalled", Kind.GAUGE, "1 while the disk of the data directory does not answer, otherwise 0"),
     JOBS_BYTES("nexusd.jobs.bytes", Kind.GAUGE, "Memory of the open jobs of this node"),
     JOBS_LIMIT_BYTES("nexusd.jobs.limit.bytes", Kind.GAUGE, "The limit of that memory"),
     JOBS_COPIES(

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.nexusd.client.ForeignClient;
 import io.nexusd.client.ForeignSubscription;
+import io.nexusd.client.NexusdClient;
+import io.nexusd.client.Subscribe;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.Needs;
 import io.nexusd.testkit.PrometheusServer;
@@ -120,6 +122,11 @@ class MetricsIT {
                 .start()
                 .awaitReady();
         atTheStart = publishing.body("/metrics");
+        try (NexusdClient client = NexusdClient.connect("127.0.0.1:" + publishing.appPort())) {
+            client.subscribe(Subscribe.to("named").durable("named"), message -> {});
+            await().atMost(LIMIT)
+                    .until(() -> publishing.body("/metrics").contains("nexusd_durable_oldest_age_seconds"));
+        }
         receiving = TestDaemon.onLoopback("metrics-b")
                 .environment("NEXUSD_NODE_NAME", "b")
                 .environment("NEXUSD_PEERS_STATIC", "127.0.0.1:" + mesh)

@@ -121,6 +121,7 @@ class CheckConfigTest {
             history.messages-per-topic: 1000  # default
             history.max-bytes: 52428800  # default
             history.paused-subscription-ttl-ms: 300000  # default
+            history.durable-subscription-ttl-ms: 86400000  # default
             history.linger-ms: 30000  # default
             history.log-bytes: 58720256  # default
             retained.max-messages: 100000  # default

@@ -33,8 +33,13 @@ final class ConfFile {
             entry("tracing", "OpenTelemetry spans (publish, route, forward, deliver)."));
 
     /** Keys that act differently when they are set, or whose default a copy of the file must not pin. */
-    static final Set<String> LEFT_UNSET =
-            Set.of("admin.port", "delivery.backpressure-policy", "jobs.group-linger-ms", "jobs.undeclared-when-full");
+    static final Set<String> LEFT_UNSET = Set.of(
+            "admin.port",
+            "delivery.backpressure-policy",
+            "history.paused-subscription-ttl-ms",
+            "history.durable-subscription-ttl-ms",
+            "jobs.group-linger-ms",
+            "jobs.undeclared-when-full");
 
     private static final int WIDTH = 130;
 

@@ -264,8 +264,26 @@ class NamesSimulationTest {
     }
 
     @Test
-    void shouldReportAGapAfterFiveMinutes() {
-        Simulation sim = new Simulation(7, 2).up();
+    void shouldLastADayByDefault() {
+        Simulation sim = new Simulation(7, 1).up();
+        GrpcClient publisher = client(sim, 0);
+        halfDone(sim, 0, publisher).kill();
+
+        sim.run(ofSeconds(600));
+
+        assertThat(sim.node(0)
+                        .view("/api/v1/durables")
+                        .getJsonArray("durables")
+                        .getJsonObject(0)
+                        .getLong("expires_in_ms"))
+                .isBetween(85_799_000L, 85_801_000L);
+    }
+
+    @Test
+    void shouldReportAGapAfterTheTimeThatAnOperatorHasSet() {
+        Simulation sim = new Simulation(7, 2)
+                .set("history.paused-subscription-ttl-ms", 300_000)
+                .up();
         GrpcClient publisher = client(sim, 0);
         halfDone(sim, 1, publisher).kill();
         sim.run(ofSeconds(200));

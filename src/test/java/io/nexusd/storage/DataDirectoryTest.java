@@ -17,6 +17,7 @@ import java.sql.Connection;
 import java.sql.Statement;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -91,7 +92,7 @@ class DataDirectoryTest {
 
         try (Stream<Path> files = Files.list(dir)) {
             assertThat(files.toList())
-                    .hasSize(4)
+                    .hasSize(5)
                     .allSatisfy(one -> assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(one)))
                             .isEqualTo("rw-------"));
         }
@@ -219,12 +220,38 @@ class DataDirectoryTest {
     }
 
     @Test
-    void shouldKeepAReserveOnTheFileSystem() {
-        long gib = 1L << 30;
+    void shouldKeepItsLogSmallAndItsTalliesRight() throws Exception {
+        Database database = Database.open(dir, "shop");
+        database.commit(List.of(), entries("many", 30_000, 1000));
+        assertThat(Files.size(dir.resolve("nexusd.db-wal"))).isLessThan(12 << 20);
+        assertThat(database.usage().shares().get(new Storage.Share(Table.JOBS, "many")))
+                .isBetween(30_000_000L, 33_000_000L);
 
-        assertThat(Capacity.refusal(new Database.Usage(0, 33 << 20, gib), gib)).isEmpty();
-        assertThat(Capacity.refusal(new Database.Usage(0, 31 << 20, gib), gib)).isPresent();
-        assertThat(Capacity.refusal(new Database.Usage(0, 15 << 20, 16 << 20), gib))
-                .isEmpty();
+        database.commit(
+                List.of(new Storage.Range(Table.SPILLED_JOBS, "many", 0, Long.MAX_VALUE)),
+                entries("many", 20_000, 20).subList(19_999, 20_000));
+
+        assertThat(Files.size(dir.resolve("nexusd.db-wal"))).isLessThan(12 << 20);
+        assertThat(read(database, "many", 0, true, 1 << 20)).containsExactly("many20000");
+        assertThat(database.usage().shares().get(new Storage.Share(Table.JOBS, "many")))
+                .isLessThan(100);
+        database.close();
+    }
+
+    @Test
+    void shouldFinishADeletionThatAKillHasInterrupted() throws Exception {
+        Database database = Database.open(dir, "shop");
+        database.commit(List.of(), entries("many", 5000, 20));
+        database.close();
+        try (Connection connection = Format.connect(file, false)) {
+            assertThat(new Deletions(connection)
+                            .begin(List.of(new Storage.Range(Table.SPILLED_JOBS, "many", 0, 5000)), Map.of()))
+                    .isTrue();
+        }
+
+        database = Database.open(dir, "shop");
+
+        assertThat(database.jobs()).containsExactly(new Storage.Extent(Table.SPILLED_JOBS, "k", ROWS));
+        database.close();
     }
 }

@@ -110,14 +110,24 @@ public final class DeliveryKeys {
             .in("bytes")
             .explained("With 0 there is no history.");
 
-    static final Key<Long> PAUSED_SUBSCRIPTION_TTL_MS = Key.of(
+    public static final Key<Long> PAUSED_SUBSCRIPTION_TTL_MS = Key.of(
                     "history.paused-subscription-ttl-ms",
                     longInteger(0, TEN_YEARS),
                     "frontend.grpc",
-                    "Time for which a paused subscription, or one with a name, can be resumed.")
+                    "Time for which a paused subscription can be resumed.")
             .defaultsTo(300 * SECOND)
             .flag("--paused-subscription-ttl")
             .in("ms");
+
+    public static final Key<Long> DURABLE_SUBSCRIPTION_TTL_MS = Key.of(
+                    "history.durable-subscription-ttl-ms",
+                    longInteger(0, TEN_YEARS),
+                    "frontend.grpc",
+                    "Time for which a durable subscription and its messages last without a subscriber.")
+            .defaultsTo(DAY)
+            .in("ms")
+            .explained(
+                    "Downtime of its node does not count. If only history.paused-subscription-ttl-ms is set, that applies.");
 
     static final Key<Integer> LINGER_MS = Key.of(
                     "history.linger-ms",

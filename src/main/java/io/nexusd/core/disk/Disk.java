@@ -13,8 +13,10 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The data directory as one verticle sees it. Changes collect while a commit runs, and form the next one, so those of one turn of the event
@@ -34,14 +36,14 @@ public final class Disk {
     /** The outcome of the pending changes; null until somebody waits for it. */
     private Promise<Void> next;
 
-    /** The outcome of the last commit that was begun. */
-    private Future<Void> last = Future.succeededFuture();
+    /** The outcome of the commit that runs; null if none does. */
+    private Promise<Void> running;
 
     /** Null until it is needed. */
     private Future<Storage.Found> found;
 
     private Optional<String> failure = Optional.empty();
-    private Optional<String> lackOfRoom = Optional.empty();
+    private Storage.Room room = Storage.Room.ENOUGH;
     private long committingBytes;
     private boolean isBusy;
 
@@ -52,7 +54,19 @@ public final class Disk {
         isOn = !settings.data().dir().isEmpty();
         memory = bus.memory().open(Holder.QUEUES);
         if (isOn) {
-            bus.on(Storage.ROOM, room -> lackOfRoom = room.refusal());
+            bus.on(Storage.ROOM, this::onRoom);
+        }
+    }
+
+    /** Nobody waits for a disk that hangs. The changes stay, and are committed when it answers. */
+    private void onRoom(Storage.Room changed) {
+        room = changed;
+        if (room.isStalled()) {
+            List<Promise<Void>> waiting =
+                    Stream.of(running, next).filter(Objects::nonNull).toList();
+            running = running == null ? null : Promise.promise();
+            next = null;
+            waiting.forEach(outcome -> outcome.fail(changed.refusal().orElseThrow()));
         }
     }
 
@@ -79,11 +93,11 @@ public final class Disk {
 
     /** Completes when all changes so far would survive a power loss. Fails, with a text for clients, if the disk fails. */
     public Future<Void> committed() {
-        if (failure.isPresent()) {
-            return Future.failedFuture(failure.get());
+        if (isFailing()) {
+            return Future.failedFuture(refusal().orElseThrow());
         }
         if (pending.isEmpty()) {
-            return last;
+            return running == null ? Future.succeededFuture() : running.future();
         }
         next = next == null ? Promise.promise() : next;
         return next.future();
@@ -91,12 +105,19 @@ public final class Disk {
 
     /** Why new work that needs the disk is to be refused; empty while it is neither full nor failing. */
     public Optional<String> refusal() {
-        return failure.isPresent() ? failure : lackOfRoom;
+        return failure.isPresent() ? failure : room.refusal();
     }
 
-    /** Whether the last commit has failed. */
+    /** As {@link #refusal()}, for a row under a key, whose share of the directory may be used up. */
+    public Optional<String> refusal(Table table, String key) {
+        return room.full().isEmpty()
+                ? refusal()
+                : refusal().or(() -> Optional.ofNullable(room.full().get(Storage.Share.of(table, key))));
+    }
+
+    /** Whether the last commit has failed, or the disk hangs. */
     public boolean isFailing() {
-        return failure.isPresent();
+        return failure.isPresent() || room.isStalled();
     }
 
     /** Passes all committed rows of a table to a consumer, in the order of key and number. */
@@ -136,8 +157,8 @@ public final class Disk {
     public Future<Storage.Found> found() {
         if (found == null) {
             found = bus.request(Storage.FOUND)
-                    .andThen(answer -> lackOfRoom =
-                            answer.succeeded() ? answer.result().room().refusal() : lackOfRoom);
+                    .andThen(answer ->
+                            room = answer.succeeded() ? answer.result().room() : room);
         }
         return found;
     }
@@ -157,14 +178,15 @@ public final class Disk {
 
     private void commit() {
         PendingChanges batch = pending;
-        Promise<Void> outcome = next == null ? Promise.promise() : next;
+        running = next == null ? Promise.promise() : next;
         pending = new PendingChanges();
         next = null;
-        last = outcome.future();
         committingBytes = batch.bytes();
         bus.request(Storage.COMMIT, batch.changes())
                 .otherwise(e -> Optional.of("the data directory does not answer: " + e.getMessage()))
                 .onSuccess(problem -> {
+                    Promise<Void> outcome = running;
+                    running = null;
                     failure = problem;
                     committingBytes = 0;
                     if (problem.isPresent()) {

@@ -3,6 +3,7 @@ package io.nexusd.core.retained;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Retention;
 import io.nexusd.bus.Routing;
+import io.nexusd.bus.Storage;
 import io.nexusd.codec.EventSize;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.disk.Disk;
@@ -209,7 +210,9 @@ public final class RetainedMessages implements RetainedPublishes {
             return Optional.of(audit.retainedLimitReached(envelope.sender()));
         }
         // Clearing a topic makes room.
-        return disk == null || (envelope.payload().isEmpty() && !disk.isFailing()) ? Optional.empty() : disk.refusal();
+        return disk == null || (envelope.payload().isEmpty() && !disk.isFailing())
+                ? Optional.empty()
+                : disk.refusal(Storage.Table.RETAINED, envelope.topic());
     }
 
     private Retention.Messages fitting(long maxBytes) {

@@ -6,7 +6,7 @@ import java.util.OptionalInt;
 
 /**
  * The number of members that a node with a disk had. After a restart of all nodes, those that are not back yet have sessions on their disks,
- * which a new session under the same id would end. Does no I/O. Not thread-safe.
+ * whose messages would follow those of a new session under the same id. Does no I/O. Not thread-safe.
  */
 final class FormerMembers {
     /** The time after its start for which a node expects them. */

@@ -8,6 +8,7 @@ import io.nexusd.core.cluster.Transfer;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.note.RoamingNote;
 import io.nexusd.model.note.RoamingNote.Parcel;
 import io.nexusd.model.note.RoamingNote.Testament;
 import io.nexusd.model.note.RoamingNote.Title;
@@ -36,6 +37,7 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     private final NotePeers peers;
     private final RoamingNode.Frontend frontend;
     private final Consumer<Title> onGone;
+    private final Endings endings;
     private final Transfer<Parcel> transfers;
     private final Map<String, Title> held = new HashMap<>();
     /** The sessions that the frontend was asked for or has given up, with the node that wants each. */
@@ -57,9 +59,12 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     private final Map<String, String> holders = new HashMap<>();
 
     private final List<Title> arrivals = new ArrayList<>();
+    /** Null unless this node drains. */
+    private Parcel lastOrphan;
 
     /** Creates empty holdings, which call {@code onGone} when a session has ended or has reached another node. */
-    Holdings(NotePeers peers, RoamingNode.Frontend frontend, Consumer<Title> onGone) {
+    Holdings(NotePeers peers, RoamingNode.Frontend frontend, Endings endings, Consumer<Title> onGone) {
+        this.endings = endings;
         this.onGone = onGone;
         this.peers = peers;
         this.frontend = frontend;
@@ -148,11 +153,15 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     /** Passes a session to the frontend, unless this node has a later one under its id. */
     void adopt(Parcel parcel) {
         Title known = held.get(parcel.title().key());
-        if (known == null || known.stamp() < parcel.title().stamp()) {
+        if (parcel.isStored() && endings.after(parcel.title()).isPresent()) {
+            // It may have returned from a transfer, and then has rows here.
+            frontend.onPlaced(parcel.title());
+        } else if (known == null || known.stamp() < parcel.title().stamp()) {
             hold(parcel.title());
             frontend.onArrived(parcel);
             arrivals.add(parcel.title());
-        } else if (!parcel.title().equals(adopted.get(parcel.title().key()))) {
+        } else if (parcel.isStored()
+                || !parcel.title().equals(adopted.get(parcel.title().key()))) {
             frontend.onOutdated(parcel);
         }
         adopted.put(parcel.title().key(), parcel.title());
@@ -199,6 +208,10 @@ final class Holdings implements Transfer.Cargo<Parcel> {
 
     @Override
     public Iterator<Transfer.Piece> pieces(Parcel parcel, NodeId receiver, long id) {
+        if (peers.has(receiver, Capability.MERGE)) {
+            endings.of(parcel.title())
+                    .ifPresent(ending -> peers.send(receiver, new RoamingNote.Ended(List.of(ending))));
+        }
         return Parcels.cut(parcel, id).iterator();
     }
 
@@ -214,12 +227,20 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     public void onReturned(Parcel parcel) {
         if (peers.isDraining(peers.self())) {
             leaving.put(parcel.title().key(), Optional.empty());
+            lastOrphan = parcel;
             orphans.computeIfAbsent(parcel.title().capability(), needed -> new ArrayDeque<>())
                     .add(parcel);
         } else {
             leaving.remove(parcel.title().key());
             adopt(parcel);
         }
+    }
+
+    /** A member has no room for a stored session. Returns that session if this node drains, so that it may have to stay on the disk. */
+    Optional<Parcel> onDeclined(NodeId member, long serial) {
+        lastOrphan = null;
+        transfers.onDeclined(member, serial);
+        return Optional.ofNullable(lastOrphan);
     }
 
     /** Continues the transfers; returns whether they last. */

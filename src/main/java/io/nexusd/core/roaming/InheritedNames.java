@@ -1,5 +1,7 @@
 package io.nexusd.core.roaming;
 
+import io.nexusd.codec.NameState;
+import io.nexusd.model.Loss;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.note.RoamingNote.Parcel;
 import io.nexusd.model.note.RoamingNote.Spare;
@@ -22,6 +24,34 @@ final class InheritedNames {
     static Parcel parcel(Testament copy) {
         Title title = copy.title();
         return new Parcel(new Title(title.key(), title.owner(), title.stamp() - 1), copy.will(), List.of());
+    }
+
+    /** The copy of a name whose messages stay on the disk of a node. It begins after them, and has a gap until that node returns. */
+    static Testament afterStored(Parcel stored, NodeId holder) {
+        NameState name = NameState.decode(stored.state());
+        List<NameState.Gap> gaps = stored.messages().isEmpty()
+                ? List.of()
+                : List.of(new NameState.Gap(
+                        Loss.NODE_LOST,
+                        holder.value(),
+                        stored.messages().get(0).timestampMs(),
+                        stored.messages().get(stored.messages().size() - 1).timestampMs()));
+        return new Testament(
+                stored.title(),
+                new NameState(
+                                name.name(),
+                                name.caller(),
+                                name.filters(),
+                                name.maxQueued(),
+                                name.backpressure(),
+                                name.awayMs(),
+                                name.position(),
+                                List.of(),
+                                0,
+                                gaps,
+                                name.written())
+                        .encode(),
+                0);
     }
 
     void onCopies(NodeId holder, Testaments note) {

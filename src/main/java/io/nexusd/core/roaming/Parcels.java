@@ -1,8 +1,10 @@
 package io.nexusd.core.roaming;
 
+import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Parts;
 import io.nexusd.core.cluster.Transfer;
+import io.nexusd.core.memory.Heap;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
@@ -25,6 +27,8 @@ final class Parcels {
     private static final int PIECE_OVERHEAD_BYTES = 2048;
 
     private static final int SHARED_MESSAGES = 20_000;
+    /** What a queue adds to a message. */
+    private static final int QUEUED_BYTES = 128;
 
     private final NotePeers peers;
     private final Map<NodeId, List<Envelope>> incoming = new HashMap<>();
@@ -45,11 +49,22 @@ final class Parcels {
                 : Parts.of(parcel.messages(), Envelope::memoryBytes, PIECE_BYTES - PIECE_OVERHEAD_BYTES);
         List<Transfer.Piece> pieces = new ArrayList<>();
         int offset = 0;
+        long storedBytes = parcel.isStored()
+                ? PIECE_OVERHEAD_BYTES
+                        + parcel.messages().stream()
+                                .mapToLong(message -> Heap.ofArray(message.memoryBytes()) + QUEUED_BYTES)
+                                .sum()
+                : 0;
         for (List<Envelope> part : parts) {
             boolean isLast = pieces.size() == parts.size() - 1;
             Bytes state = isLast ? parcel.state() : Bytes.EMPTY;
             pieces.add(new Transfer.Piece(
-                    List.of(new Piece(serial, offset, isLast, new Parcel(parcel.title(), state, part))),
+                    List.of(new Piece(
+                            serial,
+                            offset,
+                            isLast,
+                            new Parcel(parcel.title(), state, part, isLast ? parcel.passed() : Bytes.EMPTY),
+                            storedBytes)),
                     PIECE_OVERHEAD_BYTES
                             + state.size()
                             + part.stream().mapToInt(Envelope::memoryBytes).sum()));
@@ -70,17 +85,19 @@ final class Parcels {
         }
         Parcel content = piece.content();
         for (Envelope message : content.messages()) {
-            messages.add(shared.computeIfAbsent(message.messageId(), id -> message));
+            messages.add(shared.computeIfAbsent(
+                    message.messageId(), id -> piece.storedBytes() > 0 ? EnvelopeEncoder.withHead(message) : message));
         }
         if (!piece.isLast()) {
             peers.send(from, new Taken(piece.serial()));
             incoming.put(from, messages);
             return Optional.empty();
         }
-        return Optional.of(new Parcel(content.title(), content.state(), messages));
+        return Optional.of(new Parcel(content.title(), content.state(), messages, content.passed()));
     }
 
-    void onDown(NodeId peer) {
+    /** Forgets the pieces of the parcel that a member is sending. */
+    void discard(NodeId peer) {
         incoming.remove(peer);
     }
 

@@ -46,6 +46,10 @@ import java.util.Set;
  */
 public final class RoamingNode {
     private static final int MAX_UNANSWERED = 65_536;
+    /** The part of the memory limit that endings may take. */
+    private static final int ENDINGS_DIVISOR = 32;
+    /** Each standby that continues a name lowers its stamp by one. An ending reaches this far beyond its title, to void the original too. */
+    private static final int STANDBY_STEPS = 8;
     /** A node of this age has met the members of its mesh, so one that appears later was cut off. */
     private static final long YOUNG_NS = 30_000_000_000L;
     /** The members that return from a partition within this time share one wave of titles. */
@@ -84,6 +88,14 @@ public final class RoamingNode {
 
         /** The number of members to expect after a restart has changed. */
         default void onMembers(int count) {}
+
+        /** Whether this node can keep a stored session of this size, which it may merge into one that it has. */
+        default boolean hasRoom(long bytes, boolean isMerged) {
+            return true;
+        }
+
+        /** An ending is to be stored, or else deleted. */
+        default void onEnding(Title ending, boolean isKept) {}
     }
 
     /** A claim of this node. */
@@ -136,7 +148,8 @@ public final class RoamingNode {
     private final Frontend frontend;
     private final Holdings holdings;
     private final RivalTitles rivals;
-    private final Parcels parcels;
+    private final Endings endings;
+    private final Reception reception;
     private final TestamentCopies copies;
     private final InheritedWills wills;
     private final TestamentCopies nameCopies;
@@ -156,9 +169,10 @@ public final class RoamingNode {
     public RoamingNode(NotePeers peers, Frontend frontend) {
         this.peers = peers;
         this.frontend = frontend;
-        holdings = new Holdings(peers, frontend, this::onGone);
-        rivals = new RivalTitles(peers, holdings);
-        parcels = new Parcels(peers);
+        endings = new Endings(frontend::onEnding);
+        holdings = new Holdings(peers, frontend, endings, this::onGone);
+        rivals = new RivalTitles(peers, holdings, endings);
+        reception = new Reception(peers, frontend, holdings, rivals);
         copies = new TestamentCopies(peers, false);
         nameCopies = new TestamentCopies(peers, true);
         wills = new InheritedWills(peers, frontend);
@@ -168,6 +182,26 @@ public final class RoamingNode {
     public void onClaim(Claim claim) {
         long stamp = peers.clock().next();
         searches.put(stamp, new Search(claim, stamp, stamp, peers.clock().nowNs() + 2 * NotePeers.PATIENCE_NS));
+    }
+
+    /** Takes the endings from the disk, given the memory limit of the node. */
+    public void restoreEndings(List<Title> stored, long limitBytes) {
+        stored.forEach(ending -> peers.clock().observe(ending.stamp()));
+        endings.restore(stored, (int) Math.min(Endings.MAX_ENDINGS, limitBytes / ENDINGS_DIVISOR / Endings.BYTES));
+    }
+
+    /** A session of this node was ended on purpose. */
+    public void onEnded(Title title) {
+        Title ending = new Title(title.key(), title.owner(), title.stamp() + (title.isName() ? STANDBY_STEPS : 1));
+        Title held = holdings.get(title.key());
+        // Its client may have got the next one already.
+        rivals.onEnded(
+                held != null && held.owner().equals(title.owner()) && held.stamp() < ending.stamp() ? held : ending);
+    }
+
+    /** The node drains. */
+    public void handOver() {
+        rivals.bequeath();
     }
 
     public void onRestored(Title title) {
@@ -202,6 +236,7 @@ public final class RoamingNode {
 
     /** The copy of a name stays while the name is on its way, in case this node dies meanwhile. */
     private void onGone(Title title) {
+        endings.unpin(title);
         if (title.isName()) {
             nameCopies.onChanged(Testament.withdrawn(title));
         }
@@ -221,26 +256,43 @@ public final class RoamingNode {
         return nameCopies.uncopied() + names.uncopied();
     }
 
-    /** The memory of the copies of wills and names, of this node and of others. */
+    /** The memory of the copies of wills and names, of this node and of others, and of the endings. */
     public long willBytes() {
-        return copies.heldBytes() + wills.heldBytes() + nameCopies.heldBytes() + names.heldBytes();
+        return copies.heldBytes() + wills.heldBytes() + nameCopies.heldBytes() + names.heldBytes() + endings.bytes();
     }
 
     public void onNote(NodeId from, RoamingNote note) {
         if (note instanceof Seek seek) {
             peers.clock().observe(seek.title().stamp());
             wills.onClaimed(seek.title());
+            if (!seek.isClean() && peers.has(from, Capability.MERGE)) {
+                // The next session takes the ending along.
+                endings.of(seek.title())
+                        .filter(ending ->
+                                former != null && ending.stamp() < seek.title().stamp())
+                        .ifPresent(ending -> peers.send(from, new RoamingNote.Ended(List.of(ending))));
+            }
             if (unanswered.size() < MAX_UNANSWERED) {
                 unanswered.add(new Asked(from, seek, peers.clock().nowNs()));
             }
         } else if (note instanceof Sought sought) {
             onSought(from, sought);
         } else if (note instanceof Piece piece) {
-            peers.clock().observe(piece.content().title().stamp());
-            parcels.onPiece(from, piece).ifPresent(parcel -> {
-                holdings.adopt(parcel);
-                frontend.whenStored(() -> peers.send(from, new Taken(piece.serial())));
-            });
+            String key = piece.content().title().key();
+            reception.onPiece(
+                    from,
+                    piece,
+                    () -> searches.values().stream()
+                            .anyMatch(search -> search.title.key().equals(key)));
+        } else if (note instanceof RoamingNote.Declined declined) {
+            // A standby would read the same messages from the logs, and has no room for them either.
+            holdings.onDeclined(from, declined.serial())
+                    .filter(stored -> stored.title().isName())
+                    .ifPresent(stored -> nameCopies.onChanged(InheritedNames.afterStored(stored, peers.self())));
+        } else if (note instanceof RoamingNote.Ended ended) {
+            ended.titles().forEach(wills::onClaimed);
+            ended.titles().forEach(names::onHeld);
+            ended.titles().forEach(rivals::onEnded);
         } else if (note instanceof Taken taken) {
             holdings.transfers().onConfirmed(from, taken.serial());
         } else if (note instanceof Testaments changed && changed.isOfNames()) {
@@ -318,6 +370,7 @@ public final class RoamingNode {
     public void tick() {
         wills.tick();
         rivals.tick();
+        endings.trim(key -> holdings.get(key) != null || holdings.isLeaving(key));
         if (former != null) {
             former.tick().ifPresent(frontend::onMembers);
         }
@@ -356,14 +409,16 @@ public final class RoamingNode {
         if (reason != RemovalReason.DISMISSED) {
             inherited.forEach(this::inherit);
         }
-        parcels.onDown(peer);
+        reception.onDown(peer);
         unanswered.removeIf(asked -> asked.by().equals(peer));
         searches.values().forEach(search -> search.canvass.onDown(peer));
     }
 
     private void inherit(Parcel copy) {
         String key = copy.title().key();
-        if (holdings.get(key) == null && !holdings.isLeaving(key)) {
+        if (holdings.get(key) == null
+                && !holdings.isLeaving(key)
+                && endings.after(copy.title()).isEmpty()) {
             // This node continues it, or passes it on if it drains.
             holdings.onReturned(copy);
             isMoving = true;
@@ -383,7 +438,7 @@ public final class RoamingNode {
     /** Does what the last inputs allow; returns whether something waits for a timeout. */
     public boolean advance() {
         isMoving = holdings.advance();
-        parcels.trim();
+        reception.advance();
         noteArrivals();
         boolean isWaiting = advanceSearches();
         rivals.advance();
@@ -468,8 +523,8 @@ public final class RoamingNode {
                 onNameGranted(search, held == null);
             }
             rivals.onGranted(title);
-            if (!search.claim.isAssigned()) {
-                rivals.remember(title);
+            if (search.claim.isClean() && !search.claim.isAssigned()) {
+                endings.add(title);
             }
             wills.onClaimed(title);
             if (held == null && !search.claim.isAssigned()) {

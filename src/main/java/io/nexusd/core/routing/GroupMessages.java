@@ -69,7 +69,7 @@ final class GroupMessages {
         decisions.unassignable().forEach(message -> drop(message, Dropped.DISCONNECTED));
         decisions.expired().forEach(message -> drop(message, Dropped.EXPIRED));
         if (!decisions.deliveries().isEmpty()) {
-            bus.request(Routing.DELIVER, new Routing.Deliver(decisions.deliveries(), false));
+            bus.request(Routing.DELIVER, new Routing.Deliver(decisions.deliveries(), false, false));
         }
         if (!decisions.forwardings().isEmpty()) {
             forwarder.forward(decisions.forwardings());

@@ -55,7 +55,7 @@ record JobStorage(Disk disk, Runnable wake) implements JobDisk {
 
     @Override
     public Optional<String> refusal(String group) {
-        return disk.refusal();
+        return disk.refusal(Table.JOBS, group);
     }
 
     @Override

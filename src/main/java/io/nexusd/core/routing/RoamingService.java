@@ -3,15 +3,20 @@ package io.nexusd.core.routing;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Roaming;
+import io.nexusd.bus.Storage;
 import io.nexusd.core.cluster.NoteExchange;
+import io.nexusd.core.disk.Disk;
 import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
+import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.core.roaming.ClientCensus;
+import io.nexusd.core.roaming.EndingRows;
 import io.nexusd.core.roaming.RoamingNode;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.note.Note;
 import io.nexusd.model.note.RoamingNote;
+import io.vertx.core.Future;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +25,8 @@ final class RoamingService implements NoteExchange.Protocol, RoamingNode.Fronten
     private static final Logger LOG = LoggerFactory.getLogger(RoamingService.class);
 
     private final Bus bus;
+    private final Disk disk;
+    private final EndingRows endings;
     private final NoteExchange notes;
     private final RoamingNode node;
     private final ClientCensus census;
@@ -32,7 +39,9 @@ final class RoamingService implements NoteExchange.Protocol, RoamingNode.Fronten
 
     private boolean isStored;
 
-    RoamingService(Bus bus, NoteExchange notes) {
+    RoamingService(Bus bus, NoteExchange notes, Disk disk) {
+        this.disk = disk;
+        endings = new EndingRows(disk);
         this.bus = bus;
         this.notes = notes;
         memory = bus.memory().open(Holder.SUBSCRIPTIONS);
@@ -54,6 +63,7 @@ final class RoamingService implements NoteExchange.Protocol, RoamingNode.Fronten
             notes.wake();
         });
         bus.on(Roaming.RESTORED, node::onRestored);
+        bus.on(Roaming.ENDED, node::onEnded);
         bus.on(Roaming.LOADED, loaded -> {
             hasDisk = true;
             node.onLoaded(loaded);
@@ -76,8 +86,37 @@ final class RoamingService implements NoteExchange.Protocol, RoamingNode.Fronten
         });
     }
 
+    /** Reads what the earlier processes have left. */
+    Future<Void> restore() {
+        return !disk.isOn()
+                ? Future.succeededFuture()
+                : endings.load().map(stored -> {
+                    node.restoreEndings(stored, bus.memory().limit());
+                    return null;
+                });
+    }
+
+    @Override
+    public void onEnding(RoamingNote.Title ending, boolean isKept) {
+        endings.write(ending, isKept);
+    }
+
+    /** The last node of a mesh that stops is offered the sessions, jobs and logs of all others, so sessions get a quarter of its memory. */
+    @Override
+    public boolean hasRoom(long bytes, boolean isMerged) {
+        MemoryBudget budget = bus.memory();
+        long held = budget.held(Holder.QUEUES);
+        boolean isNearlyEmpty = held < budget.limit() / 16;
+        return disk.refusal(Storage.Table.SESSIONS, "").isEmpty()
+                && held + bytes <= budget.allowance(Holder.QUEUES) / 8 * 7
+                && (isMerged
+                        || (budget.room(Holder.SUBSCRIPTIONS) > 0
+                                && (isNearlyEmpty || held + bytes <= budget.limit() / 4)));
+    }
+
     /** The node drains, and the frontend has given up its sessions. */
     void handOver() {
+        node.handOver();
         whenStored(() -> {});
     }
 

@@ -126,7 +126,7 @@ public final class RouterVerticle extends VerticleBase {
         JobOutlet outlet = new JobOutlet(
                 bus, meters, notes.peers(), routes, history, replay.node(), confirmations, this::onRouted);
         jobs = new JobService(bus.memory(), notes, disk, routes, outlet, meters, settings, this::redeliver);
-        RoamingService roaming = new RoamingService(bus, notes);
+        RoamingService roaming = new RoamingService(bus, notes, disk);
         notes.listen(List.of(jobs, replay, bookmarking, roaming, new CallService(bus, notes), this::onRetainedNote));
         roaming.listen();
         jobs.listen(bus);
@@ -174,6 +174,7 @@ public final class RouterVerticle extends VerticleBase {
                         .map(new Lifecycle.Flushed(0)));
         scheduleReaper(settings.delivery().ttlReaperIntervalMs());
         return jobs.restore()
+                .compose(v -> roaming.restore())
                 .compose(v -> retained.load(
                         disk, () -> notes.when(() -> notes.peers().joining().isSettled(false))));
     }
@@ -305,7 +306,7 @@ public final class RouterVerticle extends VerticleBase {
     }
 
     private Future<Published> send(DispatchBatch batch) {
-        Future<List<OverflowCount>> atSubscribers = deliver(batch);
+        Future<List<OverflowCount>> atSubscribers = deliver(batch, true);
         Future<List<OverflowCount>> atLinks = forward(batch);
         Future<Void> stored =
                 batch.hasRetained() ? retained.committed().otherwise(batch::failRetained) : Future.succeededFuture();
@@ -315,13 +316,13 @@ public final class RouterVerticle extends VerticleBase {
                 .compose(here -> atLinks.map(there -> batch.published(here, there)));
     }
 
-    private Future<List<OverflowCount>> deliver(DispatchBatch batch) {
+    private Future<List<OverflowCount>> deliver(DispatchBatch batch, boolean awaitsCommit) {
         return batch.deliveries().isEmpty()
                 ? NO_OVERFLOWS
                 : bus.request(
                                 Routing.DELIVER,
                                 new Routing.Deliver(
-                                        batch.deliveries(), !batch.forwardings().isEmpty()))
+                                        batch.deliveries(), !batch.forwardings().isEmpty(), awaitsCommit))
                         .map(batch::onDelivered)
                         .otherwise(List.of());
     }
@@ -351,9 +352,9 @@ public final class RouterVerticle extends VerticleBase {
             redeliver(batch.unassigned());
         }
         if (messages.expectReceipts()) {
-            return deliver(batch).map(overflows -> batch.received(messages.messages(), overflows));
+            return deliver(batch, true).map(overflows -> batch.received(messages.messages(), overflows));
         }
-        return deliver(batch).map(Received.WITHOUT_RECEIPTS);
+        return deliver(batch, false).map(Received.WITHOUT_RECEIPTS);
     }
 
     private void redeliver(List<Redelivery> messages) {

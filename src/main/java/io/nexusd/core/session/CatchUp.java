@@ -77,6 +77,10 @@ final class CatchUp {
     private final Map<String, Long> ends = new HashMap<>();
 
     private final Gaps unreported = new Gaps();
+    /** The drained origins whose logs a stored session has read to the end, until the position has moved there. Null for none. */
+    private Set<String> completed;
+    /** The ids of the messages that the subscription has got ahead of its position. Null for none. */
+    private Set<String> anticipated;
 
     /** Null for a member of a group, and until the router has added the subscription. */
     private Cursor cursor;
@@ -92,6 +96,7 @@ final class CatchUp {
     private String formerHome = "";
     private OptionalLong resumedNs = OptionalLong.empty();
     private long mergedThrough;
+    private long anticipatedThrough;
     private long expired;
     private int readyMessages;
     private long readyBytes;
@@ -187,6 +192,7 @@ final class CatchUp {
                         oldest == null
                                 ? floor.floor()
                                 : Math.min(floor.floor(), oldest.envelope().number() - YOUNG_NS));
+                anticipated = cursor.floor() < anticipatedThrough ? anticipated : null;
             }
         }
     }
@@ -203,6 +209,13 @@ final class CatchUp {
 
     private void onFound(String origin, long after, Found found, boolean isNewLoss) {
         boolean isLost = found.progress() == Progress.LOST;
+        if (isNewLoss) {
+            journal.onGap(origin, after);
+        }
+        if (journal.isOn() && found.progress() == Progress.SEALED) {
+            completed = completed == null ? new HashSet<>() : completed;
+            completed.add(origin);
+        }
         if (isNewLoss && !(isLost && cursor.isReported(origin, found.lostSince()))) {
             unreported.add(
                     found.loss().orElseThrow(), origin, after, isLost ? found.through() : found.evictedThrough());
@@ -370,6 +383,13 @@ final class CatchUp {
     private void applyEnds() {
         if (ready.isEmpty() && !ends.isEmpty()) {
             ends.forEach(cursor::advance);
+            if (completed != null) {
+                // After a restart of all nodes nobody knows these origins, which is no gap then.
+                ends.keySet().stream()
+                        .filter(completed::remove)
+                        .forEach(origin -> cursor.setReported(origin, cursor.from(origin)));
+                journal.onMoved();
+            }
             ends.clear();
             hasNewPosition = true;
         }
@@ -383,10 +403,21 @@ final class CatchUp {
     /** Moves the position past a message; false if the subscription has it already. */
     boolean pass(QueuedMessage message) {
         Envelope envelope = message.envelope();
-        return cursor == null
-                || envelope.number() == 0
-                || message.kind() == Kind.RETAINED
-                || cursor.advance(envelope.source(), envelope.number());
+        if (cursor == null || envelope.number() == 0 || message.kind() == Kind.RETAINED) {
+            return true;
+        }
+        if (!cursor.advance(envelope.source(), envelope.number())) {
+            return false;
+        }
+        journal.onPassed(envelope);
+        return anticipated == null || !anticipated.remove(envelope.messageId());
+    }
+
+    /** The subscription has got a message in another way. It does not get it again from a log or a link. */
+    void anticipate(Envelope message) {
+        anticipated = anticipated == null ? new HashSet<>() : anticipated;
+        anticipated.add(message.messageId());
+        anticipatedThrough = Math.max(anticipatedThrough, message.number());
     }
 
     /** Arranges that a message for which the queue has no room is read from its log; false if it is in none. */

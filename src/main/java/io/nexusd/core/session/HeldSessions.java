@@ -46,10 +46,17 @@ public final class HeldSessions<S> {
         /** Gives up a session whose client has connected to another node. It is to be {@link HeldSessions#remove}d. */
         void onWanted(S session, Roaming.Release release);
 
-        /** Adds what an earlier session under the same key has; false if that is lost. */
-        default boolean absorb(S session, Parcel earlier) {
-            return false;
-        }
+        /** Ends a stored session, because a later one has arrived under its key, and returns what that has to {@link #absorb}. */
+        Optional<Parcel> vacate(S session);
+
+        /**
+         * Adds what an earlier session of the same principal has and this one lacks.
+         *
+         * @throws IllegalArgumentException for a parcel that no valid node sends
+         */
+        void absorb(S session, Parcel earlier);
+
+        Title title(S session);
 
         /** Reports that a session and its messages are lost. */
         void onLost(Parcel parcel, String reason);
@@ -100,11 +107,52 @@ public final class HeldSessions<S> {
             }
         });
         bus.on(Roaming.OUTDATED, parcel -> {
-            S later = kind.has(parcel.title()) ? byKey.get(parcel.title().key()) : null;
-            if (kind.has(parcel.title()) && (later == null || !kind.absorb(later, parcel))) {
-                countLost(parcel, "its node was out of reach when the client connected");
+            if (kind.has(parcel.title())) {
+                onOutdated(parcel);
             }
         });
+    }
+
+    private void onOutdated(Parcel earlier) {
+        String key = earlier.title().key();
+        S later = get(key);
+        if (later == null && earlier.isStored()) {
+            // The later one has just left. The router finds another place.
+            bus.publish(
+                    Roaming.RELEASED, new Roaming.Released(earlier.title(), Optional.of(earlier), Optional.empty()));
+        } else if (later == null
+                || !kind.title(later).owner().equals(earlier.title().owner())
+                || !(earlier.isStored() || (store.isOn() && earlier.title().isName()))) {
+            countLost(earlier, "its node was out of reach when the client connected");
+        } else {
+            try {
+                kind.absorb(later, earlier);
+                store.journal(key).addPassed(earlier.passed());
+                store.journal(key).onHeadChanged();
+            } catch (IllegalArgumentException e) {
+                countLost(earlier, "this node cannot take it over: " + e.getMessage());
+            }
+        }
+    }
+
+    /** Removes a session that was ended on purpose, and has its copies on other disks ended too. */
+    public void delete(Title title, Optional<Testament> will) {
+        boolean isStored = store.journal(title.key()).isOn();
+        remove(title, Optional.empty(), will);
+        if (isStored) {
+            bus.publish(Roaming.ENDED, title);
+        }
+    }
+
+    private Parcel withPassed(Parcel parcel) {
+        Journal journal = store.journal(parcel.title().key());
+        return journal.isOn() && journal.isFrozenAs(parcel.title())
+                ? new Parcel(
+                        parcel.title(),
+                        parcel.state(),
+                        parcel.messages(),
+                        journal.passed().encode())
+                : parcel;
     }
 
     /** Sends the claim that is made for an id. If it is granted, the session is here, or has to be added or {@link #remove}d. */
@@ -161,7 +209,7 @@ public final class HeldSessions<S> {
             store.delete(title.key());
         }
         kind.onChanged();
-        bus.publish(Roaming.RELEASED, new Roaming.Released(title, parcel, will));
+        bus.publish(Roaming.RELEASED, new Roaming.Released(title, parcel.map(this::withPassed), will));
     }
 
     private void onRelease(Roaming.Release release) {
@@ -175,9 +223,27 @@ public final class HeldSessions<S> {
     }
 
     private void onArrived(Parcel parcel) {
-        Optional.ofNullable(get(parcel.title().key())).ifPresent(kind::onReplaced);
+        S present = get(parcel.title().key());
+        Optional<Parcel> earlier = Optional.empty();
+        if (present != null
+                && store.journal(parcel.title().key()).isOn()
+                && kind.title(present).owner().equals(parcel.title().owner())) {
+            earlier = kind.vacate(present).map(this::withPassed);
+            byKey.remove(parcel.title().key());
+        } else if (present != null) {
+            kind.onReplaced(present);
+        }
         long nowNs = System.nanoTime();
-        if (isSealed) {
+        if (store.isOn() && (isSealed || parcel.isStored() || earlier.isPresent())) {
+            // The router has checked the room. A draining node stores it too, since its sender deletes it.
+            open(parcel, nowNs);
+            earlier.ifPresent(this::onOutdated);
+            if (isSealed && byKey.containsKey(parcel.title().key())) {
+                kind.onWanted(
+                        byKey.get(parcel.title().key()),
+                        new Roaming.Release(parcel.title(), true, Roaming.Cause.TAKEOVER));
+            }
+        } else if (isSealed) {
             remove(parcel.title(), Optional.of(parcel), Optional.empty());
         } else if (size() >= kind.capacity()) {
             refuse(parcel, "it has " + kind.capacity() + " sessions, twice its limit");
@@ -194,9 +260,9 @@ public final class HeldSessions<S> {
 
     private void open(Parcel parcel, long arrivedNs) {
         try {
-            add(
-                    parcel.title(),
-                    kind.open(parcel, arrivedNs, store.open(parcel.title().key())));
+            Journal journal = store.open(parcel.title().key());
+            journal.addPassed(parcel.passed());
+            add(parcel.title(), kind.open(parcel, arrivedNs, journal));
         } catch (IllegalArgumentException e) {
             refuse(parcel, e.getMessage());
         }

@@ -3,11 +3,13 @@ package io.nexusd.core.session;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Interests;
 import io.nexusd.codec.SessionRowCodec;
+import io.nexusd.model.Envelope;
 import io.nexusd.model.Position;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -71,6 +73,32 @@ public final class HeldSubscription {
                     }
                     return changed.start().floor();
                 });
+    }
+
+    /** Adds the messages that only another copy of the subscription had. They come next, in the order of their publication. */
+    public void merge(List<Envelope> messages) {
+        if (messages.isEmpty() || !registry.has(session)) {
+            return;
+        }
+        Mailbox mailbox = session.mailbox();
+        Journal journal = mailbox.journal();
+        Optional<Position> position = position();
+        long nowNs = System.nanoTime();
+        for (Envelope envelope : messages) {
+            QueuedMessage own = new QueuedMessage(envelope, 0, QueuedMessage.Kind.LIVE, true, nowNs);
+            QueuedMessage message = journal.isOn() ? journal.share(own) : own;
+            if (position.filter(at -> !at.precedes(envelope)).isPresent()) {
+                mailbox.addPassed(message);
+            } else {
+                mailbox.addEarly(message);
+            }
+        }
+        SubscriberSink sink = session.sink();
+        mailbox.sortPassed(Comparator.comparingLong(
+                message -> sink.mustRepeat(message) ? -1 : message.envelope().number()));
+        session.charge();
+        flush();
+        registry.balance();
     }
 
     /** Ends deliveries as processed. */
@@ -169,6 +197,10 @@ public final class HeldSubscription {
         return session.mailbox().takeLosses();
     }
 
+    long oldestTimestampMs() {
+        return session.mailbox().oldestTimestampMs();
+    }
+
     boolean hasDelivered() {
         return session.mailbox().hasDelivered();
     }
@@ -222,8 +254,12 @@ public final class HeldSubscription {
                 unsent.add(message);
             }
         }
+        // The queue may be smaller than that which held them.
+        int excess = mailbox.excess(unsent.stream().filter(this::isAhead).toList());
         for (QueuedMessage message : unsent) {
-            if (isAhead(message)) {
+            if (isAhead(message) && excess-- > 0) {
+                mailbox.addEarly(journal.share(message));
+            } else if (isAhead(message)) {
                 mailbox.addAhead(journal.share(message), nowNs);
             } else {
                 mailbox.addPassed(journal.share(message));

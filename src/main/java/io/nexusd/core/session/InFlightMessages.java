@@ -11,6 +11,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.function.Predicate;
@@ -125,6 +126,13 @@ final class InFlightMessages {
     void park(QueuedMessage message) {
         parked.add(message);
         count(message);
+    }
+
+    /** Orders the messages that wait for the return of their subscriber. */
+    void sortParked(Comparator<QueuedMessage> order) {
+        List<QueuedMessage> sorted = parked.view().stream().sorted(order).toList();
+        parked.view().clear();
+        sorted.forEach(parked::add);
     }
 
     /** Whether a further delivery would wait behind one that has failed before. */
@@ -378,6 +386,17 @@ final class InFlightMessages {
             messages.add(pollAgain());
         }
         return messages;
+    }
+
+    /** The first message of each of its parts. */
+    Stream<QueuedMessage> heads() {
+        return Stream.of(
+                        delivered.values().stream().map(Delivery::message).findFirst(),
+                        Optional.ofNullable(again.peek()).map(Again::message),
+                        parked.view().stream()
+                                .filter(message -> message.kind() != QueuedMessage.Kind.RETAINED)
+                                .findFirst())
+                .flatMap(Optional::stream);
     }
 
     /** The lowest number in flight of each origin. */

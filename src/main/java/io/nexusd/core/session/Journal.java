@@ -31,10 +31,11 @@ public final class Journal {
     public static final Journal NONE = new Journal(null, null, null, null);
 
     // The numbers of the rows.
-    static final long HEAD = 0;
+    static final long HEAD = SessionRowCodec.HEAD;
     static final long POSITION = 1;
+    static final long PASSED = 2;
     static final long FIRST_PART = 16;
-    static final long FIRST_MESSAGE = 1L << 32;
+    static final long FIRST_MESSAGE = SessionRowCodec.FIRST_MESSAGE;
 
     /** The session as its frontend has it. It is asked when the rows are written. */
     public interface Source {
@@ -56,14 +57,15 @@ public final class Journal {
         }
     }
 
-    /** What a session had when the last process ended. */
-    record Loaded(List<QueuedMessage> messages, Optional<Position> position) {}
+    /** What a session had when the last process ended, and the time for which none has run. */
+    record Loaded(List<QueuedMessage> messages, Optional<Position> position, long downtimeMs) {}
 
     private final String key;
     private final Disk disk;
     private final StoredMessages messages;
     private final Consumer<Journal> onChanged;
     private final MessageReferences references = new MessageReferences();
+    private final PassedMessages passed = new PassedMessages();
     /** The states of the references to write; empty for one to delete. Null for none, like the next field. */
     private Map<Stored, Optional<Bytes>> changedMessages;
 
@@ -124,6 +126,43 @@ public final class Journal {
     /** Whether the session has just been loaded. */
     public boolean isLoaded() {
         return loaded.isPresent();
+    }
+
+    /** For a session that has just been loaded, the part of its age in which its client could not return; otherwise 0. */
+    public long downtimeMs() {
+        return loaded.map(Loaded::downtimeMs).orElse(0L);
+    }
+
+    /** The position moves past a message. */
+    void onPassed(Envelope message) {
+        if (isOn) {
+            passed.add(message.source(), message.number());
+        }
+    }
+
+    /** Messages of an origin after this number are lost. */
+    void onGap(String origin, long after) {
+        if (isOn) {
+            passed.onGap(origin, after);
+        }
+    }
+
+    /** Adds what the session, or a copy that is merged into it, has taken in elsewhere. */
+    void addPassed(Bytes encoded) {
+        if (isOn) {
+            passed.addAll(encoded);
+        }
+    }
+
+    PassedMessages passed() {
+        return passed;
+    }
+
+    /** Whether the session has a message or has had it, provided that it matched its filters. */
+    public boolean knows(Envelope message) {
+        Stored known = isOn ? messages.find(message) : null;
+        return (known != null && references.contains(known))
+                || (isOn && passed.contains(message.source(), message.number()));
     }
 
     /** Whether messages were loaded that wait for a subscription. */
@@ -248,9 +287,11 @@ public final class Journal {
         references.drain(messages::release);
     }
 
-    void write() {
+    /** Writes what has changed, given the time for which all processes of the directory have run. */
+    void write(long uptimeMs) {
         if (source.isHeadOutdated() || isHeadChanged) {
-            Head head = new Head(source.title(), System.currentTimeMillis(), source.isConnected(), source.head());
+            Head head =
+                    new Head(source.title(), System.currentTimeMillis(), uptimeMs, source.isConnected(), source.head());
             put(HEAD, SessionRowCodec.encode(head));
         }
         if (hasMoved) {
@@ -258,6 +299,9 @@ public final class Journal {
                 wasBehind = now.isBehind();
                 put(POSITION, SessionRowCodec.encode(now));
             });
+        }
+        if (passed.takeChange()) {
+            put(PASSED, passed.encode());
         }
         if (changedParts != null) {
             changedParts.forEach(slot ->

@@ -15,10 +15,12 @@ import io.nexusd.model.Position;
 import io.nexusd.model.Settings;
 import io.nexusd.telemetry.Meters;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The messages that one subscription holds. They are written in this order: the backlog of retained and replayed messages, what the catch-up
@@ -112,6 +114,29 @@ final class Mailbox {
     void addPassed(QueuedMessage message) {
         meters.targets(1);
         acknowledged.inFlight.park(message);
+    }
+
+    /** As {@link #addPassed}, for a message that may yet come from a log or a link. */
+    void addEarly(QueuedMessage message) {
+        catchUp.anticipate(message.envelope());
+        addPassed(message);
+    }
+
+    /** Orders the passed messages that wait for their first delivery. */
+    void sortPassed(Comparator<QueuedMessage> order) {
+        acknowledged.inFlight.sortParked(order);
+    }
+
+    /** The number of the first of these messages without which the others fit into the empty queue. */
+    int excess(List<QueuedMessage> messages) {
+        long room = queue.byteLimit();
+        int first = messages.size();
+        while (first > 0
+                && messages.size() - first < queue.limit()
+                && messages.get(first - 1).bytes() <= room) {
+            room -= messages.get(--first).bytes();
+        }
+        return first;
     }
 
     /** Adds a message that follows the position, so that it is merged with those from the logs. */
@@ -515,6 +540,15 @@ final class Mailbox {
     /** The number of messages that were delivered and are not acknowledged; 0 where the application does not acknowledge. */
     int inFlight() {
         return acknowledged == null ? 0 : acknowledged.inFlight();
+    }
+
+    /** When the oldest message was published that an acknowledged subscription has not processed; the largest number for none. */
+    long oldestTimestampMs() {
+        return Stream.concat(acknowledged.inFlight.heads(), Stream.ofNullable(queue.oldest()))
+                .filter(message -> message.kind() != Kind.RETAINED)
+                .mapToLong(message -> message.envelope().timestampMs())
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     Counts counts() {

@@ -20,9 +20,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -64,6 +62,7 @@ final class NamedSubscription implements NameSink.Owner, Journal.Source {
     private long sinceNs;
 
     private boolean isStarted;
+    private boolean isDeleted;
     /** The value of {@link #progress} in the copy of the standby. */
     private long copiedProgress;
     /** The losses in the stored state, and the number of gaps with which the name was opened here. */
@@ -108,7 +107,7 @@ final class NamedSubscription implements NameSink.Owner, Journal.Source {
             Services services, Parcel parcel, long arrivedNs, Journal journal, Consumer<NamedSubscription> onEnded) {
         NameState state = NameState.decode(parcel.state());
         NamedSubscription named = new NamedSubscription(services, parcel.title(), state.name(), journal, onEnded);
-        named.sinceNs = arrivedNs - state.awayMs() * NS_PER_MS;
+        named.sinceNs = arrivedNs + (journal.downtimeMs() - state.awayMs()) * NS_PER_MS;
         named.sink.addDropped(state.dropped());
         named.sink.setWritten(state.written());
         state.gaps()
@@ -137,40 +136,55 @@ final class NamedSubscription implements NameSink.Owner, Journal.Source {
                 .toList();
     }
 
-    /**
-     * Adds what a standby has collected while this name was on the disk of a dead node. The logs may no longer have that, and the standby
-     * lacks what was published on the dead node.
-     *
-     * @return whether the parcel is that of the standby
-     */
-    boolean absorb(Parcel parcel) {
-        if (!journal.isOn() || parcel.title().stamp() != title.stamp() - 1) {
-            return false;
+    /** Adds what an earlier copy of the name has and this one lacks. */
+    void absorb(Parcel parcel) {
+        NameState earlier = NameState.decode(parcel.state());
+        List<QueuedMessage> lacking = matching(
+                        new Remainder(messages(parcel, earlier, System.nanoTime()), Optional.empty()),
+                        subscription.options())
+                .messages()
+                .stream()
+                .filter(message -> message.kind() != QueuedMessage.Kind.RETAINED && !journal.knows(message.envelope()))
+                .toList();
+        if (parcel.title().stamp() == title.stamp() - 1
+                && holder == null
+                && subscription.brought().isPresent()
+                && earlier.position().isPresent()) {
+            continueStandby(earlier, lacking);
+            return;
         }
-        NameState standby = NameState.decode(parcel.state());
-        Optional<Position> loaded = subscription.brought();
-        if (holder != null || loaded.isEmpty() || standby.position().isEmpty()) {
-            return true;
+        subscription.merge(lacking.stream().map(QueuedMessage::envelope).toList());
+        if (!lacking.isEmpty()) {
+            earlier.gaps().stream()
+                    .filter(gap -> !gap.origin().isEmpty() && !journal.passed().hasAnyOf(gap.origin()))
+                    .forEach(gap ->
+                            sink.notice(new Notice.Gap(gap.reason(), gap.origin(), gap.fromMs(), gap.untilMs())));
+            if (earlier.dropped() > 0) {
+                sink.notice(new Notice.BackpressureWarning(
+                        earlier.dropped(),
+                        0,
+                        subscription.waiting(),
+                        0,
+                        Notice.BackpressureWarning.Cause.SLOW_CONSUMER,
+                        0));
+            }
         }
+    }
+
+    /** Goes on from where a standby has got while this name was on the disk of a dead node, so that what the logs have lost since is no gap. */
+    private void continueStandby(NameState standby, List<QueuedMessage> lacking) {
+        Position loaded = subscription.brought().orElseThrow();
         Remainder own = leaveSession();
-        Map<String, QueuedMessage> byId = new LinkedHashMap<>();
-        Stream.concat(
-                        own.messages().stream(),
-                        messages(parcel, standby, System.nanoTime()).stream()
-                                .filter(message -> loaded.get().precedes(message.envelope())))
+        List<QueuedMessage> messages = Stream.concat(own.messages().stream(), lacking.stream())
                 .sorted(Comparator.comparingLong(message -> message.envelope().number()))
-                .forEach(message -> byId.putIfAbsent(message.envelope().messageId(), message));
+                .toList();
         sink.keepGaps(broughtGaps);
         sink.addDropped(standby.dropped());
         standby.gaps().stream()
-                .filter(gap -> !loaded.get().reported().containsKey(gap.origin()))
+                .filter(gap -> !loaded.reported().containsKey(gap.origin()))
                 .forEach(gap -> sink.addGap(new Notice.Gap(gap.reason(), gap.origin(), gap.fromMs(), gap.untilMs())));
-        Position position = standby.position().get().joined(loaded.get());
-        open(
-                subscription.caller(),
-                subscription.options(),
-                new Remainder(List.copyOf(byId.values()), Optional.of(position)));
-        return true;
+        Position position = standby.position().orElseThrow().joined(loaded);
+        open(subscription.caller(), subscription.options(), new Remainder(messages, Optional.of(position)));
     }
 
     /** The options of the session. It always acknowledges, so that it keeps what no application has processed. */
@@ -331,6 +345,7 @@ final class NamedSubscription implements NameSink.Owner, Journal.Source {
     @Override
     public Future<Void> onEnded(EndReason reason, String detail) {
         Future<Void> sent = dismiss(reason, detail);
+        isDeleted = reason == EndReason.UNSUBSCRIBED;
         subscription.end(false);
         onEnded.accept(this);
         return sent;
@@ -342,6 +357,7 @@ final class NamedSubscription implements NameSink.Owner, Journal.Source {
      * @param isWanted whether nobody misses them
      */
     void end(EndReason reason, boolean isWanted) {
+        isDeleted = reason == EndReason.NOT_FOUND;
         dismiss(reason);
         subscription.end(isWanted);
         onEnded.accept(this);
@@ -423,6 +439,21 @@ final class NamedSubscription implements NameSink.Owner, Journal.Source {
     /** 0 while it has a holder. */
     long awayMs() {
         return holder == null ? (System.nanoTime() - sinceNs) / NS_PER_MS : 0;
+    }
+
+    /** Whether its subscriber or an operator has ended it. */
+    boolean isDeleted() {
+        return isDeleted;
+    }
+
+    /** The number of messages that its subscriber has yet to process. */
+    int waiting() {
+        return subscription.waiting();
+    }
+
+    /** See {@link Mailbox#oldestTimestampMs}. */
+    long oldestTimestampMs() {
+        return subscription.oldestTimestampMs();
     }
 
     boolean hasHolder() {

@@ -7,7 +7,10 @@ import io.nexusd.model.Settings;
 import io.nexusd.model.note.RoamingNote.Parcel;
 import io.nexusd.model.note.RoamingNote.Title;
 import io.nexusd.security.Sha256;
+import io.nexusd.telemetry.LogValue;
 import io.nexusd.telemetry.Meters;
+import io.nexusd.telemetry.RateLimitedLog;
+import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,23 +33,31 @@ final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscription> {
     /** The time for which a draining node delivers. What is left moves with the name. */
     private static final long DRAIN_DELIVERY_NS = 2_000_000_000L;
 
-    private static final long LOG_INTERVAL_NS = 10_000_000_000L;
+    private static final long LOG_WINDOW_MS = 10_000;
+    private static final int LOG_LINES = 20;
     private static final int DIGEST_LENGTH = 32;
 
     private final NamedSubscription.Services services;
     private final SessionRegistry registry;
+    private final RateLimitedLog losses;
+    private final NameMeters gauges;
     private final Supplier<Settings> settings;
     private final HeldSessions<NamedSubscription> held;
     private long timer = NO_TIMER;
     private long ticks;
     private long sealedNs;
-    private long nextLogNs = System.nanoTime();
 
     NamedSubscriptions(
             NamedSubscription.Services services, SessionRegistry registry, Supplier<Settings> settings, Meters meters) {
         this.services = services;
         this.registry = registry;
         this.settings = settings;
+        gauges = new NameMeters(meters);
+        losses = new RateLimitedLog(
+                services.vertx(),
+                LOG_LINES,
+                LOG_WINDOW_MS,
+                more -> LOG.warn("further durable subscriptions have lost their messages subscriptions={}", more));
         held = new HeldSessions<>(services.vertx(), services.bus(), meters, services.store(), this);
     }
 
@@ -146,7 +157,11 @@ final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscription> {
     }
 
     private void onEnded(NamedSubscription named) {
-        held.remove(named.title(), Optional.empty(), Optional.empty());
+        if (named.isDeleted()) {
+            held.delete(named.title(), Optional.empty());
+        } else {
+            held.remove(named.title(), Optional.empty(), Optional.empty());
+        }
     }
 
     @Override
@@ -165,8 +180,19 @@ final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscription> {
     }
 
     @Override
-    public boolean absorb(NamedSubscription named, Parcel earlier) {
-        return named.absorb(earlier);
+    public void absorb(NamedSubscription named, Parcel earlier) {
+        named.absorb(earlier);
+    }
+
+    @Override
+    public Optional<Parcel> vacate(NamedSubscription named) {
+        named.dismiss(EndReason.TAKEN_OVER);
+        return Optional.of(named.leave());
+    }
+
+    @Override
+    public Title title(NamedSubscription named) {
+        return named.title();
     }
 
     @Override
@@ -178,6 +204,8 @@ final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscription> {
     public void onWanted(NamedSubscription named, Roaming.Release release) {
         if (release.moves()) {
             send(named, EndReason.TAKEN_OVER);
+        } else if (release.cause() == Roaming.Cause.OUTDATED && services.store().isOn()) {
+            lose(named, EndReason.TAKEN_OVER, "a node of an older release has a later copy, and cannot merge them");
         } else {
             // The later one has read the same messages from the logs, or has reported a gap.
             onReplaced(named);
@@ -192,8 +220,7 @@ final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscription> {
 
     @Override
     public void onLost(Parcel parcel, String reason) {
-        if (!parcel.messages().isEmpty() && System.nanoTime() - nextLogNs >= 0) {
-            nextLogNs = System.nanoTime() + LOG_INTERVAL_NS;
+        if (!parcel.messages().isEmpty() && losses.tryAcquire()) {
             LOG.warn(
                     "a subscription with a name has lost its messages messages={} reason={}",
                     parcel.messages().size(),
@@ -211,21 +238,42 @@ final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscription> {
     private void tick() {
         held.tick();
         List<NamedSubscription> all = held.opened();
-        long keptMs = settings.get().history().pausedSubscriptionTtlMs();
+        long keptMs = settings.get().history().durableSubscriptionTtlMs();
         int turns = 1 + all.size() / COPIES_PER_TICK;
         ticks++;
         for (int i = 0; i < all.size(); i++) {
             NamedSubscription named = all.get(i);
             if (!named.hasHolder() && named.awayMs() >= keptMs) {
-                named.end(EndReason.UNSUBSCRIBED, false);
+                if (named.waiting() > 0) {
+                    gauges.onExpired();
+                }
+                lose(
+                        named,
+                        EndReason.UNSUBSCRIBED,
+                        "it has expired after " + keptMs
+                                + " ms without its subscriber (history.durable-subscription-ttl-ms)");
             } else if ((i + ticks) % turns == 0) {
                 named.copyIfChanged();
             }
+        }
+        if (ticks % (1000 / TICK_MS) == 0 || held.size() == 0) {
+            gauges.update(held.opened(), System.currentTimeMillis());
         }
         if (held.size() == 0) {
             services.vertx().cancelTimer(timer);
             timer = NO_TIMER;
         }
+    }
+
+    private void lose(NamedSubscription named, EndReason end, String reason) {
+        if (named.waiting() > 0 && losses.tryAcquire()) {
+            LOG.warn(
+                    "a durable subscription has lost its messages name={} messages={} reason={}",
+                    new LogValue(SafeText.excerpt(named.name())),
+                    named.waiting(),
+                    reason);
+        }
+        named.end(end, false);
     }
 
     /** Takes no further names, because the node drains, and passes on those without a holder. */
@@ -272,7 +320,7 @@ final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscription> {
         Settings present = settings.get();
         List<MqttClients.Client> first = matching.stream()
                 .map(named ->
-                        named.view(present.node().name(), present.history().pausedSubscriptionTtlMs()))
+                        named.view(present.node().name(), present.history().durableSubscriptionTtlMs()))
                 .filter(view -> view.id().compareTo(selection.after()) > 0)
                 .sorted(Comparator.comparing(MqttClients.Client::id))
                 .limit(selection.limit())

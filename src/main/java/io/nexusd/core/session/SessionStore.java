@@ -5,6 +5,7 @@ import io.nexusd.bus.Recovery;
 import io.nexusd.bus.Roaming;
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.codec.SessionRowCodec;
 import io.nexusd.codec.SessionRowCodec.Head;
 import io.nexusd.codec.SessionRowCodec.Node;
@@ -38,7 +39,7 @@ public final class SessionStore {
     /** The row under {@link StoredMessages#KEY} with what all sessions share. */
     private static final long NODE_ROW = 0;
 
-    private static final int JOURNAL_BYTES = 200;
+    private static final int JOURNAL_BYTES = 400;
 
     /** Continues the stored sessions of one kind. */
     @FunctionalInterface
@@ -61,7 +62,11 @@ public final class SessionStore {
     /** By message id. The publishers that wait for their answers bound it. */
     private final Map<String, Runnable> companions = new HashMap<>();
 
-    private Node node = new Node(Optional.empty(), 0, 0);
+    private Node node = new Node(Optional.empty(), 0, 0, 0, 0);
+    /** When the first process of the directory would have started if none had ever stopped. */
+    private long firstStartNs;
+
+    private long passedBytes;
     private boolean isNodeChanged;
     /** Null except during the load. */
     private Load load;
@@ -96,25 +101,47 @@ public final class SessionStore {
         bus.on(Roaming.PLACED, this::onGone);
         bus.on(Roaming.OUTDATED, parcel -> onGone(parcel.title()));
         bus.on(Roaming.MEMBERS, members -> change(node.floor(), members.count()));
-        load = new Load();
-        return disk.load(Table.SESSIONS, load::add).map(v -> {
-            load.end();
-            load = null;
-            writes.onChanged();
-            bus.on(Recovery.FLOOR, floor -> {
-                if (!journals.isEmpty()) {
-                    journals.values().forEach(Journal::onFloor);
-                    change(Optional.of(floor), node.members());
-                }
-            });
-            return null;
-        });
+        return disk.found()
+                .compose(found -> {
+                    load = new Load(new LoadLimit(bus.memory(), found.jobBytes()));
+                    return disk.load(Table.SESSIONS, load::add);
+                })
+                .map(v -> {
+                    load.end();
+                    load = null;
+                    firstStartNs = System.nanoTime() - (node.uptimeMs() + 1) * 1_000_000;
+                    writes.onChanged();
+                    bus.on(Recovery.FLOOR, floor -> {
+                        if (!journals.isEmpty()) {
+                            journals.values().forEach(Journal::onFloor);
+                            passedBytes = journals.values().stream()
+                                    .mapToLong(journal -> journal.passed().bytes())
+                                    .sum();
+                            change(Optional.of(floor), node.members());
+                        }
+                    });
+                    return null;
+                });
     }
 
     private void change(Optional<Position> floor, int members) {
-        node = new Node(floor, members, System.currentTimeMillis());
+        node = new Node(
+                floor,
+                members,
+                System.currentTimeMillis(),
+                uptimeMs(),
+                bus.memory().limit());
         isNodeChanged = true;
         writes.onChanged();
+    }
+
+    private long uptimeMs() {
+        return (System.nanoTime() - firstStartNs) / 1_000_000;
+    }
+
+    /** That of the session under a key; {@link Journal#NONE} if it is not stored. */
+    Journal journal(String key) {
+        return journals.getOrDefault(key, Journal.NONE);
     }
 
     /** Begins to store a session, in place of an earlier one under its key. Without a disk it returns {@link Journal#NONE}. */
@@ -152,7 +179,7 @@ public final class SessionStore {
 
     /** The reason why no further session or message can be stored; empty if one can. */
     public Optional<String> refusal() {
-        return disk == null ? Optional.empty() : disk.refusal();
+        return disk == null ? Optional.empty() : disk.refusal(Table.SESSIONS, "");
     }
 
     /** See {@link WriteBehind#committed}. */
@@ -181,31 +208,42 @@ public final class SessionStore {
     }
 
     private void write() {
+        if (load != null) {
+            // A start that fails changes nothing.
+            return;
+        }
+        if (!journals.isEmpty() && node.memoryLimitBytes() != bus.memory().limit()) {
+            change(node.floor(), node.members());
+        }
         deleted.forEach(key -> disk.delete(Table.SESSIONS, key, 0, Long.MAX_VALUE));
         deleted.clear();
-        changed.forEach(Journal::write);
+        changed.forEach(journal -> journal.write(uptimeMs()));
         changed = new LinkedHashSet<>();
-        if (load == null) {
-            messages.deleteUnheld();
-        }
+        messages.deleteUnheld();
         if (isNodeChanged) {
             isNodeChanged = false;
             disk.put(Table.SESSIONS, StoredMessages.KEY, NODE_ROW, SessionRowCodec.encode(node), null);
         }
-        memory.set(messages.bytes() + (long) JOURNAL_BYTES * journals.size());
+        memory.set(messages.bytes() + (long) JOURNAL_BYTES * journals.size() + (journals.isEmpty() ? 0 : passedBytes));
     }
 
     /** Opens each session as soon as its rows are read, so that only one of them is in memory twice. */
     private final class Load {
         private final Map<Long, Stored> byNumber = new HashMap<>();
+        private final LoadLimit limit;
         private int sessions;
         private long latestMs;
         /** Null before the first. */
         private StoredSession session;
 
+        Load(LoadLimit limit) {
+            this.limit = limit;
+        }
+
         void add(Row row) {
             try {
                 read(row);
+                limit.add(row, node.memoryLimitBytes());
             } catch (IllegalArgumentException e) {
                 throw damaged(row.key(), e);
             }
@@ -217,7 +255,9 @@ public final class SessionStore {
             } else if (row.key().equals(StoredMessages.KEY)) {
                 byNumber.put(
                         row.number(),
-                        messages.onLoaded(row.number(), row.message().orElseThrow()));
+                        messages.onLoaded(
+                                row.number(),
+                                EnvelopeEncoder.withHead(row.message().orElseThrow())));
             } else if (row.number() == Journal.HEAD) {
                 openLast();
                 Head head = SessionRowCodec.head(row.key(), row.state());
@@ -235,10 +275,10 @@ public final class SessionStore {
                 return;
             }
             Parcel parcel = session.parcel();
-            long baseNs = System.nanoTime()
-                    - session.elapsedMs(Math.min(disk.awayMs(), System.currentTimeMillis() - node.writtenAtMs()))
-                            * 1_000_000;
-            session.journal.setLoaded(session.loaded(node.floor()));
+            long elapsedMs =
+                    session.elapsedMs(Math.min(disk.awayMs(), System.currentTimeMillis() - node.writtenAtMs()));
+            long baseNs = System.nanoTime() - elapsedMs * 1_000_000;
+            session.journal.setLoaded(session.loaded(node, elapsedMs));
             // Before it is opened, because a session that has expired is given up at once.
             bus.publish(Roaming.RESTORED, parcel.title());
             sessions++;

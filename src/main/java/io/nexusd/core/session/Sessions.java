@@ -325,7 +325,7 @@ public final class Sessions {
             keptMs = settings.get().history().pausedSubscriptionTtlMs();
             if (sink instanceof NameSink named) {
                 named.owner().pause();
-                return keptMs;
+                return settings.get().history().durableSubscriptionTtlMs();
             }
             lifecycle.pause(session, System.nanoTime() + keptMs * 1_000_000);
         } else {

@@ -23,6 +23,10 @@ final class StoredDeliveries {
     }
 
     Future<Delivered> deliver(Deliver deliver) {
+        if (!deliver.awaitsCommit()) {
+            // The link would wait for the disk, with all its other messages.
+            return registry.deliver(deliver);
+        }
         List<Delivery> deliveries = deliver.deliveries();
         List<Integer> kept = new ArrayList<>(0);
         for (int i = 0; i < deliveries.size(); i++) {
@@ -79,7 +83,7 @@ final class StoredDeliveries {
                     index,
                     new Delivery(one.envelope(), one.sequence(), others, one.assignments(), false, one.receipt()));
         }
-        return new Deliver(deliveries, deliver.elsewhere());
+        return new Deliver(deliveries, deliver.elsewhere(), true);
     }
 
     /** The messages stay queued, and are stored when the disk recovers. A peer that expects receipts learns of them as of dropped ones. */

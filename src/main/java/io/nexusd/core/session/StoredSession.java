@@ -42,6 +42,8 @@ final class StoredSession {
     void add(long number, Bytes row, Map<Long, Stored> stored) {
         if (number == Journal.POSITION) {
             progress = Optional.of(SessionRowCodec.progress(row));
+        } else if (number == Journal.PASSED) {
+            journal.addPassed(row);
         } else if (number >= Journal.FIRST_MESSAGE) {
             Stored message = stored.get(number - Journal.FIRST_MESSAGE);
             if (message == null) {
@@ -71,15 +73,25 @@ final class StoredSession {
         return head.isConnected() ? Math.max(0, Math.min(awayMs, ageMs) - UNRECORDED_MS) : ageMs;
     }
 
-    /** The messages and the position, given the last floor of the node. */
-    Journal.Loaded loaded(Optional<Position> floor) {
+    /** The time since the head was written in which the node has run without the client. */
+    private long absentMs(SessionRowCodec.Node node) {
+        boolean hasUptime = head.uptimeMs() > 0 && node.uptimeMs() > 0;
+        return head.isConnected()
+                ? 0
+                : Math.max(0, hasUptime ? node.uptimeMs() - head.uptimeMs() : node.writtenAtMs() - head.writtenAtMs());
+    }
+
+    /** The messages and the position, given the last state of the node and the result of {@link #elapsedMs}. */
+    Journal.Loaded loaded(SessionRowCodec.Node node, long elapsedMs) {
+        Optional<Position> floor = node.floor();
         // Rows are in the order of arrival, in which recovered messages follow later ones.
         messages.sort(Comparator.comparingLong(message -> message.envelope().number()));
         Optional<Position> position = progress.map(stored -> stored.isBehind() || floor.isEmpty()
                         ? stored.position()
                         : raised(stored.position(), floor.get()))
                 .or(() -> floor);
-        return new Journal.Loaded(messages, position.map(StoredSession::withoutGapAtHome));
+        return new Journal.Loaded(
+                messages, position.map(StoredSession::withoutGapAtHome), Math.max(0, elapsedMs - absentMs(node)));
     }
 
     private static Position raised(Position position, Position node) {

@@ -2,10 +2,13 @@ package io.nexusd.frontend.mqtt;
 
 import io.nexusd.core.session.AcknowledgementRules;
 import io.nexusd.core.session.HeldSubscription;
+import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.core.session.SessionException;
 import io.nexusd.core.session.SubscribeOptions;
+import io.nexusd.model.Envelope;
 import io.nexusd.model.SharedFilter;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,10 +24,13 @@ final class ClientFilters {
     /** The jobs that a member of a group takes at most. More would wait for it while other members are free. */
     private static final int SHARED_WINDOW = 32;
 
+    private static final int MAX_UNSUBSCRIBED = 32;
+
     private final ClientSession session;
     private final FilterSet own = new FilterSet();
     private final Map<String, Filter> shared = new LinkedHashMap<>(2);
     private final Map<String, Feed> members = new HashMap<>(2);
+    private final List<Integer> unsubscribed = new ArrayList<>(0);
     /** Null until the first filter that is not shared. */
     private Feed feed;
     /** The number of messages that came from another node. They wait in the same backlog as retained ones. */
@@ -66,6 +72,60 @@ final class ClientFilters {
         }
     }
 
+    /** The hashes of the last filters that the client of a stored session has removed. */
+    List<Integer> unsubscribed() {
+        return unsubscribed;
+    }
+
+    /** Adds the subscriptions of an earlier copy of the session that the client may still have, and the messages that this one lacks. */
+    void merge(List<Filter> filters, List<Envelope> messages) {
+        List<Envelope> lacking = messages.stream()
+                .filter(message -> !(matches(message, QueuedMessage.Kind.REPLAYED)
+                        && session.journal().knows(message)))
+                .toList();
+        setAbsent(false);
+        filters.stream()
+                .filter(filter -> !unsubscribed.contains(filter.text().hashCode()))
+                .filter(filter -> session.node()
+                        .access()
+                        .subscription(session.caller(), List.of(filter.topics()), filter.group())
+                        .isEmpty())
+                .forEach(this::inherit);
+        setAbsent(session.connection() == null);
+        if (feed == null && !own.all().isEmpty()) {
+            openFeed(HeldSubscription.Remainder.NONE);
+        }
+        if (feed != null) {
+            feed.subscription()
+                    .merge(lacking.stream()
+                            .filter(message -> matches(message, QueuedMessage.Kind.LIVE))
+                            .toList());
+        }
+        apply(List.of());
+    }
+
+    private boolean matches(Envelope message, QueuedMessage.Kind kind) {
+        return own.match(new QueuedMessage(message, 0, kind, true, 0), session.sender()) != null;
+    }
+
+    private void inherit(Filter earlier) {
+        if (!earlier.isShared()) {
+            Filter present = own.get(earlier.topics());
+            // With 0, the next change would date the filter to the present.
+            long since = Math.max(
+                    1,
+                    present == null || present.since() == 0
+                            ? earlier.since()
+                            : Math.min(present.since(), earlier.since()));
+            own.put((present == null ? earlier.requestedBy(0) : present).since(since));
+        } else if (shared.putIfAbsent(earlier.text(), earlier) == null) {
+            session.node().meters().sharedFilters++;
+            if (session.connection() != null) {
+                join(earlier);
+            }
+        }
+    }
+
     /**
      * Adds or replaces a subscription. Unless it is shared, it takes effect with {@link #apply}.
      *
@@ -91,6 +151,7 @@ final class ClientFilters {
             }
             own.put(before == null ? filter : filter.since(before.since()).requestedBy(before.request()));
         }
+        unsubscribed.remove(Integer.valueOf(filter.text().hashCode()));
         return before == null;
     }
 
@@ -127,6 +188,12 @@ final class ClientFilters {
 
     /** Removes a subscription, and returns whether it existed. Unless it is shared, this takes effect with {@link #apply}. */
     boolean remove(String text) {
+        if (session.journal().isOn() && !unsubscribed.contains(text.hashCode())) {
+            unsubscribed.add(text.hashCode());
+            unsubscribed
+                    .subList(0, Math.max(0, unsubscribed.size() - MAX_UNSUBSCRIBED))
+                    .clear();
+        }
         Feed member = members.remove(text);
         if (member != null) {
             leaveGroup(member, true);

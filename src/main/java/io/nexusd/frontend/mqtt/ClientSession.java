@@ -38,6 +38,10 @@ final class ClientSession {
     private long sinceNs;
 
     private long endsNs;
+    /** How much longer the client has asked the session to last. */
+    private long spareMs;
+
+    private boolean isDeleted;
     /** Null unless a will waits for {@link #willNs}. */
     private PlainPublication will;
 
@@ -100,6 +104,7 @@ final class ClientSession {
      * @param silentNs how long the client has been silent, if that has ended it
      */
     void onDisconnected(long expiryNs, PlainPublication lastWill, long willDelayNs, long silentNs) {
+        spareMs = spareMs();
         connection = null;
         silentMs = silentNs / 1_000_000;
         if (lastWill == null) {
@@ -109,6 +114,7 @@ final class ClientSession {
         long nowNs = System.nanoTime();
         await(nowNs, nowNs + expiryNs, lastWill, nowNs + willDelayNs);
         if (expiryNs == 0) {
+            isDeleted = true;
             finish(!isOutdated);
         }
         tick(nowNs);
@@ -180,6 +186,7 @@ final class ClientSession {
             publishWill();
         }
         if (connection == null && endsNs() - nowNs <= 0) {
+            isDeleted = spareMs == 0;
             finish(false);
         }
     }
@@ -199,6 +206,7 @@ final class ClientSession {
     /** Disconnects the client and ends the session. */
     void end(Reason reason, String text) {
         disconnect(reason, text);
+        isDeleted = reason == Reason.ADMINISTRATIVE_ACTION;
         finish((reason == Reason.TAKEN_OVER && !isOutdated) || reason == Reason.ADMINISTRATIVE_ACTION);
     }
 
@@ -265,6 +273,20 @@ final class ClientSession {
 
     void warn(String problem) {
         node.log().log(ClientLog.Event.PROBLEM, clientId, caller.address(), problem);
+    }
+
+    /** Whether it has ended as its client or an operator has asked. */
+    boolean isDeleted() {
+        return isDeleted;
+    }
+
+    /** The downtime of its nodes that does not count towards its expiry: what its client has asked for beyond the limit. */
+    long spareMs() {
+        return connection == null ? spareMs : connection.spareMs();
+    }
+
+    void setSpareMs(long ms) {
+        spareMs = ms;
     }
 
     boolean hasEnded() {

@@ -18,6 +18,7 @@ import java.util.UUID;
  *
  * @param isAssigned whether the node has chosen the client id
  * @param keepAliveS 0 for none
+ * @param askedExpiryS the expiry without the limit of the node
  * @param window the number of QoS 1 and 2 messages that the client gets before it acknowledges one
  * @param wantsProblems whether refusals of single packets may have a text
  * @param will null for none
@@ -30,6 +31,7 @@ record ConnectRequest(
         Logins.Login login,
         int keepAliveS,
         long expiryS,
+        long askedExpiryS,
         int window,
         long maxPacketBytes,
         int topicAliases,
@@ -78,6 +80,7 @@ record ConnectRequest(
         }
         long expiryS = Properties.number(
                 asked, MqttProperties.SESSION_EXPIRY_INTERVAL, isV5 || header.isCleanSession() ? 0 : Long.MAX_VALUE);
+        long askedExpiryS = expiryS;
         if (expiryS > limits.maxSessionExpiryS()) {
             expiryS = limits.maxSessionExpiryS();
             granted.add(new IntegerProperty(MqttProperties.SESSION_EXPIRY_INTERVAL, (int) expiryS));
@@ -90,6 +93,7 @@ record ConnectRequest(
                 new Logins.Login(payload.userName(), password == null ? null : Bytes.wrap(password)),
                 keepAliveS,
                 expiryS,
+                askedExpiryS,
                 (int) Math.min(WINDOW, Properties.number(asked, MqttProperties.RECEIVE_MAXIMUM, WINDOW)),
                 Properties.number(asked, MqttProperties.MAXIMUM_PACKET_SIZE, Long.MAX_VALUE),
                 (int) Math.min(TOPIC_ALIASES, Properties.number(asked, MqttProperties.TOPIC_ALIAS_MAXIMUM, 0)),

@@ -50,6 +50,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private Publishes publishes;
     private Subscribes subscribes;
     private long expiryS;
+    private long askedExpiryS;
     /** 0 unless the keep-alive has passed. */
     private long timedOutAfterNs;
 
@@ -121,6 +122,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         clientId = request.clientId();
         writer.setRequest(request);
         expiryS = request.expiryS();
+        askedExpiryS = request.askedExpiryS();
         frontend.admit(this);
     }
 
@@ -227,6 +229,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (expiryS == 0 && wantedS > 0 && node.settings().mqtt().maxSessionExpiryS() > 0) {
             throw new Violation(Reason.PROTOCOL_ERROR, "a session whose expiry interval was 0 cannot get another one");
         }
+        askedExpiryS = Properties.number(farewell.properties(), MqttProperties.SESSION_EXPIRY_INTERVAL, askedExpiryS);
         expiryS = Math.min(wantedS, node.settings().mqtt().maxSessionExpiryS());
         hasWill &= farewell.reasonCode() != 0;
         wire.close(null);
@@ -368,6 +371,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** The time for which the session outlasts this connection. */
     long expiryNs() {
         return expiryS * NS_PER_S;
+    }
+
+    /** How much longer the client has asked its session to last. */
+    long spareMs() {
+        return Math.min(askedExpiryS - expiryS, Integer.MAX_VALUE) * 1000;
     }
 
     /** A will is due when its session ends, at the latest. */

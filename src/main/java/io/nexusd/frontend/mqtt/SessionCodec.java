@@ -15,9 +15,11 @@ import io.nexusd.model.note.RoamingNote.Testament;
 import io.nexusd.model.note.RoamingNote.Title;
 import io.nexusd.proto.mqtt.Stored;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** The form in which a session moves to another node, and is stored. */
@@ -32,6 +34,8 @@ final class SessionCodec {
         Stored.Session.Builder out = Stored.Session.newBuilder()
                 .setClientId(session.name())
                 .setShownId(session.clientId())
+                .setSpareMs(session.spareMs())
+                .addAllUnsubscribed(session.filters().unsubscribed())
                 .setAwayMs(connection == null ? (nowNs - session.sinceNs()) / NS_PER_MS : 0)
                 .setCaller(StoredCallers.toStored(session.caller()))
                 .setExpiresInMs((connection == null ? session.endsNs() - nowNs : connection.expiryNs()) / NS_PER_MS);
@@ -132,9 +136,13 @@ final class SessionCodec {
                 in.getShownId().isEmpty() ? in.getClientId() : in.getShownId(),
                 StoredCallers.fromStored(in.getCaller()),
                 journal);
+        long spareMs = spareMs(in, services.node().settings().mqtt().maxSessionExpiryS());
+        long forgivenMs = Math.min(spareMs, journal.downtimeMs());
+        session.setSpareMs(spareMs - forgivenMs);
+        session.filters().unsubscribed().addAll(in.getUnsubscribedList());
         session.await(
-                nowNs - in.getAwayMs() * NS_PER_MS,
-                nowNs + in.getExpiresInMs() * NS_PER_MS,
+                nowNs + (journal.downtimeMs() - in.getAwayMs()) * NS_PER_MS,
+                nowNs + (forgivenMs + in.getExpiresInMs()) * NS_PER_MS,
                 in.hasWill() ? fromStored(in.getWill()) : null,
                 nowNs + in.getWill().getDueInMs() * NS_PER_MS);
         session.unreleased().addAll(in.getUnreleasedList());
@@ -166,6 +174,28 @@ final class SessionCodec {
                         new HeldSubscription.Remainder(messages, position));
         session.insureWill(session.will(), session.willNs() - nowNs);
         return session;
+    }
+
+    /** Release 0.3 does not state it. A session that lasts as long as is allowed has probably asked for more. */
+    private static long spareMs(Stored.Session in, long maxExpiryS) {
+        boolean isAtLimit = in.getAwayMs() + in.getExpiresInMs() > (maxExpiryS - 1) * 1000;
+        return in.hasSpareMs() || !isAtLimit ? in.getSpareMs() : Integer.MAX_VALUE * 1000L;
+    }
+
+    /** Adds the subscriptions and messages of an earlier copy to a session. The exchanges and the will of that copy are void. */
+    static void merge(Parcel earlier, ClientSession session) throws InvalidProtocolBufferException {
+        Bytes state = earlier.state();
+        Stored.Session in = Stored.Session.parser().parseFrom(state.array(), state.offset(), state.size());
+        Set<Integer> retained = new HashSet<>(in.getRetainedList());
+        session.filters()
+                .merge(
+                        in.getFiltersList().stream()
+                                .map(SessionCodec::fromStored)
+                                .toList(),
+                        IntStream.range(0, earlier.messages().size())
+                                .filter(i -> !retained.contains(i))
+                                .mapToObj(earlier.messages()::get)
+                                .toList());
     }
 
     static Testament pack(Title title, Wills.Will will, long delayNs) {

@@ -170,7 +170,33 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
     }
 
     private void onEnded(ClientSession session) {
-        release(session.title(), Optional.empty());
+        if (session.isDeleted()) {
+            held.delete(session.title(), surrendered);
+            surrendered = Optional.empty();
+        } else {
+            release(session.title(), Optional.empty());
+        }
+    }
+
+    @Override
+    public Title title(ClientSession session) {
+        return session.title();
+    }
+
+    @Override
+    public Optional<Parcel> vacate(ClientSession session) {
+        session.surrender(will -> {}, true);
+        session.disconnect(Reason.TAKEN_OVER, TAKEN_OVER);
+        return session.hasEnded() ? Optional.empty() : Optional.of(session.leave());
+    }
+
+    @Override
+    public void absorb(ClientSession session, Parcel earlier) {
+        try {
+            SessionCodec.merge(earlier, session);
+        } catch (InvalidProtocolBufferException | Violation e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
     }
 
     @Override
@@ -201,9 +227,11 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
     public void onWanted(ClientSession session, Roaming.Release release) {
         if (release.cause() == Roaming.Cause.TAKEOVER_WITH_WILL) {
             session.surrender(will -> surrendered = Optional.of(will), false);
+        } else if (release.cause() == Roaming.Cause.ENDED) {
+            session.surrender(will -> {}, false);
         } else if (release.cause() == Roaming.Cause.OUTDATED) {
             session.surrender(will -> {}, true);
-            if (session.filters().waiting() > 0) {
+            if (!release.moves() && session.filters().waiting() > 0) {
                 session.warn("its session ends with " + session.filters().waiting()
                         + " messages, because it has got a new one while this node was out of reach");
             }

@@ -37,8 +37,19 @@ public sealed interface RoamingNote extends Note {
      *
      * @param state in the encoding of its frontend
      * @param messages those that its client has yet to get, in order
+     * @param passed which messages it has ever taken in, in the encoding of the sessions; empty unless it is stored
      */
-    record Parcel(Title title, Bytes state, List<Envelope> messages) {
+    record Parcel(Title title, Bytes state, List<Envelope> messages, Bytes passed) {
+        /** A session that is not stored. */
+        public Parcel(Title title, Bytes state, List<Envelope> messages) {
+            this(title, state, messages, Bytes.EMPTY);
+        }
+
+        /** Whether it stays on the disk of its node until another one has taken it. */
+        public boolean isStored() {
+            return !passed.isEmpty();
+        }
+
         public Parcel {
             messages = List.copyOf(messages);
         }
@@ -108,8 +119,24 @@ public sealed interface RoamingNote extends Note {
      *
      * @param serial the same for the pieces of one attempt, or ascending in release 0.2
      * @param offset the number of messages in the earlier pieces
+     * @param storedBytes the memory of the whole session if it is stored, so that the receiver may decline it; otherwise 0
      */
-    record Piece(long serial, int offset, boolean isLast, Parcel content) implements RoamingNote {}
+    record Piece(long serial, int offset, boolean isLast, Parcel content, long storedBytes) implements RoamingNote {
+        /** A piece of a session that is not stored. */
+        public Piece(long serial, int offset, boolean isLast, Parcel content) {
+            this(serial, offset, isLast, content, 0);
+        }
+    }
+
+    /** The sender has no room for the stored session whose pieces have this serial. */
+    record Declined(long serial) implements RoamingNote {}
+
+    /** The sessions that are earlier than these titles were ended on purpose, and are not merged into later ones. */
+    record Ended(List<Title> titles) implements RoamingNote {
+        public Ended {
+            titles = List.copyOf(titles);
+        }
+    }
 
     /** The sender has taken the {@link Piece} with this serial. */
     record Taken(long serial) implements RoamingNote {}

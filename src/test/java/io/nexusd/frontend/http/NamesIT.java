@@ -110,6 +110,11 @@ class NamesIT {
             assertThat(listed("sha*"))
                     .extracting(row -> row.getString("principal") + " " + row.getString("state"))
                     .containsExactlyInAnyOrder("ann connected", "bob connected");
+            assertThat(new JsonObject(mesh.node(0).body("/api/v1/durables?pattern=sha*&principal=bob"))
+                            .getJsonArray("durables"))
+                    .singleElement()
+                    .asString()
+                    .contains("\"name\":\"shared\"", "\"principal\":\"bob\"");
 
             cli(0, "DURABLES", "DELETE", "shared", "--principal", "ann").ends(0);
             publisher.publish("shared", "message");

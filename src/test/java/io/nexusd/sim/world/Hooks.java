@@ -166,7 +166,7 @@ public final class Hooks {
     public static <T> Future<T> offLoop(WorkerExecutor thread, Callable<T> work) {
         Context caller = Vertx.currentContext();
         Promise<T> result = ((ContextInternal) caller).promise();
-        host().after(disk().latency.toNanos(), () -> {
+        disk().schedule(host(), () -> {
             try {
                 result.complete(work.call());
             } catch (Exception e) {

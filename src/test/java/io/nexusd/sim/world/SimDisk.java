@@ -6,7 +6,9 @@ import io.nexusd.storage.StorageException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -27,10 +29,34 @@ public final class SimDisk implements Database {
     private long bytes;
     private long commits;
     private boolean isFailing;
+    private final Map<Storage.Share, Long> shares = new HashMap<>();
+    /** The operations that wait while it hangs; otherwise null. */
+    private List<Runnable> held;
 
     /** Makes every commit fail, or ends that. */
     public void setFailing(boolean failing) {
         isFailing = failing;
+    }
+
+    /** Makes every operation hang. */
+    public void stall() {
+        held = new ArrayList<>();
+    }
+
+    /** Ends the operations that hang. */
+    public void resume() {
+        List<Runnable> due = held;
+        held = null;
+        due.forEach(Runnable::run);
+    }
+
+    /** Runs an operation of a process at the end of its latency. */
+    void schedule(Host host, Runnable operation) {
+        if (held == null) {
+            host.after(latency.toNanos(), operation);
+        } else {
+            held.add(() -> schedule(host, operation));
+        }
     }
 
     /** Sets the time of each operation. Those that have begun must end first, so it is only raised, or set before a start. */
@@ -79,11 +105,11 @@ public final class SimDisk implements Database {
                     true,
                     new Key(range.table().id(), range.key(), range.to()),
                     true);
-            covered.values().forEach(entry -> bytes -= size(entry));
+            covered.values().forEach(entry -> count(entry, -size(entry)));
             covered.clear();
         }
         for (Entry entry : puts) {
-            bytes += size(entry) - size(rows.put(new Key(entry.table(), entry.key(), entry.number()), entry));
+            count(entry, size(entry) - size(rows.put(new Key(entry.table(), entry.key(), entry.number()), entry)));
         }
         commits++;
         aliveAtMs = Hooks.currentTimeMillis();
@@ -113,7 +139,7 @@ public final class SimDisk implements Database {
 
     @Override
     public Usage usage() {
-        return new Usage(bytes, TOTAL_BYTES - bytes, TOTAL_BYTES);
+        return new Usage(bytes, TOTAL_BYTES - bytes, TOTAL_BYTES, new HashMap<>(shares));
     }
 
     @Override
@@ -123,5 +149,11 @@ public final class SimDisk implements Database {
 
     private static long size(Entry entry) {
         return entry == null ? 0 : 64L + entry.key().length() + entry.state().length + entry.message().length;
+    }
+
+    private void count(Entry entry, long change) {
+        bytes += change;
+        shares.merge(
+                Storage.Share.of(Storage.Table.withId(entry.table()).orElseThrow(), entry.key()), change, Long::sum);
     }
 }

@@ -6,6 +6,7 @@ import static io.nexusd.security.Requirement.NONE;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Tap;
 import io.nexusd.frontend.admin.console.ApiRoutes.Route;
+import io.nexusd.frontend.admin.inspect.Durables;
 import io.nexusd.frontend.admin.inspect.Inspector;
 import io.nexusd.frontend.admin.inspect.MessageWatch;
 import io.nexusd.frontend.admin.inspect.MqttSessions;
@@ -93,6 +94,7 @@ public final class ConsoleFrontend {
         LiveStreams live = new LiveStreams(vertx, new LiveSampler(inspector), access);
         MessageStreams messages = new MessageStreams(vertx, new MessageWatch(bus, Tap.Frontend.CONSOLE));
         MqttQueries mqtt = new MqttQueries(new MqttSessions(bus, audit));
+        DurableQueries durables = new DurableQueries(new Durables(bus, audit));
         routes = new ApiRoutes()
                         .answer("GET", "/caller", NONE, CallerQuery::answer)
                         .answer("GET", "/node", INSPECT, node::node)
@@ -105,6 +107,8 @@ public final class ConsoleFrontend {
                         .answer("GET", "/groups", INSPECT, mesh::groups)
                         .answer("GET", "/mqtt", INSPECT, mqtt::list)
                         .answer("DELETE", "/mqtt", INSPECT, mqtt::end)
+                        .answer("GET", "/durables", INSPECT, durables::list)
+                        .answer("DELETE", "/durables", INSPECT, durables::delete)
                         .answer("GET", "/explain", INSPECT, node::explain)
                         .answer("GET", "/ledger", INSPECT, node::ledger)
                         .answer("GET", "/config", INSPECT, node::configuration)

@@ -31,7 +31,7 @@ final class MqttQueries {
                 .map(MqttQueries::totals);
     }
 
-    private static JsonObject totals(Census census) {
+    static JsonObject totals(Census census) {
         return new JsonObject()
                 .put("connected", census.clients().connected())
                 .put("away", census.clients().away())

@@ -1,0 +1,119 @@
+package io.nexusd.storage;
+
+import io.nexusd.bus.Storage;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+
+/**
+ * Deletes a bounded number of rows in each transaction, because each row may put a page into the log, and the disk may be nearly full. A
+ * transaction notes the ranges that it leaves. They are finished before anything else is read or written, also after a kill.
+ */
+final class Deletions {
+    static final String SCHEMA =
+            "CREATE TABLE deletions (tbl INTEGER NOT NULL, key TEXT NOT NULL, first INTEGER NOT NULL, last INTEGER NOT NULL)";
+
+    private static final int STEP_ROWS = 1024;
+    private static final String RANGE = " FROM entries WHERE tbl = ? AND key = ? AND number BETWEEN ? AND ?";
+
+    /** The rows of a key in a table. */
+    record Key(int table, String key) {}
+
+    private record Span(Key of, long first, long last) {
+        int update(PreparedStatement statement) throws SQLException {
+            statement.setInt(1, of.table());
+            statement.setString(2, of.key());
+            statement.setLong(3, first);
+            statement.setLong(4, last);
+            return statement.executeUpdate();
+        }
+    }
+
+    private final Connection connection;
+
+    Deletions(Connection connection) {
+        this.connection = connection;
+    }
+
+    /** Deletes or notes ranges, without the rows that the same commit has written. Returns whether it has noted any. */
+    boolean begin(List<Storage.Range> ranges, Map<Key, NavigableSet<Long>> written) throws SQLException {
+        List<Span> spans = new ArrayList<>();
+        for (Storage.Range range : ranges) {
+            Key key = new Key(range.table().id(), range.key());
+            NavigableSet<Long> kept = written.getOrDefault(key, Collections.emptyNavigableSet())
+                    .subSet(range.from(), true, range.to(), true);
+            long first = range.from();
+            for (long number : kept) {
+                if (first < number) {
+                    spans.add(new Span(key, first, number - 1));
+                }
+                first = number + 1;
+            }
+            if (!kept.contains(range.to())) {
+                spans.add(new Span(key, first, range.to()));
+            }
+        }
+        List<Span> left = spans.subList(delete(spans), spans.size());
+        if (!left.isEmpty()) {
+            try (PreparedStatement note = connection.prepareStatement("INSERT INTO deletions VALUES (?, ?, ?, ?)")) {
+                for (Span span : left) {
+                    span.update(note);
+                }
+            }
+        }
+        return !left.isEmpty();
+    }
+
+    boolean areLeft() throws SQLException {
+        return Format.number(connection, "SELECT 1 FROM deletions LIMIT 1") > 0;
+    }
+
+    /** Deletes further rows of the noted ranges. */
+    void step() throws SQLException {
+        List<Span> spans = new ArrayList<>();
+        try (Statement sql = connection.createStatement()) {
+            try (ResultSet noted =
+                    sql.executeQuery("SELECT tbl, key, first, last FROM deletions ORDER BY rowid LIMIT " + STEP_ROWS)) {
+                while (noted.next()) {
+                    spans.add(
+                            new Span(new Key(noted.getInt(1), noted.getString(2)), noted.getLong(3), noted.getLong(4)));
+                }
+            }
+            sql.executeUpdate("DELETE FROM deletions WHERE rowid IN (SELECT rowid FROM deletions ORDER BY rowid LIMIT "
+                    + delete(spans) + ")");
+        }
+    }
+
+    /** Returns the number of spans that are finished. */
+    private int delete(List<Span> spans) throws SQLException {
+        int room = STEP_ROWS;
+        try (PreparedStatement whole = connection.prepareStatement("DELETE" + RANGE)) {
+            for (int i = 0; i < spans.size(); i++) {
+                Span span = spans.get(i);
+                if (Long.compareUnsigned(span.last() - span.first(), room) < 0) {
+                    room -= span.update(whole);
+                } else {
+                    room -= deleteFirst(span, room);
+                    if (room == 0) {
+                        return i;
+                    }
+                }
+            }
+        }
+        return spans.size();
+    }
+
+    private int deleteFirst(Span span, int rows) throws SQLException {
+        try (PreparedStatement part = connection.prepareStatement(
+                "DELETE FROM entries WHERE rowid IN (SELECT rowid" + RANGE + " LIMIT " + rows + ")")) {
+            return span.update(part);
+        }
+    }
+}

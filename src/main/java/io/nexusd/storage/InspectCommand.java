@@ -1,0 +1,75 @@
+package io.nexusd.storage;
+
+import io.nexusd.telemetry.SafeText;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Instant;
+
+/** The command {@code data inspect}, which checks a data directory and lists what it holds. It shows no payload. */
+public final class InspectCommand {
+    private static final String USAGE = """
+            Usage: nexusd data inspect DIR
+
+            Checks every row of a data directory or a backup, and lists what it holds. It changes nothing, and the node may be running.
+            Exit codes: 0 sound, 1 damaged or not readable, 2 wrong usage.""";
+
+    private InspectCommand() {}
+
+    public static int run(String[] args, PrintStream out, PrintStream err) {
+        return new StorageCommand("data inspect", USAGE, out, err)
+                .run(args, args.length == 2 && args[0].equals("inspect"), () -> inspect(Path.of(args[1])));
+    }
+
+    private static String inspect(Path directory) throws StorageException {
+        Snapshot.require(directory);
+        NativeLibrary.loadBeside(directory);
+        Path file = directory.resolve(DataDirectory.DATABASE);
+        try {
+            return Snapshot.read(directory, connection -> report(directory, connection));
+        } catch (Format.NewerException e) {
+            throw new StorageException(file + " " + e.getMessage() + "; use the later release that wrote it", e);
+        } catch (IOException | SQLException | IllegalArgumentException e) {
+            boolean isDamage = e instanceof SQLException failure
+                    ? DataDirectory.isDamage(failure)
+                    : e instanceof IllegalArgumentException;
+            throw new StorageException(
+                    file
+                            + (isDamage
+                                    ? " is damaged (" + e.getMessage() + "); restore a backup"
+                                    : " cannot be read: " + e),
+                    e);
+        }
+    }
+
+    private static String report(Path directory, Connection connection) throws SQLException {
+        connection.setAutoCommit(false);
+        Format.Content content = Format.check(connection, true);
+        Inventory inventory = new Inventory();
+        try (Statement sql = connection.createStatement();
+                ResultSet rows =
+                        sql.executeQuery("SELECT " + Format.COLUMNS + " FROM entries ORDER BY tbl, key, number")) {
+            while (rows.next()) {
+                inventory.add(Format.entry(rows));
+            }
+        }
+        return """
+                check: ok
+                format: %s
+                cluster: %s
+                last in use: %s
+                database: %s bytes
+                write-ahead log: %s bytes
+                %s""".formatted(
+                        Format.VERSION,
+                        SafeText.escaped(content.cluster()),
+                        Instant.ofEpochMilli(content.aliveAtMs()),
+                        directory.resolve(DataDirectory.DATABASE).toFile().length(),
+                        directory.resolve(DataDirectory.LOG_FILE).toFile().length(),
+                        inventory.text());
+    }
+}

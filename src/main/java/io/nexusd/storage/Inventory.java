@@ -1,0 +1,97 @@
+package io.nexusd.storage;
+
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.codec.SessionRowCodec;
+import io.nexusd.codec.StoredMessageCodec;
+import io.nexusd.model.Bytes;
+import io.nexusd.telemetry.SafeText;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Counts the rows of a directory by what operators know them as. Does no I/O. Not thread-safe. */
+final class Inventory {
+    /** The messages of one holder. */
+    private static final class Line {
+        private final String name;
+        private long messages;
+        private long bytes;
+
+        Line(String name) {
+            this.name = SafeText.escaped(name);
+        }
+
+        void add(long messageBytes) {
+            messages++;
+            bytes += messageBytes;
+        }
+    }
+
+    private final Map<String, Line> groups = new TreeMap<>();
+    private final List<Line> names = new ArrayList<>();
+    private final List<Line> clients = new ArrayList<>();
+    private final Map<String, Line> sessions = new HashMap<>();
+    /** The sizes of the messages of sessions, by number. */
+    private final Map<Long, Integer> sizes = new HashMap<>();
+
+    private final Line retained = new Line("");
+
+    /**
+     * Takes the next row, in the order of table, key and number.
+     *
+     * @throws IllegalArgumentException for a row with which a node would not start
+     */
+    void add(Database.Entry row) {
+        boolean hasPayload = row.message().length > 0
+                && !StoredMessageCodec.decode(row.message(), 0, 0).payload().isEmpty();
+        if (row.table() == Table.RETAINED.id() && hasPayload) {
+            retained.add(row.message().length);
+        } else if (row.table() == Table.SESSIONS.id()) {
+            addOfSession(row);
+        } else if (row.table() == Table.GROUPS.id()) {
+            groups.computeIfAbsent(row.key(), Line::new);
+        } else if (Table.withId(row.table())
+                .filter(Database.JOB_TABLES::contains)
+                .isPresent()) {
+            groups.computeIfAbsent(row.key(), Line::new).add(row.message().length);
+        }
+    }
+
+    private void addOfSession(Database.Entry row) {
+        if (row.key().isEmpty()) {
+            sizes.put(row.number(), row.message().length);
+        } else if (row.number() == SessionRowCodec.HEAD) {
+            SessionRowCodec.Head head = SessionRowCodec.head(row.key(), Bytes.wrap(row.state()));
+            Line line = new Line(SessionRowCodec.shownName(head));
+            sessions.put(row.key(), line);
+            (head.title().isName() ? names : clients).add(line);
+        } else if (row.number() >= SessionRowCodec.FIRST_MESSAGE) {
+            Integer size = sizes.get(row.number() - SessionRowCodec.FIRST_MESSAGE);
+            // The rest of a session without these is being deleted.
+            if (size != null && sessions.containsKey(row.key())) {
+                sessions.get(row.key()).add(size);
+            }
+        }
+    }
+
+    String text() {
+        return String.join(
+                "\n",
+                "retained messages: " + retained.messages + " (" + retained.bytes + " bytes)",
+                section("groups", groups.values(), "jobs"),
+                section("durable subscriptions", names, "messages"),
+                section("MQTT sessions", clients, "messages"));
+    }
+
+    private static String section(String title, Collection<Line> lines, String unit) {
+        return lines.stream()
+                .sorted(Comparator.comparing(line -> line.name))
+                .map(line -> "\n  " + line.name + ": " + line.messages + " " + unit + " (" + line.bytes + " bytes)")
+                .collect(Collectors.joining("", title + ": " + lines.size(), ""));
+    }
+}

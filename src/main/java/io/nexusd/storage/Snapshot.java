@@ -1,0 +1,69 @@
+package io.nexusd.storage;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+
+/** Reads a data directory at one instant and changes none of its data, whether its node runs, was killed or was stopped. */
+final class Snapshot {
+    /** What is done with the database. */
+    @FunctionalInterface
+    interface Reading<T> {
+        T from(Connection connection) throws SQLException;
+    }
+
+    private Snapshot() {}
+
+    /** Fails unless a directory has a database. */
+    static void require(Path directory) throws StorageException {
+        Path file = directory.resolve(DataDirectory.DATABASE);
+        if (!Files.isReadable(file)) {
+            throw new StorageException(
+                    file
+                            + " is missing or not readable; name the data.dir of a node or a backup, as the user of its daemon");
+        }
+    }
+
+    static <T> T read(Path directory, Reading<T> reading) throws IOException, SQLException, StorageException {
+        Path file = directory.resolve(DataDirectory.DATABASE);
+        LogPairing.check(directory);
+        FileTime modified = Files.getLastModifiedTime(file);
+        boolean hasLog = Files.exists(directory.resolve(DataDirectory.LOG_FILE));
+        boolean isLocked = hasLog && Files.exists(directory.resolve(DataDirectory.LOG_INDEX));
+        // SQLite would create the files that are missing. Without them no daemon runs, and no lock is needed.
+        String query = isLocked ? "?readonly_shm=1" : hasLog ? "?vfs=unix-none" : "?immutable=1";
+        try (Connection connection = Format.connect(file, true, query);
+                Statement sql = connection.createStatement()) {
+            if (!isLocked) {
+                sql.executeUpdate("PRAGMA locking_mode = EXCLUSIVE");
+            }
+            T result = reading.from(connection);
+            if (!isLocked && !modified.equals(Files.getLastModifiedTime(file))) {
+                throw new StorageException("the node of " + directory + " has started meanwhile; try again");
+            }
+            return result;
+        }
+    }
+
+    /** Copies the database of a directory into an empty file, checks the copy, and returns the number of its rows. */
+    static long copy(Path directory, Path draft) throws IOException, SQLException, StorageException {
+        NativeLibrary.load(List.of(draft.toAbsolutePath().getParent(), NativeLibrary.temporary(), directory));
+        read(directory, connection -> {
+            try (PreparedStatement vacuum = connection.prepareStatement("VACUUM INTO ?")) {
+                vacuum.setString(1, draft.toAbsolutePath().toString());
+                return vacuum.executeUpdate();
+            }
+        });
+        OwnerOnly.sync(draft);
+        try (Connection copy = Format.connect(draft, true)) {
+            Format.check(copy, true);
+            return Format.number(copy, "SELECT count(*) FROM entries");
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.nexusd.storage;
+
+import io.nexusd.bus.Storage;
+import io.nexusd.bus.Storage.Table;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The number and size of the rows of each group and of each other table, so that neither a start nor a commit has to count them. Triggers
+ * keep them, also while release 0.3 uses the file.
+ */
+final class Tallies {
+    private static final String IS_JOB = Database.JOB_TABLES.stream()
+            .map(table -> String.valueOf(table.id()))
+            .collect(Collectors.joining(", ", "tbl IN (", ")"));
+    /** Smaller holders than so many others are within their shares for as long as there is room. */
+    private static final int LARGEST = 256;
+
+    private Tallies() {}
+
+    /** The key is in the table and in its index. */
+    private static String size(String row) {
+        return "(48 + 2 * length(%1$s.key) + length(%1$s.state) + length(%1$s.message))".formatted(row);
+    }
+
+    private static String holder(String row) {
+        return "iif(%1$s.%2$s, %1$s.key, '')".formatted(row, IS_JOB);
+    }
+
+    /** Adds them to a file, within a transaction. The size of a group's present jobs is estimated from the first, since all may take minutes. */
+    static void create(Statement sql) throws SQLException {
+        sql.executeUpdate("""
+                CREATE TABLE tallies (
+                    tbl INTEGER NOT NULL, key TEXT NOT NULL, entries INTEGER NOT NULL, bytes INTEGER NOT NULL,
+                    PRIMARY KEY (tbl, key)) WITHOUT ROWID;
+                INSERT INTO tallies SELECT tbl, key, count(*), 0 FROM entries WHERE %1$s GROUP BY tbl, key;
+                UPDATE tallies SET bytes = entries * (SELECT CAST(avg(size) AS INTEGER) FROM (
+                    SELECT %2$s AS size FROM entries e WHERE e.tbl = tallies.tbl AND e.key = tallies.key LIMIT 64));
+                INSERT INTO tallies SELECT tbl, '', count(*), sum(%2$s) FROM entries e WHERE NOT %1$s GROUP BY tbl;
+                CREATE TRIGGER inserted AFTER INSERT ON entries BEGIN
+                    INSERT INTO tallies VALUES (new.tbl, %3$s, 1, %4$s)
+                    ON CONFLICT DO UPDATE SET entries = entries + 1, bytes = bytes + excluded.bytes;
+                END;
+                CREATE TRIGGER updated AFTER UPDATE ON entries WHEN %4$s <> %6$s BEGIN
+                    UPDATE tallies SET bytes = bytes + %4$s - %6$s WHERE tbl = old.tbl AND key = %5$s;
+                END;
+                CREATE TRIGGER deleted AFTER DELETE ON entries BEGIN
+                    UPDATE tallies SET entries = entries - 1, bytes = iif(entries = 1, 0, max(0, bytes - %6$s))
+                    WHERE tbl = old.tbl AND key = %5$s;
+                END;
+                """.formatted(IS_JOB, size("e"), holder("new"), size("new"), holder("old"), size("old")));
+    }
+
+    /** Removes those of holders without rows. */
+    static void prune(Connection connection) throws SQLException {
+        try (Statement sql = connection.createStatement()) {
+            sql.executeUpdate("DELETE FROM tallies WHERE entries = 0");
+        }
+    }
+
+    static long rows(Connection connection) throws SQLException {
+        return Format.number(connection, "SELECT total(entries) FROM tallies");
+    }
+
+    static List<Storage.Extent> jobs(Connection connection) throws SQLException {
+        List<Storage.Extent> jobs = new ArrayList<>();
+        try (Statement sql = connection.createStatement();
+                ResultSet rows = sql.executeQuery("SELECT tbl, key, entries FROM tallies WHERE entries > 0 AND "
+                        + IS_JOB + " ORDER BY tbl, key")) {
+            while (rows.next()) {
+                jobs.add(new Storage.Extent(
+                        Table.withId(rows.getInt(1)).orElseThrow(), rows.getString(2), rows.getLong(3)));
+            }
+        }
+        return jobs;
+    }
+
+    static Map<Storage.Share, Long> largest(Connection connection) throws SQLException {
+        Map<Storage.Share, Long> shares = new HashMap<>();
+        try (Statement sql = connection.createStatement();
+                ResultSet rows = sql.executeQuery(
+                        "SELECT tbl, key, bytes FROM tallies WHERE bytes > 0 ORDER BY bytes DESC LIMIT " + LARGEST)) {
+            while (rows.next()) {
+                Optional<Table> table = Table.withId(rows.getInt(1));
+                if (table.isPresent()) {
+                    shares.merge(Storage.Share.of(table.get(), rows.getString(2)), rows.getLong(3), Long::sum);
+                }
+            }
+        }
+        return shares;
+    }
+}

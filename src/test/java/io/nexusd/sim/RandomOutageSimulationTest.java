@@ -1,0 +1,135 @@
+package io.nexusd.sim;
+
+import static java.time.Duration.ofDays;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.proto.sidecar.AckMode;
+import io.nexusd.sim.load.Simulated;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** All nodes end in any order and way, stay down for a second to a week, and start in any order, while clients use those that run. */
+@Simulated
+class RandomOutageSimulationTest {
+    private static final List<Duration> OUTAGES = List.of(ofSeconds(1), ofMinutes(10), ofDays(2), ofDays(7));
+    private static final List<Duration> PAUSES = List.of(Duration.ZERO, ofMillis(150), ofSeconds(3), ofSeconds(40));
+
+    private final List<String> messages = new ArrayList<>();
+    private final List<String> stored = new ArrayList<>();
+    private Random random;
+    private Simulation sim;
+    private Visits visits;
+
+    static LongStream seeds() {
+        return Seeds.of(6);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void shouldDeliverAllThatWasStored(long seed) {
+        random = Seeds.random(seed);
+        sim = Visits.mesh(seed, 2 + random.nextInt(3)).set("jobs.groups", "workers/job/#");
+        sim.nodes().forEach(node -> node.disk().setLatency(ofMillis(1 + random.nextInt(30))));
+        visits = new Visits(sim.up()).come(0).leave();
+        use();
+
+        for (int round = 1 + random.nextInt(3); round > 0; round--) {
+            endAll();
+            sim.run(any(OUTAGES));
+            // Before the last round, some nodes stay down.
+            List<SimNode> starting = shuffled();
+            for (SimNode node :
+                    starting.subList(0, round == 1 ? starting.size() : 1 + random.nextInt(starting.size()))) {
+                node.start();
+                proceed();
+            }
+        }
+        sim.awaitMesh().run(ofSeconds(15));
+        visits.end();
+        visits.come(random.nextInt(sim.nodes().size())).leave();
+
+        assertThat(visits.ofName).as("the name").containsAll(messages);
+        assertThat(visits.ofDevice).as("the MQTT session").containsAll(messages);
+        GrpcClient client = sim.grpc(any(sim.nodes()));
+        GrpcSubscription worker = client.subscribe(GrpcClient.awaiting("job/#")
+                .setGroup("workers")
+                .setAckMode(AckMode.ACK_EXPLICIT)
+                .setMaxInFlight(1000));
+        GrpcSubscription state = client.subscribe(GrpcClient.awaiting("state/#").setReceiveRetained(true));
+        sim.untilAsserted(() -> assertThat(worker.payloads()).as("the jobs").containsAll(stored));
+        assertThat(state.retained()).containsExactlyInAnyOrderElementsOf(stored);
+    }
+
+    private void endAll() {
+        for (SimNode node : shuffled().stream().filter(SimNode::isUp).toList()) {
+            any(List.<Runnable>of(node::stop, node::stop, node::drain, node::kill, node::vanish))
+                    .run();
+            proceed();
+        }
+        sim.await("the exits", () -> sim.nodes().stream().noneMatch(SimNode::isUp));
+        visits.end();
+    }
+
+    private void proceed() {
+        Duration pause = any(PAUSES);
+        sim.run(pause);
+        if (pause.toSeconds() > 0 && random.nextInt(4) > 0) {
+            use();
+        }
+    }
+
+    /** Lets the clients come or go, and publishes. */
+    private void use() {
+        List<SimNode> serving = sim.nodes().stream()
+                .filter(node -> node.isStarted() && !node.isDraining())
+                .toList();
+        if (serving.isEmpty()) {
+            return;
+        }
+        if (random.nextBoolean()) {
+            visits.end();
+            visits.come(sim.nodes().indexOf(any(serving)));
+        }
+        if (random.nextInt(3) > 0) {
+            visits.end();
+        }
+        sim.run(ofSeconds(1));
+        GrpcClient client = sim.grpc(any(serving));
+        for (int i = 0; i < 3; i++) {
+            String text = String.valueOf(stored.size());
+            client.publish("job/a", text);
+            client.publish(GrpcClient.message("state/" + text, text).setRetain(true));
+            stored.add(text);
+            // While the only node of a session is down, nothing stores messages for it.
+            boolean isKept = Stream.of("nexusd_mqtt_sessions", "nexusd_durable_subscriptions")
+                    .allMatch(gauge -> serving.stream().anyMatch(node -> node.metric(gauge) > 0));
+            client.publish("t/a", text);
+            sim.note("published " + text);
+            if (isKept) {
+                messages.add(text);
+            }
+        }
+        sim.run(ofSeconds(1));
+        client.kill();
+    }
+
+    private List<SimNode> shuffled() {
+        List<SimNode> nodes = new ArrayList<>(sim.nodes());
+        Collections.shuffle(nodes, random);
+        return nodes;
+    }
+
+    private <T> T any(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+}
