@@ -5,6 +5,7 @@ import { duration, time } from "./format";
 import { link, route } from "./route";
 import { Clients } from "./screens/clients";
 import { Config } from "./screens/config";
+import { Durables } from "./screens/durables";
 import { Explain } from "./screens/explain";
 import { Groups } from "./screens/groups";
 import { Ledger } from "./screens/ledger";
@@ -33,6 +34,7 @@ export const SCREENS = [
   { id: "topics", title: "Topics", key: "5", screen: Topics },
   { id: "clients", title: "Clients", key: "6", screen: Clients },
   { id: "groups", title: "Groups", key: "g", screen: Groups },
+  { id: "durables", title: "Durables", key: "d", screen: Durables },
   { id: "mqtt", title: "MQTT", key: "m", screen: Mqtt },
   { id: "explain", title: "Explain", key: "7", screen: Explain },
   { id: "ledger", title: "Ledger", key: "8", screen: Ledger },

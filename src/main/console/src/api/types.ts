@@ -333,3 +333,11 @@ export interface MqttTotals {
 export interface MqttClients extends MqttTotals {
   clients: MqttClient[];
 }
+
+export interface Durable extends Omit<MqttClient, "client_id" | "version" | "published"> {
+  name: string;
+}
+
+export interface DurableList extends MqttTotals {
+  durables: Durable[];
+}

@@ -1,17 +1,11 @@
-import { useState } from "preact/hooks";
-import { path, request } from "../api/client";
-import type { MqttClient, MqttClients, MqttTotals } from "../api/types";
+import { path } from "../api/client";
+import type { MqttClient, MqttClients } from "../api/types";
 import { count, duration, NONE } from "../format";
 import { link, route } from "../route";
 import { useResource } from "../state/resources";
-import { Mark } from "../ui/mark";
-import { Failure, Loaded } from "../ui/notes";
+import { Loaded } from "../ui/notes";
+import { End, literal, Selector, Verdict } from "../ui/selection";
 import { type Column, Table } from "../ui/table";
-
-/** The pattern that matches exactly this client id. */
-function literal(id: string): string {
-  return id.replace(/[\\*]/g, "\\$&");
-}
 
 const COLUMNS: Column<MqttClient>[] = [
   {
@@ -46,26 +40,7 @@ export function Mqtt() {
   return (
     <>
       <h1>MQTT</h1>
-      <form
-        key={target}
-        class="bar-of-tools"
-        onSubmit={(event) => {
-          event.preventDefault();
-          const fields = new FormData(event.currentTarget);
-          location.hash = link("mqtt", { pattern: String(fields.get("pattern")), away: String(fields.has("away")) });
-        }}
-      >
-        <label class="grow">
-          Client id
-          <input type="text" class="code" name="pattern" defaultValue={pattern} placeholder="sensor-*" />
-        </label>
-        <label>
-          <input type="checkbox" name="away" defaultChecked={away !== undefined} /> Only without a connection
-        </label>
-        <button type="submit" class="main">
-          Select
-        </button>
-      </form>
+      <Selector key={target} screen="mqtt" label="Client id" example="sensor-*" pattern={pattern} away={away} />
       <Loaded resource={answer.value}>{(data) => <Sessions data={data} target={pattern === "" ? undefined : target} />}</Loaded>
     </>
   );
@@ -75,53 +50,10 @@ function Sessions({ data, target }: { data: MqttClients; target?: string }) {
   const total = data.connected + data.away;
   return (
     <>
-      <p class="verdict">
-        <Mark level={data.silent_nodes.length === 0 ? "good" : "watch"} />
-        {count(data.connected)} connected, {count(data.away)} away.{data.silent_nodes.length > 0 && ` No answer from ${data.silent_nodes.join(", ")}.`}
-      </p>
-      {target === undefined ? <p class="hint">To end sessions, select a client or enter a pattern; * stands for any text.</p> : <End key={target} target={target} total={total} />}
+      <Verdict data={data} />
+      {target === undefined ? <p class="hint">To end sessions, select a client or enter a pattern; * stands for any text.</p> : <End key={target} target={target} total={total} noun="session" />}
       <Table caption="MQTT sessions" columns={COLUMNS} rows={data.clients} keyOf={(row) => `${row.node}/${row.client_id}`} empty="There is no such MQTT session." />
       {total > data.clients.length && <p class="hint">{count(total - data.clients.length)} sessions with later client ids are not listed.</p>}
     </>
-  );
-}
-
-function End({ target, total }: { target: string; total: number }) {
-  const [isAsking, setAsking] = useState(false);
-  const [ended, setEnded] = useState<MqttTotals>();
-  const [problem, setProblem] = useState<string>();
-  const end = async (): Promise<void> => {
-    setAsking(false);
-    setProblem(undefined);
-    try {
-      setEnded(await request<MqttTotals>(target, { method: "DELETE" }));
-    } catch (e) {
-      setProblem((e as Error).message);
-    }
-  };
-  return (
-    <div class="bar-of-tools">
-      {isAsking ? (
-        <span class="question-inline" role="group" aria-label="End the sessions">
-          End {total === 1 ? "this session" : `these ${count(total)} sessions`} and drop the queued messages?{" "}
-          <button type="button" class="danger" onClick={() => void end()}>
-            End
-          </button>{" "}
-          <button type="button" onClick={() => setAsking(false)}>
-            Keep
-          </button>
-        </span>
-      ) : (
-        <button type="button" disabled={total === 0} onClick={() => setAsking(true)}>
-          End…
-        </button>
-      )}
-      {ended !== undefined && (
-        <span role="status">
-          Ended: {count(ended.connected + ended.away)}.{ended.silent_nodes.length > 0 && ` The sessions on ${ended.silent_nodes.join(", ")} may remain.`}
-        </span>
-      )}
-      {problem !== undefined && <Failure>{problem}</Failure>}
-    </div>
   );
 }

@@ -78,6 +78,10 @@ export function startFakeNode(files, { nodes = 3, topics = 12, clients = 5, brok
       groups: [{ group: "resize", filter: "plant/images/#", backlog: 1200, oldest_age_ms: 95_000, running: 8, redelivered: 3, dead_letters: 1, workers: 4, bytes: 610_000, single_copy: broken ? 400 : 0, declared: true }],
       silent_nodes: broken ? names.slice(1, 3) : [],
     }),
+    durables: () => ({
+      connected: 0, away: 1, silent_nodes: [],
+      durables: [{ name: "billing", node: names[1], principal: "shop", address: "10.0.1.8:40112", connected: false, filters: 1, queued: 12, since_ms: 60_000, expires_in_ms: 86_340_000 }],
+    }),
     mqtt: () => ({
       connected: 1, away: 0, silent_nodes: [],
       clients: [{ client_id: "valve*7", node: names[1], principal: "plant", address: "10.0.1.7:40112", connected: true, version: "3.1.1", filters: 1, queued: 12, published: 340, since_ms: 60_000, expires_in_ms: 0 }],

@@ -88,6 +88,18 @@ test("an MQTT session is ended by its exact client id, after a question", async 
   await page.close();
 });
 
+test("a durable subscription is ended for its principal alone", async () => {
+  const { page } = await open({});
+  await page.keyboard.press("d");
+  await page.getByRole("link", { name: "billing" }).click();
+  await page.getByRole("button", { name: "End…" }).click();
+  expect(await violations(page)).toEqual([]);
+  const sent = page.waitForRequest((request: { method: () => string }) => request.method() === "DELETE");
+  await page.getByRole("button", { name: "End", exact: true }).click();
+  expect(new URL((await sent).url()).search).toBe("?pattern=billing&principal=shop");
+  await page.close();
+});
+
 test("a lost connection is reported, the old values stay, and the console connects again", async () => {
   const { node, page } = await open({});
   await page.getByRole("heading", { name: /Whole/ }).waitFor();
