@@ -19,6 +19,9 @@ public final class SimLoader extends ClassLoader {
 
     private SimLoader() {
         super("simulation", SimLoader.class.getClassLoader());
+        // A failed assertion changes the run, so assertions must not depend on the options of the JVM.
+        clearAssertionStatus();
+        setDefaultAssertionStatus(true);
     }
 
     @Override

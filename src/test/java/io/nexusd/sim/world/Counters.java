@@ -27,7 +27,8 @@ final class Counters {
             if (field.get(null) instanceof AtomicLong counter) {
                 counter.set(0);
             } else {
-                ((AtomicInteger) field.get(null)).set(0);
+                // Streams count down, and Vert.x asserts that their ids are negative.
+                ((AtomicInteger) field.get(null)).set(name.equals("id_seq") ? -1 : 0);
             }
         } catch (ReflectiveOperationException e) {
             throw new LinkageError(type + " has no counter " + name + " in this version; adapt the list", e);

@@ -17,6 +17,9 @@ import java.lang.ref.Cleaner;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -65,7 +68,8 @@ public final class Hooks {
         }
     };
 
-    private static final SplittableRandom OF_INITIALIZERS = new SplittableRandom(0);
+    /** One for each running initializer, so that its draws do not depend on the classes that were loaded before. */
+    private static final Deque<SplittableRandom> OF_INITIALIZERS = new ArrayDeque<>(List.of(new SplittableRandom(0)));
 
     private static int initializers;
 
@@ -86,10 +90,12 @@ public final class Hooks {
 
     public static void enterInitializer() {
         initializers++;
+        OF_INITIALIZERS.push(new SplittableRandom(0));
     }
 
     public static void leaveInitializer() {
         initializers--;
+        OF_INITIALIZERS.pop();
     }
 
     public static long nanoTime() {
@@ -109,7 +115,7 @@ public final class Hooks {
     }
 
     public static long seed() {
-        return (isSimulating() ? World.current.chance : OF_INITIALIZERS).nextLong();
+        return (isSimulating() ? World.current.chance : OF_INITIALIZERS.element()).nextLong();
     }
 
     public static Random current() {

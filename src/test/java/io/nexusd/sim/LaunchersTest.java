@@ -1,0 +1,35 @@
+package io.nexusd.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.sim.load.InSimLoader;
+import io.nexusd.testkit.Program;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** A seed that fails in CI must fail in the same way from a shell or an IDE. */
+class LaunchersTest {
+    @Test
+    void shouldRepeatASeedInAJvmWithOtherOptions() throws Throwable {
+        List<String> steps =
+                Stream.of(RandomRun.Step.values()).map(RandomRun.Step::name).toList();
+        InSimLoader.call(Explore.Seed.class, "run", 4L, steps, false);
+        Object here = InSimLoader.call(Explore.Seed.class, "run", 3L, steps, false);
+
+        try (Program other = new Program(Program.java(
+                "-da",
+                "-XX:ActiveProcessorCount=7",
+                "-XX:+UnlockExperimentalVMOptions",
+                "-XX:hashCode=3",
+                "-Duser.language=de",
+                "-Duser.timezone=Asia/Tokyo",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Explore.class.getName(),
+                "--seed",
+                "3"))) {
+            assertThat(other.awaitSuccess()).contains("fingerprint " + here);
+        }
+    }
+}
