@@ -2,7 +2,6 @@ package io.nexusd.sim;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
-import static java.time.Duration.ofNanos;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -150,12 +149,24 @@ class JoinSimulationTest {
         assertThat(worker.done()).hasSize(3).isEqualTo(publisher.confirmed());
     }
 
+    @ParameterizedTest(name = "advertised as {0}")
+    @ValueSource(strings = {"10.0.0.1", "10.0.0.9"})
+    void shouldServeAlthoughItCannotDialItself(String advertised) {
+        Simulation sim = new Simulation(1, 1)
+                .set("jobs.min-copies", 2)
+                .set("node.advertise", advertised)
+                .set("peers.static", "10.0.0.1:5671," + advertised + ":5671");
+        sim.blockDials(sim.nodes(), sim.nodes());
+
+        assertThat(sim.up().publisher(0).publish("m", 1).awaitAnswers().confirmed())
+                .hasSize(1);
+    }
+
     @Test
     void shouldKeepServingOnTheFirstNodeWhileASecondOneJoinsIt() {
         Simulation sim = new Simulation(6, 2).set("jobs.min-copies", 2);
         sim.node(0).peers(0);
-        // Its first dial to itself may fail. Until the next one, it misses a peer.
-        sim.up(0).run(ofNanos(Reach.REDIAL_NS));
+        sim.up(0);
         Publisher publisher = sim.publisher(0).every(ofMillis(10), "m");
         sim.slow(sim.select(0), sim.select(1), ofMillis(100));
 

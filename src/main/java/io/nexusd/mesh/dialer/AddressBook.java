@@ -307,8 +307,10 @@ final class AddressBook {
     }
 
     /** Whether the configuration names an endpoint at which another node than this one may answer. */
-    boolean namesOthers() {
-        return candidates.values().stream().anyMatch(candidate -> candidate.isConfigured() && !candidate.isSelf());
+    boolean namesOthers(Predicate<Endpoint> isOwn) {
+        return candidates.values().stream()
+                .anyMatch(candidate ->
+                        candidate.isConfigured() && !candidate.isSelf() && !isOwn.test(candidate.endpoint()));
     }
 
     boolean hasAnyFrom(Source source) {

@@ -182,8 +182,16 @@ public final class DialerVerticle extends VerticleBase {
         }
     }
 
+    /** Whether an endpoint is that of this node, whatever becomes of the dial: some networks do not lead a host back to itself. */
+    private boolean isOwn(Endpoint endpoint) {
+        return (heartbeat != null && endpoint.equals(heartbeat.self().mesh()))
+                || (endpoint.port() == settings.mesh().port()
+                        && endpoint.host().equals(settings.mesh().bind()));
+    }
+
     private void publishProspect() {
-        boolean isNamed = book.namesOthers() || (!settings.peers().dns().isEmpty() && !book.hasAnyFrom(Source.DNS));
+        boolean isNamed =
+                book.namesOthers(this::isOwn) || (!settings.peers().dns().isEmpty() && !book.hasAnyFrom(Source.DNS));
         Links.Prospect now = isNamed
                 ? Links.Prospect.NAMED
                 : settings.multicastOn() ? Links.Prospect.POSSIBLE : Links.Prospect.ALONE;
