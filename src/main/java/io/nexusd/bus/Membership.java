@@ -63,6 +63,10 @@ public final class Membership {
     public static final Query<AwaitInterest, InformedMembers> AWAIT_INTEREST =
             Query.patient("membership.await-interest");
 
+    /** A wait of AWAIT_INTEREST has expired. Its subscription reads from their logs what the missing members do not forward to it. */
+    @Flow(from = MESH_GOSSIP, to = CORE_ROUTING)
+    public static final Address<Unconfirmed> INTEREST_UNCONFIRMED = new Address<>("membership.interest-unconfirmed");
+
     /** Requests the membership table. */
     @Flow(
             from = {FRONTEND_ADMIN, FRONTEND_GRPC, MESH_LINK},
@@ -104,6 +108,13 @@ public final class Membership {
      * @param informed how many of them have confirmed that they route by an interest with the subscription
      */
     public record InformedMembers(int total, int informed) {}
+
+    /** The members that have not confirmed a subscription, which began at most this long ago. */
+    public record Unconfirmed(List<NodeId> members, long withinNs) {
+        public Unconfirmed {
+            members = List.copyOf(members);
+        }
+    }
 
     /** This node and all other members, in the order of their ids. */
     public record Peers(NodeIdentity self, List<PeerView> peers) {

@@ -115,15 +115,26 @@ public final class Recovery {
      * @param absentSince the clock before it was lost, or 0 if it is new, since the floor may have passed its messages; otherwise the largest number
      * @param isNewTopic whether the origin has only begun to publish on these topics. It may not yet have known a subscription that has just
      *     resumed, whose survey passed over it
+     * @param begunAfter the clock before which the subscriptions began that this does not concern, or 0
      */
     public record Interrupted(
-            String origin, List<String> topics, long intactThrough, long absentSince, boolean isNewTopic) {
+            String origin,
+            List<String> topics,
+            long intactThrough,
+            long absentSince,
+            boolean isNewTopic,
+            long begunAfter) {
         public Interrupted(String origin, List<String> topics, long intactThrough, long absentSince) {
-            this(origin, topics, intactThrough, absentSince, false);
+            this(origin, topics, intactThrough, absentSince, false, 0);
         }
 
         public Interrupted {
             topics = List.copyOf(topics);
+        }
+
+        /** The origin may not know new subscriptions, so what it has forwarded for others says nothing about them. */
+        public static Interrupted ofUnconfirmed(String origin, List<String> topics, long begunAfter) {
+            return new Interrupted(origin, topics, 0, begunAfter, false, begunAfter);
         }
     }
 

@@ -40,18 +40,6 @@ final class Causes {
                 || mayOverflowLog(message.origin);
     }
 
-    /** The subscription began without the confirmation of the origin, which could not hear its node. The other direction gave no sign of a fault. */
-    boolean precedesInterest(Subscriber subscriber, Publication message) {
-        return !subscriber.isKnownToAll
-                && timeline.any(
-                        span -> span.isOneWay
-                                && span.fromNs <= subscriber.sinceNs
-                                && span.one.contains(subscriber.firstNodeIp)
-                                && span.other.contains(message.origin.ip),
-                        message.sentNs - REDIAL_NS,
-                        message.sentNs);
-    }
-
     /** Whether a gap tells the subscriber of this loss. */
     boolean covers(Gap gap, Publication message) {
         if (message.origin.hasId(gap.source())) {

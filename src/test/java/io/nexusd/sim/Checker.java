@@ -101,10 +101,8 @@ final class Checker {
     }
 
     private void checkLosses(Subscriber subscriber) {
-        List<Publication> lost = sim.ledger
-                .absent(subscriber)
-                .filter(message -> message.isConfirmed() && !causes.precedesInterest(subscriber, message))
-                .toList();
+        List<Publication> lost =
+                sim.ledger.absent(subscriber).filter(Publication::isConfirmed).toList();
         report(
                 "messages lost without a gap for " + subscriber.name(),
                 lost.stream()

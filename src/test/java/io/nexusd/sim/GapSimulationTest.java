@@ -6,11 +6,67 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Beyond the promise of delivery: each loss has a gap, and a gap has a loss, also when faults overlap. */
 @Simulated
 class GapSimulationTest {
+    @Test
+    void shouldReportTheLossOfTheFirstMessageOfATopic() {
+        Simulation sim = new Simulation(1, 3).up();
+        Subscriber subscriber = sim.subscriber("m", 2);
+        Subscriber other = sim.subscriber("other", 2);
+        Fault cut = sim.cut(sim.select(0), sim.select(2));
+        sim.publisher(0).publish("m", 1).awaitConfirmed();
+
+        sim.resetConnections(sim.node(0), sim.node(2));
+        sim.node(0).kill();
+        cut.end();
+
+        sim.check();
+        assertThat(subscriber.messages()).isEmpty();
+        assertThat(subscriber.gaps()).singleElement().asString().contains("node_lost");
+        assertThat(other.gaps()).isEmpty();
+    }
+
+    @Test
+    void shouldConfirmTheFirstMessageOfATopicWhenItsLossCanBeReported() {
+        Simulation sim = new Simulation(1, 2).up();
+        Subscriber subscriber = sim.subscriber("m", 1);
+        sim.slow(sim.select(0), sim.select(1), ofMillis(300));
+        sim.publisher(0).publish("m", 1).awaitConfirmed();
+
+        sim.resetConnections(sim.node(0), sim.node(1));
+        sim.node(0).kill();
+
+        sim.check();
+        assertThat(subscriber.gaps()).singleElement().asString().contains("node_lost");
+    }
+
+    @ParameterizedTest(name = "the topic is known: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldRecoverTheMessagesOfNodesThatHaveNotConfirmedASubscription(boolean isKnown) {
+        Simulation sim = Members.mesh(1, 8, 4);
+        List<Publisher> publishers =
+                IntStream.range(4, 8).mapToObj(sim::publisher).toList();
+        publishers.forEach(
+                publisher -> publisher.publish(isKnown ? "m" : "other", 1).awaitConfirmed());
+        sim.run(ofSeconds(1));
+        Fault cut = sim.cutOneWay(sim.select(0, 1, 2, 3), sim.select(4, 5, 6, 7));
+        Subscriber subscriber = sim.subscriber("m", 0);
+
+        publishers.forEach(publisher -> publisher.publish("m", 1).awaitConfirmed());
+        cut.end();
+
+        sim.checkNothingLost();
+        assertThat(subscriber.isKnownToAll).isFalse();
+        assertThat(subscriber.messages()).hasSameSizeAs(publishers);
+    }
+
     @Test
     void shouldReportWhatANodePublishedDuringACutThatOutlastsItsMemory() {
         Simulation sim = new Simulation(1, 2).up();

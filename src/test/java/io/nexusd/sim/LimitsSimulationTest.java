@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Rare limits of the promises, which the checker must tell from faults. */
@@ -51,22 +50,6 @@ class LimitsSimulationTest {
 
         sim.check();
         assertThat(worker.done()).isEmpty();
-    }
-
-    @Test
-    void shouldKnowThatANodeWhichHasNotConfirmedASubscriptionDoesNotRouteToIt() {
-        Simulation sim = Members.mesh(1, 8, 4);
-        List<Publisher> publishers =
-                IntStream.range(4, 8).mapToObj(sim::publisher).toList();
-        Fault cut = sim.cutOneWay(sim.select(0, 1, 2, 3), sim.select(4, 5, 6, 7));
-        Subscriber subscriber = sim.subscriber("m", 0);
-
-        publishers.forEach(publisher -> publisher.publish("m", 1).awaitConfirmed());
-        cut.end();
-
-        sim.check();
-        assertThat(subscriber.isKnownToAll).isFalse();
-        assertThat(subscriber.messages()).hasSizeLessThan(publishers.size());
     }
 
     @Test

@@ -158,9 +158,7 @@ public final class Simulation {
 
     /** Drops the packets of one direction. */
     public Fault cutOneWay(List<SimNode> senders, List<SimNode> receivers) {
-        Fault cut = fault(Kind.CUT, "one-way cut", senders, receivers, (from, to) -> List.of(Rule.cut(from, to)));
-        cut.span.isOneWay = true;
-        return cut;
+        return fault(Kind.CUT, "one-way cut", senders, receivers, (from, to) -> List.of(Rule.cut(from, to)));
     }
 
     /** Drops new connections of one direction, as a firewall does. */

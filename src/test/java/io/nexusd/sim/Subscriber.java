@@ -28,7 +28,6 @@ public final class Subscriber extends Receiver {
     /** Whether all members had confirmed the subscription when it began. */
     final boolean isKnownToAll;
 
-    final String firstNodeIp;
     private final List<SubscriptionEvent> events = new ArrayList<>();
     private final Application application;
 
@@ -41,8 +40,7 @@ public final class Subscriber extends Receiver {
                 .informed()
                 .isComplete();
         sinceNs = sim.world.nowNs();
-        firstNodeIp = application.daemon().ip;
-        machines.add(firstNodeIp);
+        machines.add(application.daemon().ip);
         sim.note(name() + " has subscribed to " + filter + " at " + host.lastSender());
         sim.ledger.subscribers.add(this);
     }

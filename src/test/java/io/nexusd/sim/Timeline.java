@@ -30,9 +30,6 @@ final class Timeline {
         final long fromNs;
         long toNs = OPEN;
 
-        /** Whether a cut drops only what goes from {@code one} to {@code other}. */
-        boolean isOneWay;
-
         /** What a delay adds to a round trip. */
         long roundTripNs;
 

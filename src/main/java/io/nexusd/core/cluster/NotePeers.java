@@ -253,7 +253,7 @@ public final class NotePeers {
     }
 
     /** The members that are neighbours. */
-    List<NodeId> neighbours() {
+    public List<NodeId> neighbours() {
         return isSparse()
                 ? neighbours.ids().stream().filter(this::isMember).sorted().toList()
                 : List.copyOf(peers.keySet());

@@ -99,6 +99,11 @@ public final class Cursor {
         }
     }
 
+    /** Whether the subscription is new enough for an interruption. */
+    public boolean isConcerned(Interrupted event) {
+        return start >= event.begunAfter();
+    }
+
     public long floor() {
         return floor;
     }

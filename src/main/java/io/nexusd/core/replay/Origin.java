@@ -44,6 +44,11 @@ final class Origin {
     /** Until then it may route by the interest that this node had when it removed it. */
     long outdatedUntilNs;
 
+    /** Until {@link #unconfirmedUntilNs}, it may not know the subscriptions that began after this reading of the clock. */
+    long unconfirmedSince;
+
+    long unconfirmedUntilNs;
+
     /** Whether this node has removed it as failed, and it has not become a member again. */
     boolean isRemoved;
 
@@ -70,6 +75,7 @@ final class Origin {
         expectedUntilNs = nowNs;
         checkedUntilNs = nowNs;
         outdatedUntilNs = nowNs;
+        unconfirmedUntilNs = nowNs;
     }
 
     /** Returns whether it was added. */

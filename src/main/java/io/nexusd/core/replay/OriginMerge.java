@@ -121,12 +121,15 @@ final class OriginMerge {
         }
         // The sender's own note precedes its messages, even if the topics are known by another way.
         List<String> newTopics = isOfSender ? fact.topics() : added;
+        if (!newTopics.isEmpty() && origin.unconfirmedUntilNs - clock.nowNs() > 0) {
+            interruptions.accept(Interrupted.ofUnconfirmed(origin.id, newTopics, origin.unconfirmedSince));
+        }
         if (isInterrupted) {
             origins.interrupt(origin);
         } else if (!newTopics.isEmpty() && (origin.isRemoved || origin.outdatedUntilNs - clock.nowNs() > 0)) {
             interruptions.accept(new Interrupted(origin.id, newTopics, origin.received, origin.absentSince));
         } else if (!newTopics.isEmpty() && origins.isPassedOver(origin)) {
-            interruptions.accept(new Interrupted(origin.id, newTopics, origin.received, origin.absentSince, true));
+            interruptions.accept(new Interrupted(origin.id, newTopics, origin.received, origin.absentSince, true, 0));
         }
     }
 

@@ -23,6 +23,8 @@ final class OriginNews {
     /** Bounded by the cover of the topics of this node. */
     final Briefings<Origin, String> briefings;
 
+    final TopicWitnesses witnesses;
+
     private final NotePeers peers;
     private final MeshClock clock;
     private final Origins origins;
@@ -32,6 +34,7 @@ final class OriginNews {
         this.clock = peers.clock();
         this.origins = origins;
         spread = new Spread<>(peers, Integer.MAX_VALUE, OriginNews::union, news -> List.of(news(news)));
+        witnesses = new TopicWitnesses(peers);
         briefings = new Briefings<>(peers);
     }
 
@@ -43,6 +46,7 @@ final class OriginNews {
     void announceTopic(String filter) {
         briefings.addLasting(origins.own(), List.of(filter));
         spread.announce(status(Occasion.NEWS, List.of(fact(origins.own(), List.of(filter)))));
+        witnesses.onAnnounced();
     }
 
     /** Announces the seal of an origin whose publishers may come to this node next. It precedes their messages on every link. */

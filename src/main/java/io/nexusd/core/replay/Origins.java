@@ -221,6 +221,21 @@ final class Origins {
                 giveUp(origin);
             }
         }
+        if (hasFailed && member.sealedAt == 0 && !member.topics.isEmpty() && !peers.isOnDemand(id)) {
+            // This node may be the only one that has heard of its last topic.
+            news.announce(List.of(member));
+        }
+    }
+
+    /** Makes the subscriptions that began after a reading of the clock read the log of a member, also for its new topics of the next time. */
+    void onUnconfirmed(NodeId id, long since, long forNs) {
+        Origin origin = origins.get(id.value());
+        if (origin != null && !origin.isOlder) {
+            boolean isPending = origin.unconfirmedUntilNs - clock.nowNs() > 0;
+            origin.unconfirmedSince = isPending ? Math.min(since, origin.unconfirmedSince) : since;
+            origin.unconfirmedUntilNs = clock.nowNs() + forNs;
+            interruptions.accept(Interrupted.ofUnconfirmed(origin.id, origin.topics.filters(), since));
+        }
     }
 
     private void lose(Origin origin) {

@@ -135,6 +135,21 @@ public final class ReplayNode {
         return numbered;
     }
 
+    /** The number of topics that this node has announced. */
+    public long announcements() {
+        return news.witnesses.announced();
+    }
+
+    /** Whether another node has this many of the {@link #announcements}, or none can be expected to confirm them. */
+    public boolean isWitnessed(long announcements) {
+        return news.witnesses.isSettled(announcements);
+    }
+
+    /** A member has not confirmed the subscriptions that began within this time. */
+    public void onUnconfirmed(NodeId id, long withinNs) {
+        origins.onUnconfirmed(id, clock.ago(withinNs), limits.floorLagNs());
+    }
+
     /** The number of the first message of this node; the largest number before it. */
     public long firstNumber() {
         return firstNumber;
@@ -257,6 +272,7 @@ public final class ReplayNode {
             ungreeted.remove(id);
             news.greet(id);
         }
+        news.witnesses.onReset(id);
         reads.onReset(id);
         estates.onReset(id);
     }
@@ -287,6 +303,7 @@ public final class ReplayNode {
             }
             logs.onFetch(from, fetch);
         } else if (note instanceof Page page) {
+            news.witnesses.onPage(page.id());
             reads.onPage(from, page);
         } else if (note instanceof Bequest part) {
             estates.onBequest(from, part, limits);

@@ -21,6 +21,7 @@ import io.nexusd.model.note.Note;
 import io.nexusd.model.note.ReplayNote;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,6 +95,9 @@ final class ReplayService implements NoteExchange.Protocol {
         bus.answer(
                 Recovery.READ,
                 read -> notes.<Found>ask(reply -> node.read(read, reply)).map(this::withoutOversized));
+        bus.on(
+                Membership.INTEREST_UNCONFIRMED,
+                wait -> wait.members().forEach(id -> node.onUnconfirmed(id, wait.withinNs())));
         bus.answer(Lifecycle.SEAL, flush -> {
             node.seal();
             notes.wake();
@@ -113,6 +117,14 @@ final class ReplayService implements NoteExchange.Protocol {
         }
         return new Found(
                 found.progress(), fitting, found.through(), found.loss(), found.evictedThrough(), found.lostSince());
+    }
+
+    /** Delays the result of a publish until another node knows its topics, and so could report its loss. */
+    <T> Future<T> whenWitnessed(Future<T> published) {
+        long announcements = node.announcements();
+        return node.isWitnessed(announcements)
+                ? published
+                : notes.when(() -> node.isWitnessed(announcements)).compose(v -> published);
     }
 
     /** Sends the notes that have to precede these messages. */

@@ -310,7 +310,7 @@ public final class RouterVerticle extends VerticleBase {
         Future<List<OverflowCount>> atLinks = forward(batch);
         Future<Void> stored =
                 batch.hasRetained() ? retained.committed().otherwise(batch::failRetained) : Future.succeededFuture();
-        return jobs.confirmed(batch)
+        return replay.whenWitnessed(jobs.confirmed(batch))
                 .compose(v -> stored)
                 .compose(v -> atSubscribers)
                 .compose(here -> atLinks.map(there -> batch.published(here, there)));

@@ -169,7 +169,7 @@ final class CatchUp {
     }
 
     void onInterrupted(Interrupted event, long nowNs) {
-        if (cursor == null || isStopped) {
+        if (cursor == null || isStopped || !cursor.isConcerned(event)) {
             return;
         }
         hasNewPosition |= !node.is(Position.Flag.MESHED);

@@ -2,6 +2,7 @@ package io.nexusd.mesh.gossip;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Interests;
+import io.nexusd.bus.Membership;
 import io.nexusd.bus.Membership.AwaitInterest;
 import io.nexusd.bus.Membership.InformedMembers;
 import io.nexusd.model.NodeId;
@@ -20,6 +21,9 @@ import java.util.function.LongConsumer;
 final class InterestWaits implements Confirmations.Waits {
     /** Further subscriptions get an answer without waiting. */
     private static final int MAX_WAITS = 16_384;
+
+    /** The most by which a subscription precedes its wait. */
+    private static final long BEGIN_NS = 1_000_000_000L;
 
     /** One subscription, with the first revision of the interest that contains it. */
     private static final class Wait {
@@ -63,8 +67,12 @@ final class InterestWaits implements Confirmations.Waits {
         boolean isFirst = waits.isEmpty();
         Wait wait = new Wait(revision);
         waits.add(wait);
+        long sinceNs = System.nanoTime() - BEGIN_NS;
         wait.timer = vertx.setTimer(withinMs, timer -> {
             waits.remove(wait);
+            bus.publish(
+                    Membership.INTEREST_UNCONFIRMED,
+                    new Membership.Unconfirmed(applied.missing(revision), System.nanoTime() - sinceNs));
             answer(wait);
         });
         // A revision that is not announced yet will be announced with a separate heartbeat.
