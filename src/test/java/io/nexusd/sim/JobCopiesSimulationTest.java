@@ -124,9 +124,10 @@ class JobCopiesSimulationTest {
         return workers.stream().filter(worker -> !worker.started().isEmpty()).findAny();
     }
 
-    @Test
-    void shouldNotDelayJobsBehindTheMessagesOfASlowSubscriber() {
-        Simulation sim = new Simulation(6, 2).up();
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(ints = {1, 2, 6})
+    void shouldNotDelayJobsBehindTheMessagesOfASlowSubscriber(int seed) {
+        Simulation sim = new Simulation(seed, 2).up();
         Worker worker = sim.worker("w", "j", 1);
         Subscribe slow = Subscribe.to("m").manual().concurrency(1).awaitInterest(ofSeconds(5));
         Application reader = sim.application(1);
@@ -147,6 +148,6 @@ class JobCopiesSimulationTest {
         }
 
         assertThat(flood.isAnswered()).as("the subscriber has caught up").isFalse();
-        assertThat(sim.now().minus(began)).isLessThan(ofSeconds(1));
+        assertThat(sim.now().minus(began)).isLessThan(ofMillis(400));
     }
 }

@@ -95,6 +95,7 @@ public final class Outbox {
     private final Deque<Entry> again = new ArrayDeque<>();
     private final NoteQueue notes = new NoteQueue();
     private long nextSequence;
+    private long sentBytes;
     /** The acknowledged messages whose outcome the router expects, until {@link #takeConfirmed}. */
     private List<Entry> confirmed = List.of();
 
@@ -121,6 +122,11 @@ public final class Outbox {
             return notes.takeAgain();
         }
         return again.isEmpty() && notes.hasUnsent() ? notes.takeUnsent(nextSequence++) : null;
+    }
+
+    /** Whether further messages have to wait for an acknowledgement. Repeated ones do not, since notes cannot overtake them. */
+    boolean isWindowFull(long windowBytes) {
+        return again.isEmpty() && !sent.isEmpty() && sentBytes >= windowBytes;
     }
 
     /** Returns the next batch to send, or null when there is none. Expired messages are left out. */
@@ -153,6 +159,7 @@ public final class Outbox {
             entries.add(repeats ? again.pollFirst() : queue.take());
             batchBytes += entry.bytes();
             sent.addLast(entry);
+            sentBytes += entry.bytes();
         }
         return entries.isEmpty() ? null : new Batch(first, entries, batchBytes);
     }
@@ -160,7 +167,10 @@ public final class Outbox {
     /** The peer has received everything up to and including the number; returns how many messages that newly settles. */
     int acknowledge(long throughSequence) {
         notes.acknowledge(throughSequence);
-        return settle(sent, throughSequence);
+        long before = queue.bytes();
+        int settled = settle(sent, throughSequence);
+        sentBytes -= before - queue.bytes();
+        return settled;
     }
 
     /**
@@ -175,6 +185,7 @@ public final class Outbox {
             again.addFirst(newestFirst.next());
         }
         sent.clear();
+        sentBytes = 0;
         notes.relink(lastReceivedSequence);
         settled += settle(again, lastReceivedSequence);
         nextSequence = Math.max(nextSequence, lastReceivedSequence + 1);
@@ -187,6 +198,7 @@ public final class Outbox {
         all.addAll(sent);
         all.addAll(again);
         sent.clear();
+        sentBytes = 0;
         again.clear();
         all.addAll(queue.drain());
         return all;

@@ -214,7 +214,7 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
                 link.send(note);
                 continue;
             }
-            Outbox.Batch batch = outbox.nextBatch(nowNs);
+            Outbox.Batch batch = outbox.isWindowFull(budget.windowBytes()) ? null : outbox.nextBatch(nowNs);
             if (batch == null) {
                 break;
             }

@@ -14,6 +14,8 @@ final class QueueBudget {
     /** Even while the budget is overdrawn by one burst for many peers, a queue may have this part of it. */
     private static final int SMALLEST_PART = 4096;
 
+    private static final long MAX_WINDOW_BYTES = 16L * 1024 * 1024;
+
     private static final int STEPS = 16;
 
     /** The objects of a queued message, which count in the memory budget beside its size on the link. */
@@ -38,6 +40,11 @@ final class QueueBudget {
     void charge(long bytes, int messages) {
         usedBytes += bytes;
         memory.charge(Holder.LINKS, bytes + (long) ENTRY_BYTES * messages);
+    }
+
+    /** The unacknowledged bytes of a link. A peer with the same memory reads them ahead, so notes do not wait behind a slow subscriber there. */
+    long windowBytes() {
+        return Math.min(MAX_WINDOW_BYTES, Shares.requests(memory.limit()) / 8);
     }
 
     long usedBytes() {
