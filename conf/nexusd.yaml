@@ -417,6 +417,10 @@ jobs:
   # Groups that collect jobs even without a worker, each as name/filter.
   # Value: a list of groups, each as its name, a slash and a topic filter, such as workers/jobs/#. Not set: none.
   groups:
+  # Attempts and backoff for all workers of declared groups.
+  # Value: a list of names of declared groups, each with attempts=N, backoff-ms=N or max-backoff-ms=N, such as mail attempts=5
+  # backoff-ms=1000. Not set: none.
+  retries:
   # Handling of a job of a declared group when the backlog is full.
   # Value: one of drop-oldest, drop-newest, block, refuse, keep.
   when-full: refuse

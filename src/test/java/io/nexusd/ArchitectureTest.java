@@ -14,6 +14,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaMethod;
@@ -73,21 +74,24 @@ class ArchitectureTest {
         "io.nexusd.proto.."
     };
 
+    /** The generated messages, except for the control messages that all layers share (ADR 231). */
+    private static final DescribedPredicate<JavaClass> WIRE_MESSAGES = resideInAnyPackage("io.nexusd.proto..")
+            .and(DescribedPredicate.not(resideInAnyPackage("io.nexusd.proto.jobs..")));
+
     @ArchTest
     static final ArchRule MODEL_KNOWS_NOTHING_ABOVE_IT = noClasses()
             .that()
             .resideInAPackage("io.nexusd..model..")
             .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(
-                    "io.vertx..",
-                    "io.netty..",
-                    "com.google.protobuf..",
-                    "io.nexusd.bus..",
-                    "io.nexusd.telemetry..",
-                    "io.nexusd.codec..",
-                    "io.nexusd.transport..",
-                    "io.nexusd.proto..");
+            .dependOnClassesThat(resideInAnyPackage(
+                            "io.vertx..",
+                            "io.netty..",
+                            "com.google.protobuf..",
+                            "io.nexusd.bus..",
+                            "io.nexusd.telemetry..",
+                            "io.nexusd.codec..",
+                            "io.nexusd.transport..")
+                    .or(WIRE_MESSAGES));
 
     @ArchTest
     static final ArchRule CODECS_DO_NOT_KNOW_THE_TRANSPORT = noClasses()
@@ -128,15 +132,13 @@ class ArchitectureTest {
             .that()
             .resideInAPackage("io.nexusd..core..")
             .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(
-                    "io.nexusd.frontend..",
-                    "io.nexusd.transport..",
-                    "io.nexusd.proto..",
-                    "com.google.protobuf..",
-                    "io.grpc..",
-                    "io.vertx.grpc..",
-                    "io.vertx.core.http..");
+            .dependOnClassesThat(resideInAnyPackage(
+                            "io.nexusd.frontend..",
+                            "io.nexusd.transport..",
+                            "io.grpc..",
+                            "io.vertx.grpc..",
+                            "io.vertx.core.http..")
+                    .or(WIRE_MESSAGES));
 
     @ArchTest
     static final ArchRule SESSIONS_DO_NOT_KNOW_ROUTING = noClasses()
@@ -254,14 +256,15 @@ class ArchitectureTest {
                     "io.nexusd.transport.grpc..",
                     "io.nexusd.frontend..",
                     "io.nexusd.mesh.link..",
+                    "io.nexusd.transport.http..",
+                    "io.nexusd.core.jobs..",
                     "io.nexusd.mesh.dialer..",
                     "io.nexusd.cli..",
                     "io.nexusd.bench..",
                     "io.nexusd.demo..",
                     "io.nexusd.client..")
             .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("io.nexusd.proto..", "com.google.protobuf..");
+            .dependOnClassesThat(resideInAnyPackage("com.google.protobuf..").or(WIRE_MESSAGES));
 
     /** Applications get the client without the daemon, see clients/java/client/pom.xml. */
     @ArchTest

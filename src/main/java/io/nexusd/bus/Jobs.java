@@ -9,6 +9,8 @@ import io.nexusd.model.GroupAdvice;
 import io.nexusd.model.note.JobNote.Action;
 import io.nexusd.model.note.JobNote.Figures;
 import io.nexusd.model.note.JobNote.Result;
+import io.nexusd.proto.jobs.JobCommand;
+import io.nexusd.proto.jobs.JobProgress;
 import java.util.List;
 import java.util.Map;
 
@@ -37,6 +39,10 @@ public final class Jobs {
     /** Requests the figures of the groups on this node alone. */
     @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
     public static final Query<Void, GroupTotals> FIGURES = new Query<>("jobs.figures");
+
+    /** Carries out the command of an operator on every node, or asks for its progress. */
+    @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
+    public static final Query<JobCommand, JobProgress> COMMAND = Query.patient("jobs.command");
 
     private Jobs() {}
 

@@ -52,6 +52,8 @@ public final class Storage {
         /** The failed jobs for which its memory was full, by group. */
         FAILED_JOBS(8),
         GROUPS(5),
+        /** The pauses of groups. */
+        PAUSES(9),
         /** The processes that have used the directory. */
         PROCESSES(6),
         /** The dead owners whose jobs were taken over. */

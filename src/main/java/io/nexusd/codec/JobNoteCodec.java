@@ -3,6 +3,7 @@ package io.nexusd.codec;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
+import io.nexusd.model.RetryPolicy;
 import io.nexusd.model.Settings;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.note.JobNote;
@@ -108,6 +109,8 @@ final class JobNoteCodec {
                     .setId(counted.id())
                     .addAllGroups(
                             counted.groups().stream().map(JobNoteCodec::toWire).toList());
+        } else if (note instanceof JobNote.Control control) {
+            out.setJobControl(control.message());
         } else if (note instanceof Discard) {
             out.setDiscard(true);
         } else {
@@ -152,6 +155,7 @@ final class JobNoteCodec {
                         copy.getStoredThrough());
             }
             case COPIED -> new Copied(in.getCopied().getSerial(), in.getCopied().getAccepted());
+            case JOB_CONTROL -> new JobNote.Control(in.getJobControl());
             case DISCARD -> new Discard();
             case HANDED ->
                 new JobNote.Handed(
@@ -271,6 +275,7 @@ final class JobNoteCodec {
                 .setWhenFull(state.whenFull().map(Settings.BacklogPolicy::text).orElse(""))
                 .setSince(state.since())
                 .setIdleMs(state.idleMs())
+                .setRetries(state.retries().map(RetryPolicy::text).orElse(""))
                 .build();
     }
 
@@ -291,6 +296,7 @@ final class JobNoteCodec {
                 .setDone(of.done())
                 .setPlainMembers(of.plainMembers())
                 .addAllOverlaps(of.overlaps())
+                .setPausedMs(of.pausedMs())
                 .build();
     }
 
@@ -343,7 +349,8 @@ final class JobNoteCodec {
                 in.getDeclared(),
                 whenFull,
                 in.getSince(),
-                in.getIdleMs());
+                in.getIdleMs(),
+                RetryPolicy.parse(in.getRetries()));
     }
 
     static Figures fromWire(Wire.Figures in) {
@@ -362,7 +369,8 @@ final class JobNoteCodec {
                 in.getFailed(),
                 in.getDone(),
                 in.getPlainMembers(),
-                in.getOverlapsList());
+                in.getOverlapsList(),
+                in.getPausedMs());
     }
 
     /** Interned, because jobs that arrive one by one would each keep a copy. */

@@ -53,6 +53,7 @@ public final class Evaluation {
         Values values = evaluation.values();
         Layers layers = evaluation.layers;
         layers.add(CrossRules.check(values));
+        layers.add(JobKeys.problemsOfRetries(values));
         List<Problem> warnings = new ArrayList<>(layers.warnings());
         MemoryPlan.warning(values).ifPresent(warnings::add);
         warnings.addAll(CrossRules.warnings(values));

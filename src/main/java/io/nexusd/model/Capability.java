@@ -19,7 +19,7 @@ public enum Capability {
 
     /** The node takes over subscriptions with a name, and keeps copies of them for other nodes. */
     NAMES(4096),
-    /** The node keeps failed jobs, and the due times and errors of jobs. */
+    /** The node keeps failed jobs, due times, errors and pauses, and carries out the commands of operators on jobs. */
     JOB_STATUS(1 << 15),
     /** The node merges two copies of a session, and states which sessions were ended on purpose. */
     MERGE(1 << 20),

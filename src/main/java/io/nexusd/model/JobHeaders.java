@@ -1,9 +1,7 @@
 package io.nexusd.model;
 
-import io.nexusd.telemetry.SafeText;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 
 /** The reserved headers of jobs and dead letters. */
 public final class JobHeaders {
@@ -35,14 +33,5 @@ public final class JobHeaders {
         Map<String, String> all = new LinkedHashMap<>(headers);
         all.put(REQUIRE_JOB, "true");
         return all;
-    }
-
-    /** The rule that a reserved header breaks; empty if all are valid. */
-    public static Optional<String> problemWith(Map<String, String> headers) {
-        String value = headers.get(REQUIRE_JOB);
-        return value == null || value.equals("true") || value.equals("false")
-                ? Optional.empty()
-                : Optional.of("the header " + REQUIRE_JOB + " is '" + SafeText.excerpt(value)
-                        + "'; it must be true or false");
     }
 }

@@ -130,6 +130,16 @@ public record Packed(String source, String topic, Bytes records, long shiftNs) {
         return numberAt(records.array(), records.offset());
     }
 
+    /** The id of the first message. */
+    public String messageId() {
+        int at = records.offset();
+        return new String(
+                records.array(),
+                at + ID_AT,
+                payloadAt(records.array(), at) - at - FIXED_BYTES,
+                StandardCharsets.US_ASCII);
+    }
+
     /** The end of the lifetime of the first message, or {@link Envelope#NEVER}. */
     public long expiresNs() {
         byte[] array = records.array();
@@ -156,7 +166,7 @@ public record Packed(String source, String topic, Bytes records, long shiftNs) {
             headers.put(texts.get(i), texts.get(i + 1));
         }
         return new Envelope(
-                new String(array, at + ID_AT, payloadAt - at - FIXED_BYTES, StandardCharsets.US_ASCII),
+                messageId(),
                 topic,
                 Bytes.wrap(array, payloadAt, tailAt - payloadAt),
                 texts.get(0),

@@ -310,9 +310,11 @@ public record Settings(
             long groupLingerMs,
             long failedRetentionMs,
             List<String> groups,
+            List<String> retries,
             BacklogPolicy whenFull,
             BacklogPolicy undeclaredWhenFull) {
         public Jobs {
+            retries = List.copyOf(retries);
             groups = List.copyOf(groups);
         }
     }

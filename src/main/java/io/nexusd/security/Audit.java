@@ -275,4 +275,16 @@ public final class Audit {
     private static long minute() {
         return TimeUnit.NANOSECONDS.toMinutes(System.nanoTime());
     }
+
+    /** An operator changes jobs, or pauses or resumes a group. Each such action is logged. */
+    public void changedJobs(Caller caller, String action, String group, String selection) {
+        LOG.warn(
+                "jobs changed action={} principal={} by={} from={} group={} jobs={}",
+                action,
+                shown(caller),
+                by(caller),
+                caller.address(),
+                new LogValue(SafeText.excerpt(group)),
+                new LogValue(SafeText.excerpt(selection)));
+    }
 }

@@ -55,6 +55,12 @@ public enum MeterId {
             "nexusd.jobs.missed", Kind.COUNTER, "Messages that a full group did not get, although other receivers did"),
     JOBS_LOST(
             "nexusd.jobs.lost", Kind.COUNTER, "Jobs that this node has removed although nobody asked for it", "cause"),
+    JOBS_PAUSED_SECONDS(
+            "nexusd.jobs.paused.seconds",
+            Kind.GAUGE,
+            "Time for which a group has been paused, or 0",
+            "group",
+            "filter"),
     JOBS_RUNNING("nexusd.jobs.running", Kind.GAUGE, "Jobs of this node that a worker has", "group", "filter"),
     JOBS_OLDEST_AGE_SECONDS(
             "nexusd.jobs.oldest.age.seconds",

@@ -202,7 +202,7 @@ public final class GrpcClient {
                 .setMethod(HttpMethod.POST)
                 .setHost(node.ip())
                 .setPort(SimNode.APP_PORT)
-                .setURI("/nexusd.sidecar.SidecarService/" + method)
+                .setURI(method.startsWith("/") ? method : "/nexusd.sidecar.SidecarService/" + method)
                 .putHeader("content-type", "application/grpc")
                 .putHeader("te", "trailers");
         return host.call(() ->

@@ -47,6 +47,7 @@ import picocli.CommandLine.ScopeType;
             Mesh.class,
             Clients.class,
             Groups.class,
+            JobQueries.class,
             Durables.class,
             Mqtt.class,
             Explain.class,

@@ -19,7 +19,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "GROUPS",
         description = "The acknowledged groups of the mesh and their jobs. Default: LIST.",
-        subcommands = {Groups.ListAll.class, Groups.Purge.class, Groups.Delete.class})
+        subcommands = {
+            Groups.ListAll.class,
+            Groups.Purge.class,
+            Groups.Delete.class,
+            JobActions.PauseGroup.class,
+            JobActions.ResumeGroup.class
+        })
 final class Groups implements CommandGroup {
     @Override
     public String defaultCommand() {
@@ -51,7 +57,8 @@ final class Groups implements CommandGroup {
                     "declared",
                     "waiting",
                     "delayed",
-                    "failed");
+                    "failed",
+                    "paused");
             for (JobGroup group : response.getGroupsList()) {
                 table.row(
                         group.getName(),
@@ -67,7 +74,8 @@ final class Groups implements CommandGroup {
                         group.getDeclared(),
                         group.getWaiting(),
                         group.getDelayed(),
-                        group.getFailed());
+                        group.getFailed(),
+                        group.getPausedMs() > 0);
             }
             if (!table.isEmpty() || output().isJson()) {
                 output().table(table);

@@ -8,12 +8,16 @@ import static io.nexusd.config.schema.ValueTypes.longInteger;
 import io.nexusd.config.schema.Key;
 import io.nexusd.config.schema.ValueTypes;
 import io.nexusd.config.schema.Values;
+import io.nexusd.config.source.Problem;
+import io.nexusd.model.RetryPolicy;
 import io.nexusd.model.Settings;
 import io.nexusd.model.SharedFilter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The configuration keys of acknowledged groups. */
 public final class JobKeys {
@@ -67,6 +71,16 @@ public final class JobKeys {
                     "Groups that collect jobs even without a worker, each as name/filter.")
             .defaultIs("none");
 
+    static final Key<List<String>> RETRIES = Key.of(
+                    "jobs.retries",
+                    HttpKeys.list(
+                            "a list of names of declared groups, each with attempts=N, backoff-ms=N or max-backoff-ms=N, such as mail attempts=5 backoff-ms=1000",
+                            "has an entry that is not such a name with options",
+                            entry -> RetryPolicy.parse(entry).isPresent()),
+                    "core.routing",
+                    "Attempts and backoff for all workers of declared groups.")
+            .defaultIs("none");
+
     static final Key<Settings.BacklogPolicy> WHEN_FULL = Key.of(
                     "jobs.when-full",
                     ValueTypes.oneOf(Settings.BacklogPolicy.class, Settings.BacklogPolicy::text),
@@ -97,6 +111,29 @@ public final class JobKeys {
                                     DeliveryKeys.BACKPRESSURE_POLICY.path())
                             : own);
         }
+    }
+
+    /** The problem of an entry of jobs.retries that would have no effect. */
+    public static List<Problem> problemsOfRetries(Values values) {
+        if (values.find(RETRIES).isEmpty() || values.find(GROUPS).isEmpty()) {
+            return List.of();
+        }
+        Set<String> unused = new HashSet<>();
+        values.get(GROUPS)
+                .forEach(group ->
+                        unused.add(SharedFilter.declared(group).orElseThrow().group()));
+        Values.Value<List<String>> retries = values.find(RETRIES).orElseThrow();
+        for (String entry : retries.value()) {
+            if (!unused.remove(RetryPolicy.parse(entry).orElseThrow().group())) {
+                return List.of(
+                        new Problem(
+                                RETRIES.path(),
+                                entry,
+                                retries.source(),
+                                "is for a group that jobs.groups does not declare, or that has an earlier entry; declare it, and give it one entry"));
+            }
+        }
+        return List.of();
     }
 
     private static boolean isDefault(Values.Value<?> value) {

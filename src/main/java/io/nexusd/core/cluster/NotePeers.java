@@ -68,6 +68,7 @@ public final class NotePeers {
     private final Waves waves = new Waves(this);
     private Gossip.Neighbours neighbours = Gossip.Neighbours.ALL;
     private String host = "";
+    private String ownName = "";
     private String zone = "";
     private boolean isDraining;
 
@@ -94,6 +95,7 @@ public final class NotePeers {
     void locate(NodeIdentity own) {
         host = own.mesh().host();
         zone = own.zone();
+        ownName = own.name();
     }
 
     void onUp(NodeIdentity peer) {
@@ -332,9 +334,10 @@ public final class NotePeers {
         return names.getOrDefault(id, "");
     }
 
-    /** The name of a member, or its id if there is none. */
+    /** The name of a member or of this node, or its id if there is none. */
     public String name(NodeId id) {
         return find(id).map(peer -> peer.identity.name())
+                .or(() -> Optional.of(ownName).filter(any -> id.equals(self)))
                 .filter(name -> !name.isEmpty())
                 .orElse(id.value());
     }

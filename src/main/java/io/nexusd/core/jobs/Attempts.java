@@ -114,6 +114,10 @@ final class Attempts {
                 Math.max(reported.deliveries(), job.status.deliveries()),
                 reported.atNs(),
                 reported.error().isEmpty() ? job.status.error() : reported.error());
+        GroupTable.Group group = groups.get(job.id.group());
+        if (wasStarted && group != null && group.retries.isPresent()) {
+            status = group.retries.get().after(status, peers.clock().nowNs());
+        }
         if (status.isFailed()) {
             queue.progressNs = peers.clock().nowNs();
             queue.deadLetters += backlog.isExpired(job) ? 0 : 1;

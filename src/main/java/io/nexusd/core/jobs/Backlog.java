@@ -260,7 +260,8 @@ final class Backlog {
         detach(job);
     }
 
-    private void detach(Job job) {
+    /** As {@link #close}, but the standby keeps its copy until the caller has it discarded. */
+    void detach(Job job) {
         jobs.remove(job.id);
         rows.remove(job);
         count(job, -1);

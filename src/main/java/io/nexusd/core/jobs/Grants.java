@@ -46,6 +46,7 @@ final class Grants {
     private final GroupMembers members;
     private final Backlog backlog;
     private final Attempts attempts;
+    private final Pauses pauses;
     private final JobEffects effects;
     private final BiConsumer<NodeId, JobNote> post;
     /** The unanswered inquiry of each node. Such a node gets no job, so that its answer covers all its leases. */
@@ -65,6 +66,7 @@ final class Grants {
             GroupMembers members,
             Backlog backlog,
             Attempts attempts,
+            Pauses pauses,
             JobEffects effects,
             BiConsumer<NodeId, JobNote> post) {
         this.peers = peers;
@@ -72,6 +74,7 @@ final class Grants {
         this.members = members;
         this.backlog = backlog;
         this.attempts = attempts;
+        this.pauses = pauses;
         this.effects = effects;
         this.post = post;
     }
@@ -145,6 +148,7 @@ final class Grants {
                 && group.workersOn(node) > 0
                 && isServed(node)
                 && queue.availableFor(node) > promised
+                && !pauses.holds(queue.group)
                 && queue.offered.add(node);
         if (isDue) {
             post.accept(node, new Offer(queue.group));
@@ -165,7 +169,10 @@ final class Grants {
         if (pull.jobs() <= 0) {
             return;
         }
-        boolean isServed = queue != null && isServed(from) && !(from.equals(peers.self()) && isTurnOfOthers(queue));
+        boolean isServed = queue != null
+                && isServed(from)
+                && !pauses.holds(queue.group)
+                && !(from.equals(peers.self()) && isTurnOfOthers(queue));
         List<JobCopy> jobs = isServed ? lease(queue, from, pull.jobs()) : List.of();
         boolean hasMore = isServed && queue.availableFor(from) > queue.asked.size();
         if (queue != null && !hasMore) {

@@ -30,14 +30,16 @@ public final class GroupCensus {
     private final NotePeers peers;
     private final GroupTable groups;
     private final Backlog backlog;
+    private final Pauses pauses;
     private final BooleanSupplier isDiskACopy;
     private final Polls<List<Figures>> polls;
 
-    GroupCensus(NotePeers peers, GroupTable groups, Backlog backlog, BooleanSupplier isDiskACopy) {
+    GroupCensus(NotePeers peers, GroupTable groups, Backlog backlog, Pauses pauses, BooleanSupplier isDiskACopy) {
         this.isDiskACopy = isDiskACopy;
         this.peers = peers;
         this.groups = groups;
         this.backlog = backlog;
+        this.pauses = pauses;
         polls = new Polls<>(peers, List.of(), TIMEOUT_NS, MAX_OPEN);
     }
 
@@ -143,7 +145,8 @@ public final class GroupCensus {
                     backlog.failed(group.key),
                     queue.done,
                     own == null ? 0 : own.plainMembers(),
-                    group.overlaps));
+                    group.overlaps,
+                    pauses.pausedMs(group)));
         }
         return figures;
     }

@@ -56,7 +56,7 @@ public final class GroupMembers {
     /** Each revision is relayed, because the next one builds on it. */
     private final Spread<Roster, Roster> spread;
 
-    private Map<String, BacklogPolicy> declared = Map.of();
+    private Map<String, JobRules.Declaration> declared = Map.of();
 
     GroupMembers(NotePeers peers, GroupTable groups, Workers workers, Observer observer) {
         this.peers = peers;
@@ -102,7 +102,7 @@ public final class GroupMembers {
         announce(plain == null ? workers.remove(handle) : plain);
     }
 
-    void declare(Map<String, BacklogPolicy> changed) {
+    void declare(Map<String, JobRules.Declaration> changed) {
         if (!changed.equals(declared)) {
             Set<String> keys = new TreeSet<>(declared.keySet());
             keys.addAll(changed.keySet());
@@ -123,7 +123,8 @@ public final class GroupMembers {
                 states.add(state);
                 observer.onChanged(group, peers.self(), false);
             } else {
-                states.add(new GroupState(key, 0, plainByGroup.getOrDefault(key, 0), 0, false, Optional.empty(), 0, 0));
+                states.add(new GroupState(
+                        key, 0, plainByGroup.getOrDefault(key, 0), 0, false, Optional.empty(), 0, 0, Optional.empty()));
             }
         }
         if (!states.isEmpty()) {
@@ -136,7 +137,9 @@ public final class GroupMembers {
         long hash = here.stream()
                 .mapToLong(worker -> new SplittableRandom(worker.joinedAt).nextLong())
                 .sum();
-        Optional<BacklogPolicy> whenFull = Optional.ofNullable(declared.get(group.key))
+        Optional<JobRules.Declaration> declaration = Optional.ofNullable(declared.get(group.key));
+        Optional<BacklogPolicy> whenFull = declaration
+                .map(JobRules.Declaration::whenFull)
                 .or(() -> here.stream()
                         .flatMap(worker -> worker.whenFull.stream())
                         .findFirst());
@@ -149,7 +152,8 @@ public final class GroupMembers {
                 declared.containsKey(group.key),
                 whenFull,
                 group.since,
-                idleMs);
+                idleMs,
+                declaration.flatMap(JobRules.Declaration::retries));
     }
 
     /** A member is new, or notes to or from it may have been lost. */

@@ -6,6 +6,7 @@ import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.RetryPolicy;
 import io.nexusd.model.Settings.BacklogPolicy;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.note.JobNote.GroupState;
@@ -63,6 +64,8 @@ final class GroupTable {
         long membersHash;
 
         Optional<BacklogPolicy> whenFull = Optional.empty();
+
+        Optional<RetryPolicy> retries = Optional.empty();
 
         Group(String key, long since, long idleSinceNs) {
             this.key = key;
@@ -189,6 +192,7 @@ final class GroupTable {
         group.workers = states.stream().mapToInt(GroupState::workers).sum();
         group.hasPlainMembers = states.stream().anyMatch(one -> one.plainMembers() > 0);
         group.isDeclared = states.stream().anyMatch(GroupState::isDeclared);
+        group.retries = states.stream().flatMap(one -> one.retries().stream()).findFirst();
         if (group.workers > 0) {
             group.isCutOff = false;
             group.membersHash =
@@ -232,6 +236,13 @@ final class GroupTable {
         byName.computeIfPresent(group.shared.group(), (name, all) -> all.remove(group) && all.isEmpty() ? null : all);
         bytes -= sizeOf(group);
         expire(group);
+    }
+
+    /** Restarts the time for which a group lasts without workers, because an operator attends to it. */
+    void touch(Group group) {
+        group.idleSinceNs = clock.nowNs();
+        group.isExpired = false;
+        index.put(group);
     }
 
     /** Lets a group collect no further job. */

@@ -28,6 +28,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -45,6 +46,8 @@ public final class JobNode {
     private final Attempts attempts;
     private final JobRetention retention;
     private final GroupWarnings warnings;
+    private final Pauses pauses;
+    private final JobOperations operations;
     private final Grants grants;
     private final Workers workers;
     private final Leases leases;
@@ -68,6 +71,12 @@ public final class JobNode {
         retention = new JobRetention(peers.clock(), groups, backlog, effects);
         groups.onFull(retention::evictGroups);
         warnings = new GroupWarnings(groups, backlog);
+        pauses = new Pauses(
+                peers,
+                groups,
+                disk,
+                key -> Optional.ofNullable(backlog.queue(key)).ifPresent(backlog.changed()::add));
+        operations = new JobOperations(new JobTask.Parts(peers, groups, backlog, effects, disk), pauses);
         intake = new Intake(peers.clock(), groups, backlog, room, effects, disk, () -> this.rules);
         workers = new Workers(peers.clock(), this::post);
         leases = new Leases(peers, workers, attempts, effects);
@@ -89,10 +98,10 @@ public final class JobNode {
                 }
             }
         });
-        grants = new Grants(peers, groups, members, backlog, attempts, effects, this::post);
+        grants = new Grants(peers, groups, members, backlog, attempts, pauses, effects, this::post);
         adoption = new Adoption(peers, groups, backlog, grants, attempts, disk);
         parcels = new JobParcels(peers, backlog, grants, effects);
-        census = new GroupCensus(peers, groups, backlog, () -> this.rules.isDiskACopy());
+        census = new GroupCensus(peers, groups, backlog, pauses, () -> this.rules.isDiskACopy());
         restoration = new Restoration(peers, disk, groups, backlog, effects);
         setRules(rules);
     }
@@ -115,6 +124,14 @@ public final class JobNode {
 
     public GroupWarnings warnings() {
         return warnings;
+    }
+
+    public Pauses pauses() {
+        return pauses;
+    }
+
+    public JobOperations operations() {
+        return operations;
     }
 
     public Intake intake() {
@@ -204,6 +221,8 @@ public final class JobNode {
         } else if (note instanceof JobNote.Takeovers known) {
             known.throughByOwner().forEach(backlog.takeovers()::add);
             restoration.onMet();
+        } else if (note instanceof JobNote.Control control) {
+            operations.onNote(from, control.message());
         } else if (note instanceof Census asked) {
             peers.waves().answer(from, asked, census.answer(asked));
         } else if (note instanceof Counted counted) {
@@ -219,6 +238,7 @@ public final class JobNode {
 
     /** A member is a new neighbour, or notes to or from it may have been lost. */
     public void onReset(NodeId peer) {
+        pauses.greet(peer);
         members.onReset(peer);
         workers.onReset(peer);
         grants.onReset(peer);
@@ -265,13 +285,14 @@ public final class JobNode {
         // Jobs that have got their second copy are offered in the same turn.
         backlog.replication().release();
         boolean isRestoring = restoration.advance();
+        boolean isOperating = operations.advance();
         boolean waits;
         do {
             while (!toSelf.isEmpty()) {
                 onNote(peers.self(), toSelf.remove());
             }
             grants.offerHere();
-            waits = workers.pull();
+            waits = workers.pull(pauses::holds);
         } while (!toSelf.isEmpty());
         leases.flush();
         waits |= grants.offerElsewhere();
@@ -281,12 +302,14 @@ public final class JobNode {
         room.advance();
         backlog.spill()
                 .advance(
-                        (table, group) -> restoration.isCleared() && room.hasRoomForPage(table, group),
+                        (table, group) -> restoration.isCleared()
+                                && !operations.pins(table, group)
+                                && room.hasRoomForPage(table, group),
                         room.pageBytes());
         if (peers.isDraining(peers.self()) && backlog.isEmpty()) {
             adoption.passOnTakeovers();
         }
-        return census.advance() || waits || isRestoring;
+        return census.advance() || waits || isRestoring || isOperating;
     }
 
     /** To be called about once a second. */
@@ -295,6 +318,7 @@ public final class JobNode {
         backlog.removeExpired();
         backlog.spill().tick();
         backlog.replication().reconsider();
+        pauses.tick();
         retention.tick(rules);
         room.tick();
         grants.tick();
@@ -320,7 +344,7 @@ public final class JobNode {
     /** The number of jobs that wait for workers that exist. */
     public long attended() {
         return backlog.queues().stream()
-                .filter(this::hasWorkers)
+                .filter(queue -> hasWorkers(queue) && !pauses.holds(queue.group))
                 .mapToLong(GroupQueue::queued)
                 .sum();
     }
@@ -341,7 +365,7 @@ public final class JobNode {
 
     /** The memory of the table of groups. */
     public long groupBytes() {
-        return groups.bytes();
+        return groups.bytes() + pauses.bytes();
     }
 
     /** The memory of the copies that this node keeps for others. */

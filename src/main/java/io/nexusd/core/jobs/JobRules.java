@@ -1,7 +1,9 @@
 package io.nexusd.core.jobs;
 
+import io.nexusd.model.RetryPolicy;
 import io.nexusd.model.Settings;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The settings of jobs on one node.
@@ -20,7 +22,9 @@ public record JobRules(
         long failedRetentionNs,
         Settings.BacklogPolicy whenFull,
         long blockTimeoutNs,
-        Map<String, Settings.BacklogPolicy> declared) {
+        Map<String, Declaration> declared) {
+    /** The policies of a declared group. */
+    public record Declaration(Settings.BacklogPolicy whenFull, Optional<RetryPolicy> retries) {}
 
     /** Whether a job is confirmed only when another node has it. */
     boolean needsStandby() {

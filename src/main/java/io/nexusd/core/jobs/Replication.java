@@ -171,6 +171,14 @@ final class Replication {
         waiters.add(new Waiter(queued, proceed));
     }
 
+    /** As {@link #whenCopied}, after the standby has also discarded these closed jobs. */
+    void discard(List<Job> closed, IntConsumer proceed) {
+        closed.forEach(this::discard);
+        // Changes are sent before further jobs, so the turn of a closed one marks their end.
+        closed.stream().limit(1).forEach(this::onAdded);
+        whenCopied(proceed);
+    }
+
     void onCopied(NodeId from, Copied copied) {
         if (from.equals(standby) && copied.equals(Copied.WITHDRAWN)) {
             decline();

@@ -38,6 +38,7 @@ public final class Restoration {
     private boolean isInDoubt;
 
     private boolean isStarted;
+    private boolean hasSettled;
     private boolean wasAnswered;
     private boolean isAsking;
     private boolean isQuestionDue = true;
@@ -104,7 +105,9 @@ public final class Restoration {
 
     /** Whether jobs may return from the disk. */
     boolean isCleared() {
-        return isStarted && (wasAnswered || !isInDoubt);
+        // The mesh may know of a pause.
+        hasSettled = hasSettled || peers.joining().isSettled(false);
+        return isStarted && hasSettled && (wasAnswered || !isInDoubt);
     }
 
     void onSucceeded(NodeId from, Succeeded answer) {

@@ -25,7 +25,7 @@ final class Spill {
     /** Looks at jobs without returning them to the backlog. */
     interface Visitor {
         /** Returns whether the job is to be removed from the disk. The visitor accounts for it then. */
-        boolean take(JobCopy job);
+        boolean take(JobCopy job, long row);
 
         /** A page has ended with this row; 0 if no job follows, -1 if the disk has failed. */
         void onPage(long lastRow);
@@ -279,7 +279,7 @@ final class Spill {
                 return 0;
             }
             lastRow = row.number();
-            if (row.message().isPresent() && visitor.take(rows.job(row))) {
+            if (row.message().isPresent() && visitor.take(rows.job(row), lastRow)) {
                 run.uncommitted.remove(lastRow);
                 disk.delete(row.table(), row.key(), lastRow, lastRow);
                 uncount(run, row);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /**
  * The workers of this node and their credit. Pulls jobs from the owners that have offered some, in turn, so that one worker with a window of
@@ -130,8 +131,8 @@ final class Workers {
         }
     }
 
-    /** Pulls what the credit allows; returns whether credit waits for an answer. */
-    boolean pull() {
+    /** Pulls what the credit allows, except for paused groups, which an owner before 0.4 still offers; returns whether credit waits for an answer. */
+    boolean pull(Predicate<String> isPaused) {
         long nowNs = clock.nowNs();
         for (Pending pull : pulls.values()) {
             if (pull.untilNs() - nowNs <= 0) {
@@ -141,7 +142,7 @@ final class Workers {
         for (Iterator<Map.Entry<Source, Boolean>> all = offers.entrySet().iterator(); all.hasNext(); ) {
             Map.Entry<Source, Boolean> offer = all.next();
             Source source = offer.getKey();
-            int jobs = pulls.containsKey(source) ? 0 : reserve(source, nowNs);
+            int jobs = pulls.containsKey(source) || isPaused.test(source.group()) ? 0 : reserve(source, nowNs);
             if (offer.setValue(false) || jobs > 0) {
                 post.accept(source.owner(), new Pull(source.group(), jobs));
             }

@@ -4,6 +4,7 @@ import io.nexusd.codec.EventSize;
 import io.nexusd.codec.HeaderDecoder;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.Settings;
+import io.nexusd.telemetry.SafeText;
 import java.util.Optional;
 
 /** The rules that a message must follow, whoever publishes it. */
@@ -52,10 +53,14 @@ public final class PublishLimits {
                     PublishRefusal.Reason.INVALID,
                     "ttl_ms is " + request.ttlMs() + "; it must be 0 (the daemon's default) or more");
         }
-        return request.headers().isEmpty()
-                ? Optional.empty()
-                : JobHeaders.problemWith(request.headers())
-                        .flatMap(problem -> refused(PublishRefusal.Reason.INVALID, problem));
+        String required = request.headers().isEmpty() ? null : request.headers().get(JobHeaders.REQUIRE_JOB);
+        if (required != null && !required.equals("true") && !required.equals("false")) {
+            return refused(
+                    PublishRefusal.Reason.INVALID,
+                    "the header " + JobHeaders.REQUIRE_JOB + " is '" + SafeText.excerpt(required)
+                            + "'; it must be true or false");
+        }
+        return Optional.empty();
     }
 
     private static Optional<PublishRefusal> refused(PublishRefusal.Reason reason, String text) {

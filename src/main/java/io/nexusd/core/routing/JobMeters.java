@@ -66,6 +66,7 @@ final class JobMeters {
                         meter(MeterId.JOBS_DELAYED, figures, Figures::delayed),
                         meter(MeterId.JOBS_FAILED, figures, Figures::failed),
                         meter(MeterId.JOBS_DONE, figures, Figures::done),
+                        meter(MeterId.JOBS_PAUSED_SECONDS, figures, of -> of.pausedMs() / 1000.0),
                         meter(MeterId.JOBS_RUNNING, figures, Figures::running),
                         meter(MeterId.JOBS_OLDEST_AGE_SECONDS, figures, of -> of.oldestAgeMs() / 1000.0),
                         meter(MeterId.JOBS_WORKERS, figures, Figures::workers),

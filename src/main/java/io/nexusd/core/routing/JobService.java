@@ -7,6 +7,7 @@ import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.Refused.Cause;
+import io.nexusd.bus.Storage;
 import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.disk.Disk;
@@ -25,6 +26,7 @@ import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Packed;
+import io.nexusd.model.RetryPolicy;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.BacklogPolicy;
 import io.nexusd.model.SharedFilter;
@@ -104,11 +106,17 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
 
     private JobRules rules(Settings settings) {
         Settings.Jobs jobs = settings.jobs();
-        Map<String, BacklogPolicy> declared = new HashMap<>();
-        kept.forEach(group -> declared.put(group, jobs.whenFull()));
-        jobs.groups()
-                .forEach(group ->
-                        declared.put(SharedFilter.declared(group).orElseThrow().interest(), jobs.whenFull()));
+        Map<String, RetryPolicy> retries = new HashMap<>();
+        jobs.retries()
+                .forEach(entry -> RetryPolicy.parse(entry).ifPresent(policy -> retries.put(policy.group(), policy)));
+        Map<String, JobRules.Declaration> declared = new HashMap<>();
+        kept.forEach(group -> declared.put(group, new JobRules.Declaration(jobs.whenFull(), Optional.empty())));
+        for (String entry : jobs.groups()) {
+            SharedFilter group = SharedFilter.declared(entry).orElseThrow();
+            declared.put(
+                    group.interest(),
+                    new JobRules.Declaration(jobs.whenFull(), Optional.ofNullable(retries.get(group.group()))));
+        }
         return new JobRules(
                 Math.min(jobs.backlogBytes(), Shares.jobs(budget.limit())),
                 jobs.standby() || jobs.minCopies() > 1,
@@ -128,7 +136,9 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     /** Reads the groups and jobs of the data directory, if there is one. */
     Future<Void> restore() {
         return disk.isOn()
-                ? storage.restore(node.restoration()).onSuccess(v -> meters.update(node, rules.backlogBytes()))
+                ? disk.load(Storage.Table.PAUSES, node.pauses()::restore)
+                        .compose(v -> storage.restore(node.restoration()))
+                        .onSuccess(v -> meters.update(node, rules.backlogBytes()))
                 : Future.succeededFuture();
     }
 
@@ -146,6 +156,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
         bus.answer(
                 Jobs.FIGURES,
                 () -> Future.succeededFuture(new Jobs.GroupTotals(node.census().here(), List.of())));
+        bus.answer(Jobs.COMMAND, command -> notes.ask(reply -> node.operations().submit(command, reply)));
         bus.on(Lifecycle.STARTED, () -> {
             node.restoration().onStarted();
             notes.wake();

@@ -8,6 +8,8 @@ import io.nexusd.bus.Lifecycle.ReadinessChanged;
 import io.nexusd.frontend.admin.inspect.Durables;
 import io.nexusd.frontend.admin.inspect.Inspector;
 import io.nexusd.frontend.admin.inspect.MqttSessions;
+import io.nexusd.frontend.admin.operation.JobCalls;
+import io.nexusd.frontend.admin.operation.Operation;
 import io.nexusd.proto.admin.DeleteDurablesRequest;
 import io.nexusd.proto.admin.DeleteGroupRequest;
 import io.nexusd.proto.admin.EndMqttClientsRequest;
@@ -42,6 +44,7 @@ import io.nexusd.transport.grpc.GrpcService.Loop;
 import io.nexusd.transport.grpc.ServiceNames;
 import io.vertx.core.Vertx;
 import io.vertx.grpc.common.GrpcStatus;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -86,7 +89,7 @@ public final class AdminCalls {
         MqttCalls mqtt = new MqttCalls(new MqttSessions(bus, audit));
         DurableCalls durables = new DurableCalls(new Durables(bus, audit));
         GrpcService admin = new GrpcService(ServiceNames.ADMIN, Loop.CONNECTION, settings -> MAX_REQUEST_BYTES, false);
-        return List.of(
+        List<GrpcMethod> methods = new ArrayList<>(List.of(
                 admin.unary("GetInfo", INSPECT, GetInfoRequest.parser(), queries::getInfo),
                 admin.unary("GetStats", INSPECT, GetStatsRequest.parser(), queries::getStats),
                 admin.unary("GetMemory", INSPECT, GetMemoryRequest.parser(), queries::getMemory),
@@ -109,7 +112,16 @@ public final class AdminCalls {
                 admin.unary("EndMqttClients", ADMINISTER, EndMqttClientsRequest.parser(), mqtt::end),
                 admin.unary("GetDurables", INSPECT, GetDurablesRequest.parser(), durables::list),
                 admin.unary("DeleteDurables", ADMINISTER, DeleteDurablesRequest.parser(), durables::delete),
-                admin.unary("GetObject", INSPECT, GetObjectRequest.parser(), queries::getObject));
+                admin.unary("GetObject", INSPECT, GetObjectRequest.parser(), queries::getObject)));
+        for (Operation<?> operation : new JobCalls(bus, audit).operations()) {
+            methods.add(admin.unary(
+                    operation.method(),
+                    operation.requirement(),
+                    operation.request().getParserForType(),
+                    (caller, request) ->
+                            AdminService.render(operation.call(caller, access.get(), request), response -> response)));
+        }
+        return methods;
     }
 
     /** The method that streams messages. */

@@ -147,6 +147,7 @@ final class GroupCalls {
                 .setFailed(figures.failed())
                 .setDone(figures.done())
                 .addAllWarnings(warnings)
+                .setPausedMs(figures.pausedMs())
                 .setOldestAgeMs(figures.oldestAgeMs())
                 .setRunning(figures.running())
                 .setRedelivered(figures.redelivered())

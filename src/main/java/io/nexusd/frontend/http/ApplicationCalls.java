@@ -21,6 +21,7 @@ import io.nexusd.security.Audit;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Refusal;
 import io.nexusd.transport.grpc.StatusTexts;
+import io.nexusd.transport.http.ProtoJson;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import io.vertx.grpc.common.GrpcStatus;

@@ -8,6 +8,7 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.proto.sidecar.MessageEvent;
 import io.nexusd.transport.grpc.GrpcFrames;
+import io.nexusd.transport.http.ProtoJson;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.lang.ref.WeakReference;

@@ -2,6 +2,7 @@ package io.nexusd.frontend.http;
 
 import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.model.Bytes;
+import io.nexusd.transport.http.ProtoJson;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

@@ -17,6 +17,7 @@ import io.nexusd.transport.EventLoops;
 import io.nexusd.transport.grpc.OpenCall;
 import io.nexusd.transport.grpc.StatusTexts;
 import io.nexusd.transport.http.Problem;
+import io.nexusd.transport.http.ProtoJson;
 import io.nexusd.transport.http2.GuardedConnections;
 import io.nexusd.transport.http2.UnfinishedRequests;
 import io.vertx.core.Future;

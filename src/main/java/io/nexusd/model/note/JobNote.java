@@ -3,7 +3,9 @@ package io.nexusd.model.note;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
+import io.nexusd.model.RetryPolicy;
 import io.nexusd.model.Settings;
+import io.nexusd.proto.jobs.JobControl;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -120,6 +122,9 @@ public sealed interface JobNote extends Note {
     /** A draining node passes on its answers for owners that have not returned yet. */
     record Takeovers(Map<NodeId, Long> throughByOwner) implements JobNote {}
 
+    /** A command of an operator, its progress, or the pauses that the sender knows. */
+    record Control(JobControl message) implements JobNote {}
+
     /** Identifies a job by its group, and the origin and number of its message. */
     record JobId(String group, String source, long number) {}
 
@@ -178,7 +183,8 @@ public sealed interface JobNote extends Note {
             boolean isDeclared,
             Optional<Settings.BacklogPolicy> whenFull,
             long since,
-            long idleMs) {
+            long idleMs,
+            Optional<RetryPolicy> retries) {
         /** Whether the node has no member and no declaration. */
         public boolean isEmpty() {
             return workers == 0 && plainMembers == 0 && !isDeclared;
@@ -205,6 +211,7 @@ public sealed interface JobNote extends Note {
      * @param done the jobs that workers have completed
      * @param plainMembers the members without acknowledgements
      * @param overlaps the filters of other groups with this name that get some of the same messages
+     * @param pausedMs for how long it has been paused; 0 if it is not
      */
     record Figures(
             String group,
@@ -221,7 +228,8 @@ public sealed interface JobNote extends Note {
             long failed,
             long done,
             int plainMembers,
-            List<String> overlaps) {
+            List<String> overlaps,
+            long pausedMs) {
         public Figures {
             overlaps = List.copyOf(overlaps);
         }
@@ -247,7 +255,8 @@ public sealed interface JobNote extends Note {
                     failed + other.failed,
                     done + other.done,
                     plainMembers + other.plainMembers,
-                    overlaps.isEmpty() ? other.overlaps : overlaps);
+                    overlaps.isEmpty() ? other.overlaps : overlaps,
+                    Math.max(pausedMs, other.pausedMs));
         }
     }
 }

@@ -8,6 +8,7 @@ import io.nexusd.fuzz.FuzzTarget;
 import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
+import io.nexusd.transport.http.ProtoJson;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.grpc.common.GrpcStatus;

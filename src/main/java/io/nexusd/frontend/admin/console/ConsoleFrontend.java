@@ -10,6 +10,7 @@ import io.nexusd.frontend.admin.inspect.Durables;
 import io.nexusd.frontend.admin.inspect.Inspector;
 import io.nexusd.frontend.admin.inspect.MessageWatch;
 import io.nexusd.frontend.admin.inspect.MqttSessions;
+import io.nexusd.frontend.admin.operation.JobCalls;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.TlsMode;
 import io.nexusd.security.Access;
@@ -120,6 +121,7 @@ public final class ConsoleFrontend {
                                 INSPECT,
                                 (rules, caller, request) -> rules.watching(caller, request.all("filter")),
                                 messages::open);
+        OperationRoutes.add(routes, new JobCalls(bus, audit).operations());
     }
 
     /** The methods of the API. */

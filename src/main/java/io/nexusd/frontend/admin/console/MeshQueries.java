@@ -82,6 +82,7 @@ final class MeshQueries {
                 .put("delayed", figures.delayed())
                 .put("failed", figures.failed())
                 .put("done", figures.done())
+                .put("paused_ms", figures.pausedMs())
                 .put("oldest_age_ms", figures.oldestAgeMs())
                 .put("running", figures.running())
                 .put("redelivered", figures.redelivered())

@@ -153,7 +153,7 @@ final class SurveyedMesh {
                     subject == Subject.SUMMARY ? Optional.of(summary(index)) : Optional.empty(),
                     subject == Subject.CONFIG ? Optional.of(config) : Optional.empty());
             Figures group =
-                    new Figures("$share/resize/images/#", 1, 0, 0, index, 0, 0, 2, 0, false, 0, 0, 0, 0, List.of());
+                    new Figures("$share/resize/images/#", 1, 0, 0, index, 0, 0, 2, 0, false, 0, 0, 0, 0, List.of(), 0);
             return Future.succeededFuture(
                     new Answer(List.of(report), Map.of(), subject == Subject.GROUPS ? List.of(group) : List.of()));
         }

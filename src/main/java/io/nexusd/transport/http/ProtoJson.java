@@ -1,4 +1,4 @@
-package io.nexusd.frontend.http;
+package io.nexusd.transport.http;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
  * Messages of the SidecarService as JSON: the fields have the names of the proto file, numbers are numbers, and a constant such as {@code
  * ACK_EXPLICIT} is {@code "explicit"}. Bytes are text, or base64 in a field with the suffix {@code _base64}.
  */
-final class ProtoJson {
-    static final String BASE64 = "_base64";
+public final class ProtoJson {
+    public static final String BASE64 = "_base64";
 
     private ProtoJson() {}
 
@@ -33,7 +33,7 @@ final class ProtoJson {
      *
      * @throws GrpcStatusException INVALID_ARGUMENT if a field is unknown or has a value of another type
      */
-    static <B extends Message.Builder> B read(JsonObject json, B message) {
+    public static <B extends Message.Builder> B read(JsonObject json, B message) {
         for (Map.Entry<String, Object> entry : json) {
             String name = entry.getKey();
             boolean isBase64 = name.endsWith(BASE64);
@@ -153,8 +153,8 @@ final class ProtoJson {
         return new GrpcStatusException(GrpcStatus.INVALID_ARGUMENT, text);
     }
 
-    /** Returns a message with all of its fields, except for empty texts, absent messages, the error code of a success and the copies of what is no job. */
-    static JsonObject write(Message message) {
+    /** Returns a message with all of its fields, except for empty texts, absent messages, the error code of a success, the copies of what is no job, and no missed groups. */
+    public static JsonObject write(Message message) {
         JsonObject json = new JsonObject();
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
             Object value = message.getField(field);
@@ -165,11 +165,17 @@ final class ProtoJson {
                     entries.put(String.valueOf(one.getKey()), one.getValue());
                 }
                 json.put(field.getName(), entries);
-            } else if (field.isRepeated()) {
+            } else if (value instanceof ByteString bytes) {
+                boolean isText = bytes.isValidUtf8();
+                json.put(
+                        field.getName() + (isText ? "" : BASE64),
+                        isText ? bytes.toStringUtf8() : Base64.getEncoder().encodeToString(bytes.toByteArray()));
+            } else if (field.isRepeated()
+                    && !(field.getName().equals("missed_groups") && ((List<?>) value).isEmpty())) {
                 JsonArray elements = new JsonArray();
                 ((List<?>) value).forEach(element -> elements.add(json(element)));
                 json.put(field.getName(), elements);
-            } else if (isStated(message, field)) {
+            } else if (!field.isRepeated() && isStated(message, field)) {
                 json.put(field.getName(), isUnsigned(field) ? Long.toUnsignedString((long) value) : json(value));
             }
         }

@@ -1,0 +1,232 @@
+package io.nexusd.cli.command;
+
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.nexusd.cli.CliException;
+import io.nexusd.cli.render.Cell;
+import io.nexusd.cli.render.Fields;
+import io.nexusd.cli.render.PayloadText;
+import io.nexusd.cli.render.Table;
+import io.nexusd.cli.render.Text;
+import io.nexusd.proto.jobs.GetJobRequest;
+import io.nexusd.proto.jobs.JobContent;
+import io.nexusd.proto.jobs.JobPage;
+import io.nexusd.proto.jobs.JobState;
+import io.nexusd.proto.jobs.JobView;
+import io.nexusd.proto.jobs.ListJobsRequest;
+import io.nexusd.transport.http.ProtoJson;
+import java.util.List;
+import java.util.Locale;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands on the jobs of a group, and those of them that only read. */
+@Command(
+        name = "JOBS",
+        description = "The jobs of a group on all nodes. Default: LIST.",
+        subcommands = {
+            JobQueries.ListAll.class,
+            JobQueries.Show.class,
+            JobActions.Retry.class,
+            JobActions.Delete.class,
+            JobActions.Move.class
+        })
+final class JobQueries implements CommandGroup {
+    /** A search may read all jobs of a data directory. */
+    private static final int MIN_TIMEOUT_MS = 120_000;
+
+    private static final int MAX_PAGE = 500;
+
+    @Override
+    public String defaultCommand() {
+        return "LIST";
+    }
+
+    /** The options that narrow a command to some jobs. */
+    static final class Selection {
+        private static final List<String> STATES = List.of("waiting", "delayed", "running", "failed");
+
+        @Option(
+                names = "--state",
+                paramLabel = "S",
+                description = "Only jobs that are waiting, delayed, running or failed.")
+        private String state;
+
+        @Option(names = "--topic", paramLabel = "FILTER", description = "Only jobs whose topics match.")
+        private String topic;
+
+        JobState state() {
+            if (state != null && !STATES.contains(state.toLowerCase(Locale.ROOT))) {
+                throw new CliException(
+                        CliException.USAGE,
+                        "--state is '" + Text.safe(state) + "'; it must be one of " + String.join(", ", STATES));
+            }
+            return state == null ? JobState.STATE_ANY : JobState.valueOf("STATE_" + state.toUpperCase(Locale.ROOT));
+        }
+
+        /** An unset variable of a script must not select all topics. */
+        String topic() {
+            if (topic != null && topic.isEmpty()) {
+                throw new CliException(CliException.USAGE, "--topic is empty; name a filter, or omit the option");
+            }
+            return topic == null ? "" : topic;
+        }
+    }
+
+    /** A command on one group. */
+    abstract static class OnGroup extends Subcommand {
+        @Parameters(index = "0", paramLabel = "group", description = "Its name, or name/filter for one of its filters.")
+        String group;
+
+        final <T> T call(String method, MessageLite request, Parser<T> parser) {
+            return daemon().admin(
+                            method,
+                            request,
+                            parser,
+                            Math.max(MIN_TIMEOUT_MS, context().timeoutMs()));
+        }
+
+        /** The nodes that have not taken part; empty if all have. */
+        static String missing(List<String> silent, List<String> older) {
+            return Stream.of(
+                            silent.isEmpty() ? "" : "no complete answer from " + Text.names(silent),
+                            older.isEmpty() ? "" : "too old for this command: " + Text.names(older))
+                    .filter(part -> !part.isEmpty())
+                    .map(Text::safe)
+                    .collect(Collectors.joining("; "));
+        }
+
+        final void noteGaps(JobPage page) {
+            String missing = missing(page.getSilentNodesList(), page.getOlderNodesList());
+            if (!missing.isEmpty()) {
+                output().note(missing + "; the jobs there are not shown");
+            }
+            if (page.getJobsList().stream().anyMatch(JobView::getRedacted)) {
+                output().note("errors and payloads are left out; they need the right to subscribe to their topic");
+            }
+        }
+    }
+
+    private static String state(JobView job) {
+        return job.getState().name().substring("STATE_".length()).toLowerCase(Locale.ROOT);
+    }
+
+    private static Cell due(JobView job) {
+        return job.getState() == JobState.STATE_DELAYED ? Cell.duration(job.getDueInMs()) : Cell.of(null);
+    }
+
+    /** Lists a page of jobs. */
+    @Command(name = "LIST", description = "Lists jobs, oldest first. It takes none.")
+    static final class ListAll extends OnGroup {
+        @Mixin
+        private Selection selection;
+
+        @Option(names = "--limit", paramLabel = "N", defaultValue = "50", description = "Number of jobs. Default: 50.")
+        private int limit;
+
+        @Option(names = "--after", paramLabel = "TOKEN", defaultValue = "", description = "Continue an earlier list.")
+        private String after;
+
+        @Override
+        void run() {
+            atLeast("--limit", limit, 1);
+            ListJobsRequest.Builder request = ListJobsRequest.newBuilder()
+                    .setGroup(group)
+                    .setState(selection.state())
+                    .setTopic(selection.topic());
+            JobPage page = JobPage.newBuilder().setNextPageToken(after).build();
+            int left = limit;
+            do {
+                page = call(
+                        "ListJobs",
+                        request.setLimit(Math.min(left, MAX_PAGE))
+                                .setPageToken(page.getNextPageToken())
+                                .build(),
+                        JobPage.parser());
+                left -= page.getJobsCount();
+                show(page);
+                noteGaps(page);
+            } while (left > 0 && !page.getNextPageToken().isEmpty());
+            if (!page.getNextPageToken().isEmpty()) {
+                output().note("there are more; raise --limit, or continue with --after " + page.getNextPageToken());
+            }
+        }
+
+        private void show(JobPage page) {
+            if (output().isJson()) {
+                page.getJobsList().forEach(job -> output().object(ProtoJson.write(job)));
+            } else if (page.getJobsCount() == 0) {
+                output().line("There is no such job.");
+            } else {
+                Table table = new Table("id", "state", "topic", "age", "attempts", "due_in", "worker", "error");
+                page.getJobsList()
+                        .forEach(job -> table.row(
+                                job.getId(),
+                                state(job),
+                                job.getTopic(),
+                                Cell.duration(job.getAgeMs()),
+                                job.getAttempts(),
+                                due(job),
+                                job.getWorker(),
+                                job.getError()));
+                // Not fitted to the terminal, because an id that is cut is of no use.
+                output().lines(table.lines(0, false));
+            }
+        }
+    }
+
+    /** Shows one job. */
+    @Command(name = "SHOW", description = "Shows a job with its headers and payload.")
+    static final class Show extends OnGroup {
+        @Parameters(index = "1", paramLabel = "id", description = "The id that its publish has returned.")
+        private String id;
+
+        @Override
+        void run() {
+            JobPage page = call(
+                    "GetJob",
+                    GetJobRequest.newBuilder().setGroup(group).setId(id).build(),
+                    JobPage.parser());
+            if (page.getOmitted() > 0) {
+                throw new CliException(
+                        CliException.FAILED,
+                        "the job is too large for one response; read it from /api/v1/job on the admin port");
+            }
+            for (JobView job : page.getJobsList()) {
+                if (output().isJson()) {
+                    output().object(ProtoJson.write(job));
+                } else {
+                    show(job);
+                }
+            }
+            noteGaps(page);
+        }
+
+        private void show(JobView job) {
+            JobContent content = job.getContent();
+            Fields fields = new Fields()
+                    .add("id", job.getId())
+                    .add("group", job.getGroup())
+                    .add("topic", job.getTopic())
+                    .add("state", state(job))
+                    .add("age", Cell.duration(job.getAgeMs()))
+                    .add("attempts", job.getAttempts())
+                    .add("due_in", due(job))
+                    .add("node", job.getNode())
+                    .add("worker", job.getWorker())
+                    .add("error", job.getError())
+                    .add("content_type", content.getContentType())
+                    .add("correlation_id", content.getCorrelationId());
+            output().fields(fields);
+            new TreeMap<>(content.getHeadersMap())
+                    .forEach((name, value) -> output().line(Text.safe(name + ": " + value)));
+            output().line("");
+            output().line(PayloadText.text(content.getPayload()));
+        }
+    }
+}

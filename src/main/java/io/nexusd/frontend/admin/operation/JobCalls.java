@@ -1,0 +1,280 @@
+package io.nexusd.frontend.admin.operation;
+
+import static io.nexusd.security.Requirement.ADMINISTER;
+import static io.nexusd.security.Requirement.INSPECT;
+
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Jobs;
+import io.nexusd.frontend.admin.inspect.InspectionException;
+import io.nexusd.frontend.admin.inspect.InspectionException.Reason;
+import io.nexusd.frontend.admin.inspect.VisibleTopics;
+import io.nexusd.model.SharedFilter;
+import io.nexusd.model.note.JobNote;
+import io.nexusd.proto.jobs.ActionResult;
+import io.nexusd.proto.jobs.ChangeJobsRequest;
+import io.nexusd.proto.jobs.GetJobRequest;
+import io.nexusd.proto.jobs.JobCommand;
+import io.nexusd.proto.jobs.JobCommand.Verb;
+import io.nexusd.proto.jobs.JobPage;
+import io.nexusd.proto.jobs.JobProgress;
+import io.nexusd.proto.jobs.JobState;
+import io.nexusd.proto.jobs.JobView;
+import io.nexusd.proto.jobs.ListJobsRequest;
+import io.nexusd.proto.jobs.ListedJob;
+import io.nexusd.proto.jobs.PauseGroupRequest;
+import io.nexusd.proto.jobs.ResumeGroupRequest;
+import io.nexusd.security.Access;
+import io.nexusd.security.Audit;
+import io.nexusd.security.Caller;
+import io.nexusd.telemetry.SafeText;
+import io.vertx.core.Future;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The operations on jobs. Other nodes do not know the rights of a caller, so a command names exactly the groups that it may see. */
+public final class JobCalls {
+    /** The groups of a request that a caller sees, and whether those are all of them. */
+    private record Seen(List<String> keys, boolean isAll) {}
+
+    private final Bus bus;
+    private final Audit audit;
+
+    public JobCalls(Bus bus, Audit audit) {
+        this.bus = bus;
+        this.audit = audit;
+    }
+
+    public List<Operation<?>> operations() {
+        return List.of(
+                new Operation<>("ListJobs", "/jobs", INSPECT, ListJobsRequest.getDefaultInstance(), this::list),
+                new Operation<>("GetJob", "/job", INSPECT, GetJobRequest.getDefaultInstance(), this::show),
+                changing("RetryJobs", "/jobs/retry", Verb.RETRY),
+                changing("DeleteJobs", "/jobs/delete", Verb.DELETE),
+                changing("MoveJobs", "/jobs/move", Verb.MOVE),
+                new Operation<>(
+                        "PauseGroup",
+                        "/groups/pause",
+                        ADMINISTER,
+                        PauseGroupRequest.getDefaultInstance(),
+                        (caller, access, request) ->
+                                pause(caller, access, request.getGroup(), JobRequests.durationMs(request))),
+                new Operation<>(
+                        "ResumeGroup",
+                        "/groups/resume",
+                        ADMINISTER,
+                        ResumeGroupRequest.getDefaultInstance(),
+                        (caller, access, request) -> pause(caller, access, request.getGroup(), 0)));
+    }
+
+    private Operation<ChangeJobsRequest> changing(String method, String path, Verb verb) {
+        return new Operation<>(
+                method,
+                path,
+                ADMINISTER,
+                ChangeJobsRequest.getDefaultInstance(),
+                (caller, access, request) -> change(verb, caller, access, request));
+    }
+
+    private Future<JobPage> list(Caller caller, Access access, ListJobsRequest request) {
+        JobCommand.Builder command = JobRequests.list(request);
+        return find(caller, access, request.getGroup())
+                .compose(seen -> begin(command.addAllGroups(seen.keys())))
+                .map(progress -> {
+                    List<ListedJob> jobs = progress.getListedList().stream()
+                            .limit(command.getLimit() - 1L)
+                            .toList();
+                    JobPage.Builder page = page(caller, access, progress, jobs);
+                    return page.setNextPageToken(
+                                    jobs.size() < progress.getListedCount()
+                                            ? JobRequests.tokenAfter(command.getAfter(), jobs)
+                                            : "")
+                            .build();
+                });
+    }
+
+    private Future<JobPage> show(Caller caller, Access access, GetJobRequest request) {
+        JobCommand.Builder command = JobRequests.show(request);
+        return find(caller, access, request.getGroup())
+                .compose(seen -> begin(command.addAllGroups(seen.keys())))
+                .map(progress -> {
+                    if (progress.getListedCount() == 0) {
+                        throw unknownJob(request.getGroup(), request.getId(), progress);
+                    }
+                    return page(caller, access, progress, progress.getListedList())
+                            .build();
+                });
+    }
+
+    private static JobPage.Builder page(Caller caller, Access access, JobProgress progress, List<ListedJob> jobs) {
+        JobPage.Builder page = JobPage.newBuilder()
+                .addAllSilentNodes(progress.getSilentNodesList())
+                .addAllOlderNodes(progress.getOlderNodesList());
+        for (ListedJob listed : jobs) {
+            JobView job = listed.getView();
+            boolean mayRead = Stream.of("", JobRequests.group(job.getGroup()).group())
+                    .anyMatch(group -> access.subscription(caller, List.of(job.getTopic()), group)
+                            .isEmpty());
+            page.addJobs(
+                    mayRead
+                            ? job
+                            : job.toBuilder()
+                                    .clearError()
+                                    .clearContent()
+                                    .setRedacted(true)
+                                    .build());
+        }
+        return page;
+    }
+
+    private Future<ActionResult> change(Verb verb, Caller caller, Access access, ChangeJobsRequest request) {
+        JobCommand.Builder command = JobRequests.change(verb, request);
+        String action = verb.name().toLowerCase(Locale.ROOT);
+        Future<JobProgress> outcome = !request.getOperation().isEmpty()
+                ? submit(JobCommand.newBuilder().setOperation(request.getOperation()))
+                : find(caller, access, request.getGroup())
+                        .compose(seen -> targets(verb, caller, access, request, seen)
+                                .compose(targets -> {
+                                    if (!request.getDryRun()) {
+                                        audit.changedJobs(caller, action, request.getGroup(), selection(request));
+                                    }
+                                    return begin(
+                                            command.addAllGroups(seen.keys()).addAllTargets(targets));
+                                }));
+        return outcome.map(progress -> {
+            Set<String> unknown = new LinkedHashSet<>(progress.getEnded() ? request.getIdsList() : List.of());
+            progress.getFoundIdsList().forEach(unknown::remove);
+            if (!unknown.isEmpty() && progress.getFoundIdsCount() == 0) {
+                throw unknownJob(request.getGroup(), request.getIds(0), progress);
+            }
+            return result(progress, unknown);
+        });
+    }
+
+    private static String selection(ChangeJobsRequest request) {
+        return Stream.of(
+                        request.getAll() ? "all" : request.getIdsCount() + " by id",
+                        request.getState() == JobState.STATE_ANY
+                                ? ""
+                                : request.getState().name().replace('_', ' ').toLowerCase(Locale.ROOT),
+                        request.getTopic().isEmpty() ? "" : "topic " + request.getTopic(),
+                        request.getTo().isEmpty() ? "" : "to " + request.getTo(),
+                        String.join(" ", request.getIdsList()))
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining(", "));
+    }
+
+    /** The groups that may get jobs: those of a move, or for dead letters all that the caller sees. */
+    private Future<List<String>> targets(
+            Verb verb, Caller caller, Access access, ChangeJobsRequest request, Seen sources) {
+        if (verb == Verb.MOVE) {
+            return find(caller, access, request.getTo()).map(seen -> {
+                List<String> others = seen.keys().stream()
+                        .filter(key -> !sources.keys().contains(key))
+                        .toList();
+                JobRequests.require(
+                        !others.isEmpty(),
+                        "the jobs of '" + request.getGroup()
+                                + "' would move to their own group; name the source as name/filter, or another target");
+                return others;
+            });
+        }
+        return verb != Verb.RETRY || access.rights(caller).isEmpty()
+                ? Future.succeededFuture(List.of())
+                : bus.request(Jobs.FIGURES)
+                        .map(all -> Stream.concat(sources.keys().stream(), visible(caller, access, all).stream())
+                                .toList());
+    }
+
+    private Future<ActionResult> pause(Caller caller, Access access, String group, long durationMs) {
+        return find(caller, access, group)
+                .compose(seen -> {
+                    // The pause of a whole name also holds for filters that it gets later.
+                    List<String> paused = seen.isAll()
+                            ? List.of(group)
+                            : seen.keys().stream()
+                                    .map(key ->
+                                            SharedFilter.of(key).orElseThrow().declaration())
+                                    .toList();
+                    JobCommand.Builder command = JobCommand.newBuilder().setVerb(Verb.PAUSE);
+                    paused.forEach(
+                            one -> command.addPausesBuilder().setGroup(one).setUntil(durationMs));
+                    audit.changedJobs(
+                            caller,
+                            durationMs == 0 ? "resume" : "pause",
+                            group,
+                            durationMs == 0 || durationMs == Long.MAX_VALUE ? "all" : "all, for " + durationMs + " ms");
+                    return begin(command);
+                })
+                .map(progress -> result(progress, Set.of()));
+    }
+
+    private static ActionResult result(JobProgress progress, Set<String> unknownIds) {
+        return ActionResult.newBuilder()
+                .setComplete(progress.getEnded() && unasked(progress).isEmpty() && unknownIds.isEmpty())
+                .setJobs(progress.getChanged())
+                .setSkipped(progress.getSkipped())
+                .addAllUnknownIds(unknownIds)
+                .addAllSilentNodes(progress.getSilentNodesList())
+                .addAllOlderNodes(progress.getOlderNodesList())
+                .setOperation(progress.getEnded() ? "" : progress.getOperation())
+                .build();
+    }
+
+    private Future<Seen> find(Caller caller, Access access, String stated) {
+        SharedFilter group = JobRequests.group(stated);
+        return bus.request(Jobs.CENSUS, new Jobs.CountGroups(group.group(), group.filter(), JobNote.Action.NONE))
+                .map(all -> {
+                    List<String> keys = visible(caller, access, all);
+                    if (keys.isEmpty()) {
+                        throw new InspectionException(
+                                Reason.NOT_FOUND,
+                                "there is no acknowledged group '" + stated + "'" + without(all.silent())
+                                        + "; GROUPS lists the names and filters");
+                    }
+                    return new Seen(keys, keys.size() == all.groups().size());
+                });
+    }
+
+    private static List<String> visible(Caller caller, Access access, Jobs.GroupTotals all) {
+        return VisibleTopics.to(caller, access).ofGroups(all).groups().stream()
+                .map(JobNote.Figures::group)
+                .toList();
+    }
+
+    /** The id is random, so only the caller can ask for the progress. */
+    private Future<JobProgress> begin(JobCommand.Builder command) {
+        return submit(command.setOperation(UUID.randomUUID().toString()));
+    }
+
+    private Future<JobProgress> submit(JobCommand.Builder command) {
+        return bus.request(Jobs.COMMAND, command.build()).map(progress -> {
+            if (!progress.getRefusal().isEmpty()) {
+                throw new InspectionException(
+                        command.getVerb() == Verb.CONTINUE ? Reason.NOT_FOUND : Reason.EXHAUSTED,
+                        progress.getRefusal());
+            }
+            return progress;
+        });
+    }
+
+    private static InspectionException unknownJob(String group, String id, JobProgress progress) {
+        return new InspectionException(
+                Reason.NOT_FOUND,
+                "the group '" + group + "' has no job '" + SafeText.excerpt(id) + "'" + without(unasked(progress))
+                        + "; it may be done, and JOBS LIST shows the others");
+    }
+
+    private static List<String> unasked(JobProgress progress) {
+        return Stream.concat(progress.getSilentNodesList().stream(), progress.getOlderNodesList().stream())
+                .toList();
+    }
+
+    private static String without(List<String> nodes) {
+        return nodes.isEmpty() ? "" : " (no answer from " + String.join(", ", nodes) + ")";
+    }
+}
