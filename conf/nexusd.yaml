@@ -251,9 +251,12 @@ auth:
     # Issuer that tokens must have (iss). Without auth.jwt.keys, its keys are found by OpenID Connect discovery.
     # Value: at most 1024 characters; empty for none. Not set: none.
     issuer:
-    # Audience that tokens must have (aud).
+    # Audience that tokens must have.
     # Value: at most 1024 characters; empty for none. Not set: none.
     audience:
+    # Claim with the audience, such as client_id for the access tokens of Amazon Cognito.
+    # Value: 1 to 128 visible characters without whitespace.
+    audience-claim: aud
     # Claim with the name of the caller.
     # Value: 1 to 128 visible characters without whitespace.
     principal: sub
@@ -269,9 +272,16 @@ auth:
     # Bearer token with which the keys are fetched, if the provider requires one, as Kubernetes does.
     # Value: the path of a file; empty for none. Not set: none.
     token-file:
+    # Forward proxy through which the keys of auth.jwt.issuer are fetched, as http://HOST:PORT.
+    # Value: the URL of an HTTP proxy. Not set: none.
+    proxy:
     # Interval at which the keys are fetched. A token with an unknown key causes a fetch too.
     # Value: an integer from 1000 to 86400000.
     refresh-ms: 60000
+    # Further issuers, each with its own keys, audiences and claims. Its name and a colon precede its principals and roles.
+    # Value: a list of at most 32 mappings with name, issuer and audience, and optionally audience-claim, principal, roles, keys,
+    # ca, token-file, proxy. Not set: none.
+    issuers:
 
 acl:
   # Access rules, in YAML. If set, everything that no rule allows is denied; otherwise everything is allowed.

@@ -40,7 +40,7 @@ public final class Configuration {
     @Flow(
             from = {FRONTEND_ADMIN, FRONTEND_GRPC},
             to = CONFIG)
-    public static final Query<Void, Void> REFRESH_KEYS = new Query<>("configuration.refresh-keys");
+    public static final Query<KeysWanted, Void> REFRESH_KEYS = new Query<>("configuration.refresh-keys");
 
     /** A requested reload has begun. RELOADED follows. */
     @Flow(from = CONFIG, to = SYSTEMD)
@@ -60,6 +60,9 @@ public final class Configuration {
     public static final Address<NotApplied> NOT_APPLIED = new Address<>("configuration.not-applied");
 
     private Configuration() {}
+
+    /** The {@code iss} of the provider whose keys are wanted. */
+    public record KeysWanted(String issuer) {}
 
     /**
      * Keys whose value is not in force.

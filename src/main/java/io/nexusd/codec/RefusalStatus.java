@@ -13,7 +13,7 @@ public final class RefusalStatus {
             case UNAUTHENTICATED -> new GrpcStatusException(GrpcStatus.UNAUTHENTICATED, refusal.text());
             case DENIED -> new GrpcStatusException(GrpcStatus.PERMISSION_DENIED, refusal.text());
             case LIMITED -> GrpcStatusException.overQuota(refusal.text());
-            case DISCONNECTED -> new GrpcStatusException(GrpcStatus.UNAVAILABLE, refusal.text());
+            case DISCONNECTED, UNAVAILABLE -> new GrpcStatusException(GrpcStatus.UNAVAILABLE, refusal.text());
         };
     }
 }

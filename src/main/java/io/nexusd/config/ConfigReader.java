@@ -1,6 +1,5 @@
 package io.nexusd.config;
 
-import io.nexusd.config.keys.SecurityKeys;
 import io.nexusd.config.source.ConfigSources;
 import io.nexusd.config.source.NamedFile;
 import io.nexusd.config.source.Snapshot;
@@ -32,7 +31,7 @@ final class ConfigReader {
         Snapshot files = sources.files().read();
         if (!files.equals(lastFiles)) {
             lastFiles = files;
-            paths = Evaluation.namedFiles(sources, files, SecurityKeys.FILES);
+            paths = Evaluation.namedFiles(sources, files);
         }
         if (paths.isEmpty() && inForce.isEmpty()) {
             return files;

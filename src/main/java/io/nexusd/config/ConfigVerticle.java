@@ -15,7 +15,7 @@ import io.nexusd.config.keys.SecurityKeys;
 import io.nexusd.config.schema.Key;
 import io.nexusd.config.schema.SafeValue;
 import io.nexusd.config.security.CertificateExpiry;
-import io.nexusd.config.security.ProviderKeys;
+import io.nexusd.config.security.Providers;
 import io.nexusd.config.security.Revocations;
 import io.nexusd.config.source.ConfigStores;
 import io.nexusd.config.source.Problem;
@@ -78,7 +78,7 @@ public final class ConfigVerticle extends VerticleBase {
     private final CertificateExpiry expiry;
     private boolean stopped;
     private ConfigStores stores;
-    private ProviderKeys providerKeys;
+    private Providers providerKeys;
     private Counter succeeded;
     private Counter failed;
 
@@ -110,9 +110,9 @@ public final class ConfigVerticle extends VerticleBase {
         bus.answer(Configuration.SHARED, () -> Future.succeededFuture(new Shared(SharedConfig.values(current))));
         bus.answer(Configuration.RELOAD, this::reload);
         bus.on(Configuration.NOT_APPLIED, this::onNotApplied);
-        providerKeys = new ProviderKeys(vertx, meters.registry(), () -> publishChange(current.settings()));
+        providerKeys = new Providers(vertx, meters.registry(), () -> publishChange(current.settings()));
         providerKeys.follow(security);
-        bus.answer(Configuration.REFRESH_KEYS, providerKeys::refresh);
+        bus.answer(Configuration.REFRESH_KEYS, wanted -> providerKeys.refresh(wanted.issuer()));
         ConfigReader reader = new ConfigReader(current.sources());
         stores = new ConfigStores(
                 vertx,

@@ -89,15 +89,17 @@ public final class EffectiveConfig {
                 changed.add(key);
             }
         }
+        if (values.get(SecurityKeys.JWT_ISSUERS).equals(other.values.get(SecurityKeys.JWT_ISSUERS))
+                && SecurityKeys.pathsOfIssuers(values).stream()
+                        .anyMatch(path -> !Objects.equals(namedFiles.get(path), other.namedFiles.get(path)))) {
+            changed.add(SecurityKeys.JWT_ISSUERS);
+        }
         return changed;
     }
 
     /** Returns the paths of the files of certificates, keys, tokens and access rules. */
     public List<String> namedPaths() {
-        return SecurityKeys.FILES.stream()
-                .filter(key -> SecurityKeys.namesFile(key, values.get(key)))
-                .map(values::get)
-                .toList();
+        return SecurityKeys.paths(values);
     }
 
     /** Returns the content of the file that the value of a key names; empty if it names none. */

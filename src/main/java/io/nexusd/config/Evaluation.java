@@ -70,13 +70,8 @@ public final class Evaluation {
     }
 
     /** Returns the paths of the files that the valid values of keys name. */
-    public static List<String> namedFiles(ConfigSources sources, Snapshot files, List<Key<String>> keys) {
-        Values values = validValues(sources, files);
-        return keys.stream()
-                .flatMap(key ->
-                        values.find(key).map(Value::value).filter(value -> SecurityKeys.namesFile(key, value)).stream())
-                .distinct()
-                .toList();
+    public static List<String> namedFiles(ConfigSources sources, Snapshot files) {
+        return SecurityKeys.paths(validValues(sources, files));
     }
 
     /** Returns the values that are valid by themselves, whatever else is wrong. */

@@ -206,17 +206,26 @@ public record Settings(
      * @param tokenFile path of the token for the provider, empty for none
      * @param principal the claim with the name of the caller
      * @param roles the claim with its roles, empty for none
+     * @param proxy URL of the forward proxy for the provider, empty for none
+     * @param issuers further issuers
      */
     public record Jwt(
             String keys,
             String issuer,
             String audience,
+            String audienceClaim,
             String principal,
             String roles,
             int leewayMs,
             String ca,
             String tokenFile,
-            int refreshMs) {}
+            String proxy,
+            int refreshMs,
+            List<IssuerSettings> issuers) {
+        public Jwt {
+            issuers = List.copyOf(issuers);
+        }
+    }
 
     /**
      * Section {@code acl}.

@@ -61,7 +61,7 @@ public final class Access {
     public record Credentials(
             boolean isRequired,
             Optional<TokenFile> tokens,
-            Optional<JwtVerifier> jwt,
+            Optional<JwtIssuers> jwt,
             TokensInClear tokensInClear,
             Set<String> deniedCertificates,
             Optional<PasswordFile> passwords) {
@@ -73,7 +73,7 @@ public final class Access {
         public Credentials(
                 boolean isRequired,
                 Optional<TokenFile> tokens,
-                Optional<JwtVerifier> jwt,
+                Optional<JwtIssuers> jwt,
                 TokensInClear tokensInClear,
                 Set<String> deniedCertificates) {
             this(isRequired, tokens, jwt, tokensInClear, deniedCertificates, Optional.empty());
@@ -118,8 +118,8 @@ public final class Access {
                 : of(credentials, otherRules, adminAuth, isRemoteAdministrationAllowed);
     }
 
-    /** Returns the same settings with another verifier of JSON Web Tokens. */
-    public Access with(JwtVerifier jwt) {
+    /** Returns the same settings with other issuers of JSON Web Tokens. */
+    public Access with(JwtIssuers jwt) {
         Credentials old = credentials();
         return with(
                 new Credentials(
@@ -134,13 +134,28 @@ public final class Access {
 
     /** Whether keys of JSON Web Tokens come from a provider. */
     public boolean hasKeyProvider() {
-        Optional<JwtVerifier> jwt = credentials().jwt();
-        return jwt.isPresent() && jwt.get().provider().isPresent();
+        return credentials().jwt().filter(JwtIssuers::hasProvider).isPresent();
     }
 
-    /** Whether a header {@code authorization} has a token whose key the provider may have published since the last fetch. */
-    public boolean lacksKeyOf(String authorization) {
-        return authentication.lacksKeyOf(authorization);
+    /** Returns the issuer that may have published the key for a header {@code authorization} since the last fetch; empty for none. */
+    public Optional<String> issuerToAsk(String authorization) {
+        return authentication.issuerToAsk(authorization);
+    }
+
+    /** Whether a secret is meant as a token, valid or not. */
+    public boolean isToken(String secret) {
+        return credentials().tokens().flatMap(file -> file.find(secret.strip())).isPresent()
+                || JwtVerifier.statedIssuer(secret.strip()).isPresent();
+    }
+
+    /**
+     * Returns the reason not to carry out what a caller has ordered earlier, such as its will; empty if there is none. Neither an expiry nor an
+     * outage of the identity provider is one.
+     */
+    public Optional<Refusal> withdrawal(Caller caller) {
+        return authentication.isKnown(caller) || authentication.awaitsKeysOf(caller)
+                ? Optional.empty()
+                : expiry(caller);
     }
 
     /** Returns the same settings with the stricter of each of two values for administration; this instance if it has them. */
@@ -180,6 +195,9 @@ public final class Access {
 
     /** Returns the reason why the caller of an open call is no longer accepted; empty if it is. */
     public Optional<Refusal> expiry(Caller caller) {
+        if (authentication.awaitsKeysOf(caller)) {
+            return Optional.of(Authentication.KEYS_MISSING);
+        }
         return authentication
                 .problemWith(caller, System.currentTimeMillis())
                 .map(text -> Authentication.refusal(caller, text));
@@ -192,7 +210,15 @@ public final class Access {
 
     /** Whether the credential of an earlier caller was withdrawn, not merely has expired, and its principal has no other one in a file. */
     public boolean isWithdrawn(Caller caller) {
-        return !authentication.isKnown(caller)
+        // Providers retire each key once its tokens have expired.
+        boolean hasOutlivedKey = caller.proof() == Caller.Proof.JWT
+                && caller.expiresAtMs() <= System.currentTimeMillis()
+                && credentials()
+                        .jwt()
+                        .flatMap(issuers -> issuers.ownerOf(caller.principal()))
+                        .isPresent();
+        return withdrawal(caller).isPresent()
+                && !hasOutlivedKey
                 && credentials()
                         .tokens()
                         .filter(file -> file.has(caller.principal()))

@@ -12,6 +12,9 @@ import java.util.Optional;
  * would do: a token, then the certificate or the unix user of the connection. Immutable.
  */
 record Authentication(Credentials accepted, boolean hasRules) {
+    static final Refusal KEYS_MISSING =
+            new Refusal(Refusal.Kind.UNAVAILABLE, JwtVerifier.NO_KEYS, "", "", Decision.NO_RULE);
+
     private static final String BEARER = "bearer ";
     private static final String DENIED = "the certificate of this connection is denied";
     private static final String ON_THIS_NODE = "the token is not known here";
@@ -107,19 +110,35 @@ record Authentication(Credentials accepted, boolean hasRules) {
                     verified.expiresAtMs()));
         }
         String reason = ((JwtVerifier.Refused) result).reason();
-        return accepted.jwt().get().isPending() && accepted.jwt().get().lacksKeyOf(token)
-                ? Authenticated.refused(new Refusal(Refusal.Kind.DISCONNECTED, reason, "", "", Decision.NO_RULE))
+        return accepted.jwt()
+                        .get()
+                        .issuerOf(token)
+                        .filter(issuer -> issuer.cannotJudge(token))
+                        .isPresent()
+                ? Authenticated.refused(KEYS_MISSING)
                 : refused(reason);
     }
 
-    /** Whether a header {@code authorization} has a token whose key a provider may have published since the last fetch. */
-    boolean lacksKeyOf(String authorization) {
-        return authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())
-                && accepted.jwt()
-                        .filter(verifier -> verifier.provider().isPresent()
-                                && verifier.lacksKeyOf(
-                                        authorization.substring(BEARER.length()).strip()))
-                        .isPresent();
+    /** Returns the issuer that may have published the key for a header {@code authorization} since the last fetch. */
+    Optional<String> issuerToAsk(String authorization) {
+        if (!authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
+            return Optional.empty();
+        }
+        String token = authorization.substring(BEARER.length()).strip();
+        return accepted.jwt()
+                .flatMap(issuers -> issuers.issuerOf(token))
+                .filter(verifier -> verifier.provider().isPresent() && verifier.lacksKeyOf(token))
+                .map(verifier -> verifier.rules().issuer());
+    }
+
+    /** Whether an earlier caller has a token of a provider that has not answered this node yet. */
+    boolean awaitsKeysOf(Caller caller) {
+        return caller.proof() == Caller.Proof.JWT
+                && issuerOf(caller).filter(JwtVerifier::awaitsKeys).isPresent();
+    }
+
+    private Optional<JwtVerifier> issuerOf(Caller caller) {
+        return accepted.jwt().flatMap(issuers -> issuers.ownerOf(caller.principal()));
     }
 
     /** Whether the credential of an earlier call is still accepted, apart from its expiry. */
@@ -133,7 +152,7 @@ record Authentication(Credentials accepted, boolean hasRules) {
                         .filter(now -> now.roles().equals(caller.roles()))
                         .isPresent();
             case JWT ->
-                accepted.jwt()
+                issuerOf(caller)
                         .filter(verifier -> verifier.trusts(caller.credential()))
                         .isPresent();
             case CERTIFICATE -> !accepted.deniedCertificates().contains(caller.fingerprint());

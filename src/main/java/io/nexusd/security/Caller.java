@@ -60,6 +60,11 @@ public record Caller(
         return new Caller(ANONYMOUS, Proof.NONE, address, local);
     }
 
+    /** This credential on the connection of another caller. */
+    public Caller at(Caller connection) {
+        return new Caller(principal, proof, connection.address, connection.local, roles, credential, expiresAtMs);
+    }
+
     /** Whether the caller presented no credential. */
     public boolean isAnonymous() {
         return proof == Proof.NONE;

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The claims of a token with a valid signature, judged by the rules of the node. Nimbus verifies issuer, audience and validity. */
+/** The claims of a token with a valid signature, judged by the rules of the node. Nimbus verifies issuer and validity. */
 final class JwtClaims {
     /** The last second of the year 9999. A later time is in milliseconds by mistake, or is meant to overflow. */
     private static final double MAX_TIME_S = 253_402_300_799d;
@@ -26,7 +26,7 @@ final class JwtClaims {
         this.rules = rules;
     }
 
-    JwtVerifier.Verified verify(String credential, long nowMs) throws InvalidTokenException {
+    JwtVerifier.Verified verify(JwtKey signer, long nowMs) throws InvalidTokenException {
         if (claims.get("exp") == null) {
             throw new InvalidTokenException("the token has no expiry ('exp')");
         }
@@ -34,7 +34,6 @@ final class JwtClaims {
         long expiresAtMs = timeMs("exp") + rules.leewayMs();
         JWTClaimsSet registered = new JWTClaimsSet.Builder()
                 .claim("iss", claims.get("iss"))
-                .claim("aud", claims.get("aud"))
                 .expirationTime(new Date(expiresAtMs))
                 .notBeforeTime(new Date(timeMs("nbf") - rules.leewayMs() - 1))
                 .build();
@@ -47,18 +46,37 @@ final class JwtClaims {
             throw new InvalidTokenException(
                     "the clocks differ: the token was issued at " + Instant.ofEpochMilli(timeMs("iat")));
         }
-        return new JwtVerifier.Verified(principal(), roles(), credential, expiresAtMs);
+        String credential = signer.credentials().get(audience());
+        return new JwtVerifier.Verified(
+                rules.prefix() + principal(),
+                roles().stream().map(rules.prefix()::concat).collect(Collectors.toSet()),
+                credential,
+                expiresAtMs);
+    }
+
+    /** Returns the accepted audience that the token is for. */
+    private String audience() throws InvalidTokenException {
+        String claim = rules.audienceClaim();
+        Object stated = find(claims, claim);
+        if (stated == null) {
+            throw new InvalidTokenException("the token names no audience ('" + claim
+                    + "'); if its issuer uses another claim, such as client_id, set audience-claim in auth.jwt");
+        }
+        List<?> all = stated instanceof List<?> list ? list : List.of(stated);
+        return rules.audiences().stream()
+                .filter(audience -> all.contains(audience) && all.stream().allMatch(String.class::isInstance))
+                .findFirst()
+                .orElseThrow(() -> new InvalidTokenException("the token is for another audience ('" + claim + "')"));
     }
 
     private DefaultJWTClaimsVerifier<SecurityContext> verifierAt(long nowMs) {
         JWTClaimsSet issuer = new JWTClaimsSet.Builder().issuer(rules.issuer()).build();
-        DefaultJWTClaimsVerifier<SecurityContext> verifier =
-                new DefaultJWTClaimsVerifier<>(rules.audience(), issuer, Set.of()) {
-                    @Override
-                    protected Date currentTime() {
-                        return new Date(nowMs);
-                    }
-                };
+        DefaultJWTClaimsVerifier<SecurityContext> verifier = new DefaultJWTClaimsVerifier<>(issuer, Set.of()) {
+            @Override
+            protected Date currentTime() {
+                return new Date(nowMs);
+            }
+        };
         verifier.setMaxClockSkew(0);
         return verifier;
     }
@@ -66,14 +84,12 @@ final class JwtClaims {
     /** A foreign issuer explains all other differences, so it is named first. */
     private String reason(BadJWTException refusal) throws InvalidTokenException {
         if (!rules.issuer().equals(claims.get("iss"))) {
-            return "the token is from an issuer ('iss') that is not accepted here";
+            return JwtIssuers.FOREIGN;
         }
         if (refusal instanceof ExpiredJWTException) {
             return "the token has expired at " + Instant.ofEpochMilli(timeMs("exp"));
         }
-        return String.valueOf(refusal.getMessage()).contains("aud")
-                ? "the token is for another audience ('aud')"
-                : "the token is not valid before " + Instant.ofEpochMilli(timeMs("nbf"));
+        return "the token is not valid before " + Instant.ofEpochMilli(timeMs("nbf"));
     }
 
     /** Returns 0 for an absent claim. Nimbus would accept any number, and overflow. */

@@ -31,10 +31,10 @@ import java.util.Set;
  * so the JDK verifies those.
  *
  * @param jwk its {@code kid} is empty for none
- * @param credential identifies the key and the rules under which its tokens were accepted; the same for all its tokens
+ * @param credentials by audience; each identifies the key and the rules under which a token was accepted
  * @param number its {@code n} or {@code x}, as the key set writes it
  */
-record JwtKey(JWK jwk, PublicKey key, String credential, String number) {
+record JwtKey(JWK jwk, PublicKey key, Map<String, String> credentials, String number) {
     /** Without {@code none} and the algorithms with shared secrets. */
     static final Set<String> ALGORITHMS =
             Set.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA", "Ed25519");
@@ -77,17 +77,15 @@ record JwtKey(JWK jwk, PublicKey key, String credential, String number) {
         } catch (GeneralSecurityException | JOSEException e) {
             throw new IllegalArgumentException("the key was not checked", e);
         }
-        String fingerprint = Sha256.hex(String.join(
-                        "\n",
-                        Base64URL.encode(key.getEncoded()).toString(),
-                        rules.issuer(),
-                        rules.audience(),
-                        rules.principalClaim(),
-                        rules.rolesClaim()))
-                .substring(0, FINGERPRINT_DIGITS);
+
         String prefix = PrincipalNames.isVisible(jwk.getKeyID()) ? jwk.getKeyID() + "/" : "";
         String number = String.valueOf(jwk.getRequiredParams().get(jwk instanceof RSAKey ? "n" : "x"));
-        return new JwtKey(jwk, key, "jwt:" + prefix + fingerprint, number);
+        Map<String, String> credentials = new HashMap<>();
+        for (String audience : rules.audiences()) {
+            String hash = Sha256.hex(Base64URL.encode(key.getEncoded()) + "\n" + rules.identity(audience));
+            credentials.put(audience, "jwt:" + prefix + hash.substring(0, FINGERPRINT_DIGITS));
+        }
+        return new JwtKey(jwk, key, Map.copyOf(credentials), number);
     }
 
     private static PublicKey publicKey(JWK jwk) throws GeneralSecurityException, JOSEException {

@@ -29,7 +29,7 @@ public final class JwtVerifier {
     private static final int MAX_KEYS_TRIED = 16;
 
     private static final String UNKNOWN_KEY = "the token is not signed by a key known here";
-    private static final String NO_KEYS = "this node has no key of the identity provider yet; try again later";
+    static final String NO_KEYS = "this node has no key of the identity provider for this token yet; try again later";
 
     /** What may be a number of a key in a key set with a syntax error. */
     private static final Pattern NUMBER = Pattern.compile("[\\w-]{40,}");
@@ -115,9 +115,30 @@ public final class JwtVerifier {
         return provider;
     }
 
-    /** Whether the first attempt to fetch keys has not ended yet. */
-    public boolean isPending() {
-        return isPending;
+    /** Returns this verifier for a time in which its provider does not answer. */
+    public JwtVerifier pending() {
+        return new JwtVerifier(rules, keys, provider, true);
+    }
+
+    /** Whether the provider has never answered, so that no token can be judged. */
+    boolean awaitsKeys() {
+        return isPending && keys.isEmpty();
+    }
+
+    /** Whether a token may be valid, with a key that could not be fetched. */
+    boolean cannotJudge(String token) {
+        return isPending
+                && lacksKeyOf(token)
+                && (keys.isEmpty() || statedIssuer(token).equals(Optional.of(rules.issuer())));
+    }
+
+    /** The unverified {@code iss} of a token; empty if the text is no JSON Web Token with one. */
+    static Optional<String> statedIssuer(String token) {
+        try {
+            return json(parts(token)[1]).get("iss") instanceof String issuer ? Optional.of(issuer) : Optional.empty();
+        } catch (InvalidTokenException e) {
+            return Optional.empty();
+        }
     }
 
     /** Returns a verifier that refuses every token. */
@@ -129,7 +150,7 @@ public final class JwtVerifier {
     public JwtVerifier limitedTo(Parsed changed) {
         List<JwtKey> kept = changed.listed()
                 .map(listed -> keys.stream()
-                        .filter(key -> listed.contains(key.credential()) || listed.contains(key.number()))
+                        .filter(key -> listed.containsAll(key.credentials().values()) || listed.contains(key.number()))
                         .toList())
                 .orElse(keys);
         return kept.size() == keys.size() ? this : new JwtVerifier(rules, kept, provider, isPending);
@@ -139,7 +160,7 @@ public final class JwtVerifier {
     public static Parsed parse(String jwks, JwtRules rules) {
         List<String> problems = new ArrayList<>();
         if (rules.issuer().isBlank()
-                || rules.audience().isBlank()
+                || rules.audiences().stream().allMatch(String::isBlank)
                 || rules.principalClaim().isBlank()) {
             problems.add("the issuer, the audience and the claim of the principal must be set");
         }
@@ -156,7 +177,7 @@ public final class JwtVerifier {
                     isEmptied ? Optional.of(Set.of()) : listedInInvalid(jwks),
                     isEmptied);
         }
-        problems.addAll(set.ambiguities());
+
         if (set.keys().isEmpty()) {
             problems.add("the key set has no usable key; add an RSA key of 2048 bits or more, an EC key (P-256, P-384,"
                     + " P-521) or an Ed25519 key");
@@ -166,7 +187,9 @@ public final class JwtVerifier {
                 Optional.of(verifier).filter(any -> problems.isEmpty()),
                 problems,
                 set.warnings(),
-                Optional.of(verifier.keys.stream().map(JwtKey::credential).collect(Collectors.toUnmodifiableSet())),
+                Optional.of(verifier.keys.stream()
+                        .flatMap(key -> key.credentials().values().stream())
+                        .collect(Collectors.toUnmodifiableSet())),
                 set.isEmpty());
     }
 
@@ -192,7 +215,7 @@ public final class JwtVerifier {
         try {
             String[] parts = parts(token);
             JWSHeader header = header(json(parts[0]));
-            return keys.stream().noneMatch(key -> key.isNamedIn(header))
+            return keys.stream().noneMatch(key -> key.isNamedIn(header) && key.matches(header))
                     && signer(token, parts).isEmpty();
         } catch (InvalidTokenException e) {
             return false;
@@ -204,7 +227,7 @@ public final class JwtVerifier {
      * principal or roles have changed.
      */
     public boolean trusts(String credential) {
-        return keys.stream().anyMatch(key -> key.credential().equals(credential));
+        return keys.stream().anyMatch(key -> key.credentials().containsValue(credential));
     }
 
     /**
@@ -222,10 +245,8 @@ public final class JwtVerifier {
 
     private Verified verified(String token, long nowMs) throws InvalidTokenException {
         String[] parts = parts(token);
-        JwtKey signer = signer(token, parts)
-                .orElseThrow(() ->
-                        new InvalidTokenException(provider.isPresent() && keys.isEmpty() ? NO_KEYS : UNKNOWN_KEY));
-        return new JwtClaims(json(parts[1]), rules).verify(signer.credential(), nowMs);
+        JwtKey signer = signer(token, parts).orElseThrow(() -> new InvalidTokenException(UNKNOWN_KEY));
+        return new JwtClaims(json(parts[1]), rules).verify(signer, nowMs);
     }
 
     private static String[] parts(String token) throws InvalidTokenException {

@@ -14,9 +14,15 @@ import java.util.Optional;
  * @param authorities those that are trusted for its certificate; empty for those of the JVM
  * @param token sent as the bearer token of each request; empty for none
  * @param refreshMs the time between two fetches
+ * @param proxy the forward proxy for all requests
  */
 public record KeyProvider(
-        URI url, boolean isDiscovered, List<X509Certificate> authorities, String token, int refreshMs) {
+        URI url,
+        boolean isDiscovered,
+        List<X509Certificate> authorities,
+        String token,
+        int refreshMs,
+        Optional<URI> proxy) {
     public KeyProvider {
         authorities = List.copyOf(authorities);
     }
@@ -43,6 +49,22 @@ public record KeyProvider(
         return url.getScheme().equalsIgnoreCase("https") || isLoopback(url)
                 ? Optional.empty()
                 : Optional.of("would fetch keys in plaintext from another host; use https");
+    }
+
+    /** Returns the reason why a text cannot name a forward proxy, with the remedy; empty if it can. */
+    public static Optional<String> problemWithProxy(String text) {
+        if (text.contains("@")) {
+            return Optional.of(
+                    "has a user or a password, which is not supported; let the proxy admit this host without one");
+        }
+        Optional<String> malformed =
+                Optional.of("is not http://HOST:PORT; write one such as http://proxy.example:3128");
+        try {
+            int port = new URI(text).getPort();
+            return text.matches("(?i)http://[^/?#]+/?") && port > 0 && port <= 65_535 ? Optional.empty() : malformed;
+        } catch (URISyntaxException e) {
+            return malformed;
+        }
     }
 
     /** Whether a URL names this host. No name is resolved. */

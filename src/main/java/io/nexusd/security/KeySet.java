@@ -16,10 +16,9 @@ import java.util.Set;
  * A JSON Web Key Set, from a file or a provider. Nimbus parses the keys one by one: {@code JWKSet.parse} refuses a whole set for one key.
  *
  * @param keys the public keys that can verify tokens
- * @param warnings the keys that are ignored or contain a secret
- * @param ambiguities the keys whose id an earlier one has
+ * @param warnings the keys that are ignored, contain a secret, or have the id and type of an earlier one
  */
-public record KeySet(JWKSet keys, List<String> warnings, List<String> ambiguities) {
+public record KeySet(JWKSet keys, List<String> warnings) {
     public static final int MAX_BYTES = 1 << 20;
     private static final int MAX_KEYS = 1000;
 
@@ -50,7 +49,7 @@ public record KeySet(JWKSet keys, List<String> warnings, List<String> ambiguitie
     private static KeySet of(List<?> entries) {
         List<JWK> keys = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
-        List<String> ambiguities = new ArrayList<>();
+
         Set<String> ids = new HashSet<>();
         for (int i = 0; i < entries.size(); i++) {
             if (!(entries.get(i) instanceof Map<?, ?> json)) {
@@ -62,8 +61,8 @@ public record KeySet(JWKSet keys, List<String> warnings, List<String> ambiguitie
             try {
                 JWK key = JwtKey.parse(json);
                 keys.add(key);
-                if (!key.getKeyID().isEmpty() && !ids.add(key.getKeyID())) {
-                    ambiguities.add(name + " has the 'kid' of an earlier key; remove one of them");
+                if (!key.getKeyID().isEmpty() && !ids.add(key.getKeyType() + " " + key.getKeyID())) {
+                    warnings.add(name + " has the 'kid' of an earlier key of its type; tokens of both are accepted");
                 }
                 if (json.containsKey("d")) {
                     warnings.add(
@@ -73,7 +72,7 @@ public record KeySet(JWKSet keys, List<String> warnings, List<String> ambiguitie
                 warnings.add(name + " is ignored: " + e.getMessage());
             }
         }
-        return new KeySet(new JWKSet(keys), List.copyOf(warnings), List.copyOf(ambiguities));
+        return new KeySet(new JWKSet(keys), List.copyOf(warnings));
     }
 
     /** Whether the document lists no key at all. */

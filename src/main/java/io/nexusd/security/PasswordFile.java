@@ -22,10 +22,12 @@ public final class PasswordFile {
      *
      * @param users those of its valid lines
      * @param problems one line each, without passwords
+     * @param warnings the users that Mosquitto admits, and whose names cannot be principals
      */
-    public record Parsed(PasswordFile users, List<String> problems) {
+    public record Parsed(PasswordFile users, List<String> problems, List<String> warnings) {
         public Parsed {
             problems = List.copyOf(problems);
+            warnings = List.copyOf(warnings);
         }
     }
 
@@ -42,38 +44,52 @@ public final class PasswordFile {
     public static Parsed parse(String text, String fileName) {
         Map<String, PasswordHash> hashes = new HashMap<>();
         List<String> problems = new ArrayList<>();
+        List<String> warnings = new ArrayList<>();
         List<String> lines = text.lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             // Files that were joined have their byte order marks in the middle.
-            String line =
-                    lines.get(i).replace("\uFEFF", "").replace('\u00A0', ' ').strip();
+            String line = stripped(lines.get(i).replace("\uFEFF", ""));
+            String place = fileName + " line " + (i + 1) + ": ";
             try {
                 if (!line.isEmpty() && !line.startsWith("#")) {
-                    add(line, hashes);
+                    add(line, hashes)
+                            .filter(any -> warnings.size() < MAX_PROBLEMS)
+                            .ifPresent(warning -> warnings.add(place + warning));
                 }
             } catch (IllegalArgumentException e) {
                 if (problems.size() < MAX_PROBLEMS) {
-                    problems.add(fileName + " line " + (i + 1) + ": " + e.getMessage());
+                    problems.add(place + e.getMessage());
                 }
             }
         }
-        return new Parsed(new PasswordFile(hashes, text), problems);
+        return new Parsed(new PasswordFile(hashes, text), problems, warnings);
     }
 
-    private static void add(String line, Map<String, PasswordHash> hashes) {
+    /** Also strips no-break spaces, which come with text that was copied from a web page. */
+    private static String stripped(String text) {
+        String plain = text.replace('\u00A0', ' ');
+        int start = plain.length() - plain.stripLeading().length();
+        return text.substring(start, start + plain.strip().length());
+    }
+
+    /** Returns a warning if the user is left out. */
+    private static Optional<String> add(String line, Map<String, PasswordHash> hashes) {
         int colon = line.indexOf(':');
         if (colon < 0) {
             throw new IllegalArgumentException("has no colon; each line is user:hash, as mosquitto_passwd writes it");
         }
-        String user = line.substring(0, colon).strip();
-        PrincipalNames.violation(user).ifPresent(rule -> {
-            throw new IllegalArgumentException("the user name " + rule);
-        });
-        if (hashes.putIfAbsent(
-                        user, PasswordHash.parse(line.substring(colon + 1).strip()))
-                != null) {
+        String user = stripped(line.substring(0, colon));
+        String withoutSpaces = user.replaceAll("\\p{Zs}", "_");
+        if (!PrincipalNames.isVisible(withoutSpaces)) {
+            throw new IllegalArgumentException(
+                    "the user name must have 1 to " + PrincipalNames.MAX_LENGTH + " visible characters or spaces");
+        }
+        PasswordHash hash = PasswordHash.parse(stripped(line.substring(colon + 1)));
+        Optional<String> reserved = PrincipalNames.violation(withoutSpaces);
+        if (reserved.isEmpty() && hashes.putIfAbsent(user, hash) != null) {
             throw new IllegalArgumentException("the user '" + user + "' has an earlier line; remove one of them");
         }
+        return reserved.map(rule -> "the user '" + user + "' cannot log in: the name " + rule);
     }
 
     /**

@@ -5,7 +5,7 @@ import java.util.Optional;
 /** The rules for the names that credentials state. Only visible characters are allowed, because the names appear in logs and in access rules. */
 final class PrincipalNames {
     static final String ROLE_PREFIX = "role:";
-    private static final int MAX_LENGTH = 253;
+    static final int MAX_LENGTH = 253;
 
     private PrincipalNames() {}
 

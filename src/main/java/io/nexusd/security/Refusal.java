@@ -17,8 +17,20 @@ public record Refusal(Kind kind, String text, String action, String subject, Str
         DENIED,
         /** The caller has reached a limit of the access rules. */
         LIMITED,
-        /** Another attempt may succeed: on a new connection with a valid certificate, or when the node has fetched its keys. */
-        DISCONNECTED
+        /** Another attempt may succeed on a new connection with a valid certificate. */
+        DISCONNECTED,
+        /** The credential cannot be judged until the identity provider answers. */
+        UNAVAILABLE
+    }
+
+    /** The status on the admin port. */
+    public int httpStatus() {
+        return switch (kind) {
+            case DENIED -> 403;
+            case LIMITED -> 429;
+            case UNAVAILABLE -> 503;
+            case UNAUTHENTICATED, DISCONNECTED -> 401;
+        };
     }
 
     public static Refusal unauthenticated(String text) {

@@ -43,10 +43,11 @@ public final class TokenFile {
      * @param problems one line each, without tokens in clear
      * @param text the content of the file
      */
-    public record Parsed(Optional<TokenFile> tokens, List<String> problems, String text) {
+    public record Parsed(Optional<TokenFile> tokens, List<String> problems, List<String> warnings, String text) {
         public Parsed {
 
             problems = List.copyOf(problems);
+            warnings = List.copyOf(warnings);
         }
     }
 

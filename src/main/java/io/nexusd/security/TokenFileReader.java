@@ -54,6 +54,7 @@ final class TokenFileReader {
     private final Map<String, TokenFile.Entry> entriesByCredential = new HashMap<>();
     private final Map<String, Integer> linesByCredential = new HashMap<>();
     private final List<String> problems = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
     private int moreProblems;
 
     /** The rights of a principal's tokens. */
@@ -74,8 +75,9 @@ final class TokenFileReader {
             reader.problems.add(fileName + ": has " + reader.moreProblems + " more problems");
         }
         return reader.problems.isEmpty()
-                ? new TokenFile.Parsed(Optional.of(new TokenFile(reader.entriesByCredential, text)), List.of(), text)
-                : new TokenFile.Parsed(Optional.empty(), reader.problems, text);
+                ? new TokenFile.Parsed(
+                        Optional.of(new TokenFile(reader.entriesByCredential, text)), List.of(), reader.warnings, text)
+                : new TokenFile.Parsed(Optional.empty(), reader.problems, reader.warnings, text);
     }
 
     /** Returns the hashes outside the comments of a text that may not be valid YAML. */
@@ -201,6 +203,11 @@ final class TokenFileReader {
 
     private long expiresAtMs(Node node) {
         if (isAbsent(node)) {
+            if (node != null && warnings.size() < MAX_PROBLEMS) {
+                warnings.add(
+                        fileName + ":" + line(node)
+                                + ": 'expires' is empty, so it sets no expiry; write a time such as 2027-01-31T00:00:00Z, or remove it");
+            }
             return Caller.NEVER;
         }
         String text = node instanceof ScalarNode scalar ? scalar.getValue() : "";

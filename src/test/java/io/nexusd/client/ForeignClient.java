@@ -159,6 +159,14 @@ public final class ForeignClient implements AutoCloseable {
                 .build();
     }
 
+    /** Returns a client that also sends this metadata. */
+    public ForeignClient withHeader(String name, String value) {
+        Metadata metadata = new Metadata();
+        metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
+        return new ForeignClient(
+                connection, ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(metadata)));
+    }
+
     public ManagedChannel channel() {
         return connection;
     }

@@ -106,10 +106,10 @@ final class HelmSchema {
                             word.equals("true") || word.equals("false") ? (Object) Boolean.valueOf(word) : word));
             return new JsonObject().put("enum", words);
         }
-        return key.type().isList()
+        return key.type().isList() || key.type().isStructured()
                 ? new JsonObject()
                         .put("type", new JsonArray().add("string").add("array"))
-                        .put("items", new JsonObject().put("type", "string"))
+                        .put("items", new JsonObject().put("type", key.type().isStructured() ? "object" : "string"))
                 : new JsonObject().put("type", "string");
     }
 }

@@ -7,6 +7,8 @@ import io.nexusd.config.LoadResult.Loaded;
 import io.nexusd.config.LoadResult.ShowAndExit;
 import io.nexusd.config.keys.Keys;
 import io.nexusd.config.schema.Key;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -66,6 +68,9 @@ final class Samples {
             Map.entry("auth.jwt.ca", SampleFiles.of("ca.crt")),
             Map.entry("auth.jwt.token-file", SampleFiles.of("bearer")),
             Map.entry("auth.jwt.audience", new String[] {"nexusd", "mesh"}),
+            Map.entry("auth.jwt.audience-claim", new String[] {"client_id", "azp"}),
+            Map.entry("auth.jwt.proxy", new String[] {"http://127.0.0.1:3128", "http://localhost:8080"}),
+            Map.entry("auth.jwt.issuers", new String[] {issuers("a"), issuers("b")}),
             Map.entry("auth.jwt.principal", new String[] {"name", "email"}),
             Map.entry("auth.jwt.roles", new String[] {"roles", "groups"}),
             Map.entry("acl.file", SampleFiles.of("acl.yaml")),
@@ -89,6 +94,18 @@ final class Samples {
             "discovery.verify", List.of("discovery.keys"));
 
     private Samples() {}
+
+    private static String issuers(String name) {
+        return new JsonArray()
+                .add(new JsonObject()
+                        .put("name", name)
+                        .put("issuer", "urn:further:" + name)
+                        .put("audience", List.of("nexusd"))
+                        .put("audience-claim", "aud")
+                        .put("principal", "sub")
+                        .put("keys", SampleFiles.of("jwks.json")[0]))
+                .encode();
+    }
 
     /** Returns an environment with the values that a key needs, and with further variables as names and values. */
     static Map<String, String> environmentFor(Key<?> key, String... more) {

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.certs.CertificateAuthority;
 import io.nexusd.certs.PemPair;
 import io.nexusd.model.Settings.TlsMode;
-import io.nexusd.security.JwtVerifier;
 import io.nexusd.security.KeyProvider;
 import io.nexusd.security.SecuritySettings;
 import java.io.IOException;
@@ -139,7 +138,12 @@ class SecurityFilesTest {
     }
 
     private Optional<KeyProvider> provider(String yaml) {
-        return config(yaml).security().access().credentials().jwt().flatMap(JwtVerifier::provider);
+        return config(yaml)
+                .security()
+                .access()
+                .credentials()
+                .jwt()
+                .flatMap(issuers -> issuers.verifiers().get(0).provider());
     }
 
     @Test

@@ -63,7 +63,7 @@ class CredentialsIT {
                 .set("auth.required", true)
                 .set("auth.jwt.keys", dir.resolve("jwks.json"))
                 .set("auth.jwt.issuer", TestIssuer.RULES.issuer())
-                .set("auth.jwt.audience", TestIssuer.RULES.audience())
+                .set("auth.jwt.audience", TestIssuer.RULES.audiences().get(0))
                 .set("auth.jwt.roles", "roles")
                 .set("acl.file", dir.resolve("acl.yaml"))
                 .write()
@@ -161,7 +161,10 @@ class CredentialsIT {
         return TestIssuer.token(
                 algorithm,
                 "{\"iss\":\"%s\",\"aud\":\"%s\",\"sub\":\"gw-1\",\"roles\":[\"sensors\"],\"exp\":%d}"
-                        .formatted(TestIssuer.RULES.issuer(), TestIssuer.RULES.audience(), expiryS));
+                        .formatted(
+                                TestIssuer.RULES.issuer(),
+                                TestIssuer.RULES.audiences().get(0),
+                                expiryS));
     }
 
     private static CliRun cli(Path socket, String... command) {

@@ -158,7 +158,7 @@ class JwtVerifierTest {
 
     @Test
     void shouldReadOtherClaimsWhereTheRulesSaySo() {
-        JwtRules rules = new JwtRules(RULES.issuer(), RULES.audience(), "email", "", 0);
+        JwtRules rules = new JwtRules(RULES.issuer(), RULES.audiences().get(0), "email", "", 0);
         JwtVerifier verifier = JwtVerifier.parse(
                         TestIssuer.jwks(TestIssuer.jwk(TestIssuer.KEYS.get("ed").getPublic(), "\"kid\":\"ed\"")), rules)
                 .verifier()
@@ -209,7 +209,7 @@ class JwtVerifierTest {
         return JwtVerifier.parse(
                         TestIssuer.jwks(
                                 TestIssuer.jwk(TestIssuer.KEYS.get("rsa").getPublic(), "\"kid\":\"rsa\"")),
-                        new JwtRules(RULES.issuer(), RULES.audience(), principal, roles, 0))
+                        new JwtRules(RULES.issuer(), RULES.audiences().get(0), principal, roles, 0))
                 .verifier()
                 .orElseThrow()
                 .verify(TestIssuer.token("RS256", CLAIMS.replace("}", "," + claim.replace('\'', '"') + "}")), NOW_MS);

@@ -12,6 +12,7 @@ import io.nexusd.security.JwtVerifier.Parsed;
 import io.nexusd.security.JwtVerifier.Refused;
 import io.nexusd.security.JwtVerifier.Verified;
 import java.security.PublicKey;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -96,11 +97,23 @@ class KeySetTest {
     }
 
     @Test
-    void shouldRefuseAmbiguousKeys() {
-        Parsed parsed = JwtVerifier.parse(jwks(USABLE, jwk(RSA, "\"kid\":\"ed\"")), RULES);
-        assertThat(parsed.verifier()).isEmpty();
-        assertThat(parsed.problems())
-                .containsExactly("key 2 ('ed') has the 'kid' of an earlier key; remove one of them");
+    void shouldUseKeysThatShareAnId() {
+        PublicKey ec = TestIssuer.KEYS.get("p256").getPublic();
+        Parsed parsed = JwtVerifier.parse(jwks(jwk(ec, "\"kid\":\"k\""), jwk(RSA, "\"kid\":\"k\"")), RULES);
+        assertThat(parsed.warnings()).isEmpty();
+        for (String algorithm : List.of("RS256", "ES256")) {
+            String token = TestIssuer.token(
+                    "{\"kid\":\"k\",\"alg\":\"" + algorithm + "\"}",
+                    CLAIMS,
+                    algorithm,
+                    TestIssuer.KEYS.get(TestIssuer.keyOf(algorithm)).getPrivate());
+            assertThat(parsed.verifier().orElseThrow().verify(token, TestIssuer.NOW_MS))
+                    .isInstanceOf(JwtVerifier.Verified.class);
+        }
+        assertThat(JwtVerifier.parse(jwks(USABLE, USABLE), RULES).warnings())
+                .singleElement()
+                .asString()
+                .startsWith("key 2 ('ed') has the 'kid' of an earlier key");
     }
 
     @Test
@@ -172,7 +185,7 @@ class KeySetTest {
         assertThat(trusts(jwks(jwk(RSA)), RULES, credential)).isFalse();
         String sameId = jwk(TestIssuer.pair("Ed25519", "").getPublic(), "\"kid\":\"ed\"");
         assertThat(trusts(jwks(sameId), RULES, credential)).isFalse();
-        JwtRules others = new JwtRules(RULES.issuer(), RULES.audience(), "email", RULES.rolesClaim(), 0);
+        JwtRules others = new JwtRules(RULES.issuer(), RULES.audiences().get(0), "email", RULES.rolesClaim(), 0);
         assertThat(trusts(jwks(USABLE), others, credential)).isFalse();
     }
 

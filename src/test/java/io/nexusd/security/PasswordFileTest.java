@@ -63,8 +63,7 @@ class PasswordFileTest {
         "hunter2, no colon",
         "carol:$argon2id$v=19$hunter2, sha512-pbkdf2",
         "carol:$7$101$c2FsdA==$hunter2, damaged",
-        "anonymous:$6$hunter2, meaning of its own",
-        "two words:$6$hunter2, no spaces"
+        ":$6$hunter2, visible characters"
     })
     void shouldNameTheLineAndTheRemedyButNoPassword(String line, String rule) {
         assertThat(parse(ALICE, line).problems())
@@ -93,5 +92,17 @@ class PasswordFileTest {
                 .containsExactly("bob@home");
         assertThat(before.limitedTo(parse(ALICE, BOB.substring(0, 30)))).isSameAs(before);
         assertThat(before.limitedTo(parse("")).isEmpty()).isTrue();
+    }
+
+    @Test
+    void shouldAdmitNamesWithSpacesAndLeaveOutReservedOnes() {
+        List<String> names = List.of("living room", "salle\u00A0B", "anonymous");
+        PasswordFile.Parsed parsed =
+                parse(names.stream().map(name -> BOB.replace("bob@home", name)).toArray(String[]::new));
+        assertThat(parsed.problems()).isEmpty();
+        assertThat(names)
+                .filteredOn(name -> admits(parsed.users(), name, "hunter2"))
+                .isEqualTo(names.subList(0, 2));
+        assertThat(parsed.warnings()).singleElement().asString().contains("line 3", "meaning of its own");
     }
 }

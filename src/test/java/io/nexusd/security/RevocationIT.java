@@ -67,7 +67,7 @@ class RevocationIT {
                 .set("auth.tokens", dir.resolve("tokens"))
                 .set("auth.jwt.keys", dir.resolve("keys"))
                 .set("auth.jwt.issuer", TestIssuer.RULES.issuer())
-                .set("auth.jwt.audience", TestIssuer.RULES.audience())
+                .set("auth.jwt.audience", TestIssuer.RULES.audiences().get(0))
                 .set("connections.max-metadata-bytes", "16K")
                 .set("acl.file", dir.resolve("acl"));
         writeValidFiles();

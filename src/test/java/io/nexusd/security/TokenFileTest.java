@@ -212,4 +212,15 @@ class TokenFileTest {
                 .orElseThrow();
         assertThat(file.find(FIRST).orElseThrow().expiresAtMs()).isEqualTo(ms("2027-01-31T00:00:00Z"));
     }
+
+    @Test
+    void shouldWarnOfAnEmptyExpiry() {
+        TokenFile.Parsed parsed = TokenFile.parse(
+                "a:\n  expires:\n  tokens:\n    - {token: '" + TokenFile.hash("t") + "', expires: ~}\nb: {tokens: []}",
+                "tokens.yaml");
+        assertThat(parsed.tokens()).isPresent();
+        assertThat(parsed.warnings())
+                .map(warning -> warning.split(",", -1)[0])
+                .containsExactly("tokens.yaml:2: 'expires' is empty", "tokens.yaml:4: 'expires' is empty");
+    }
 }

@@ -8,15 +8,19 @@ import static io.nexusd.config.schema.ValueTypes.oneOf;
 
 import io.nexusd.config.schema.Key;
 import io.nexusd.config.schema.ValueTypes;
+import io.nexusd.config.schema.Values;
+import io.nexusd.model.IssuerSettings;
 import io.nexusd.model.Settings.AdminAuth;
 import io.nexusd.model.Settings.BeaconVerification;
 import io.nexusd.model.Settings.TlsMode;
 import io.nexusd.model.Settings.TokensInClear;
 import io.nexusd.model.TlsEngine;
 import io.nexusd.model.TlsVersion;
+import io.nexusd.security.JwtRules;
 import io.nexusd.security.KeyProvider;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The configuration keys of TLS, authentication and access rules. */
 public final class SecurityKeys {
@@ -143,7 +147,25 @@ public final class SecurityKeys {
     public static final Key<String> JWT_ISSUER = claim(
             "auth.jwt.issuer",
             "Issuer that tokens must have (iss). Without auth.jwt.keys, its keys are found by OpenID Connect discovery.");
-    static final Key<String> JWT_AUDIENCE = claim("auth.jwt.audience", "Audience that tokens must have (aud).");
+    static final Key<String> JWT_AUDIENCE = claim("auth.jwt.audience", "Audience that tokens must have.");
+    static final Key<String> JWT_AUDIENCE_CLAIM = Key.of(
+                    "auth.jwt.audience-claim",
+                    ValueTypes.visible(128),
+                    "config",
+                    "Claim with the audience, such as client_id for the access tokens of Amazon Cognito.")
+            .defaultsTo(JwtRules.AUD);
+    public static final Key<String> JWT_PROXY = Key.of(
+                    "auth.jwt.proxy",
+                    ValueTypes.parsed("the URL of an HTTP proxy", SecurityKeys::proxy),
+                    "config",
+                    "Forward proxy through which the keys of auth.jwt.issuer are fetched, as http://HOST:PORT.")
+            .defaultIs(NONE);
+    public static final Key<List<IssuerSettings>> JWT_ISSUERS = Key.of(
+                    "auth.jwt.issuers",
+                    new IssuerListType(),
+                    "config",
+                    "Further issuers, each with its own keys, audiences and claims. Its name and a colon precede its principals and roles.")
+            .defaultIs(NONE);
     static final Key<String> JWT_PRINCIPAL = Key.of(
                     "auth.jwt.principal", ValueTypes.visible(128), "config", "Claim with the name of the caller.")
             .defaultsTo("sub");
@@ -172,7 +194,7 @@ public final class SecurityKeys {
 
     /** The keys whose files decide who may do what. */
     public static final Set<String> ACCESS =
-            Set.of(AUTH_TOKENS.path(), AUTH_PASSWORDS.path(), JWT_KEYS.path(), ACL_FILE.path());
+            Set.of(AUTH_TOKENS.path(), AUTH_PASSWORDS.path(), JWT_KEYS.path(), JWT_ISSUERS.path(), ACL_FILE.path());
 
     /** The keys whose values name files that are read with the configuration. */
     public static final List<Key<String>> FILES = List.of(
@@ -193,8 +215,35 @@ public final class SecurityKeys {
 
     private SecurityKeys() {}
 
+    /** Returns the paths of all files that valid values name. */
+    public static List<String> paths(Values values) {
+        Stream<String> ofKeys = FILES.stream()
+                .flatMap(key ->
+                        values.find(key).map(Values.Value::value).filter(value -> namesFile(key, value)).stream());
+        return Stream.concat(ofKeys, pathsOfIssuers(values).stream()).distinct().toList();
+    }
+
+    /** Returns the paths of the files that {@link #JWT_ISSUERS} names. */
+    public static List<String> pathsOfIssuers(Values values) {
+        return values.find(JWT_ISSUERS).stream()
+                .flatMap(issuers -> issuers.value().stream())
+                .flatMap(issuer -> Stream.of(
+                        KeyProvider.isUrl(issuer.keys()) ? "" : issuer.keys(), issuer.ca(), issuer.tokenFile()))
+                .filter(path -> !path.isEmpty())
+                .toList();
+    }
+
+    private static String proxy(String text) {
+        if (!text.isEmpty()) {
+            KeyProvider.problemWithProxy(text).ifPresent(problem -> {
+                throw new IllegalArgumentException(problem);
+            });
+        }
+        return text;
+    }
+
     /** Whether the value of one of the {@link #FILES} is a path. */
-    public static boolean namesFile(Key<String> key, String value) {
+    private static boolean namesFile(Key<String> key, String value) {
         return !value.isEmpty() && !(key.equals(JWT_KEYS) && KeyProvider.isUrl(value));
     }
 

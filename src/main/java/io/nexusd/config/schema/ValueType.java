@@ -26,4 +26,9 @@ public interface ValueType<T> {
     default boolean isList() {
         return false;
     }
+
+    /** True if a mapping within a structured value may not have a key twice. Otherwise the last one counts. */
+    default boolean refusesRepeatedKeys() {
+        return false;
+    }
 }

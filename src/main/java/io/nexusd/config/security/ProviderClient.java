@@ -12,6 +12,8 @@ import io.nexusd.telemetry.SafeText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -98,6 +100,10 @@ final class ProviderClient implements JWKSetSource<SecurityContext> {
     }
 
     private String get(URI url) throws IOException, GeneralSecurityException {
+        if (!url.getScheme().equalsIgnoreCase("https")
+                && !provider.proxy().map(KeyProvider::isLoopback).orElse(true)) {
+            throw new IOException(url + " would pass a proxy on another host in plaintext; use https, or no proxy");
+        }
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(url).header("accept", "application/json, application/jwk-set+json");
         if (!provider.token().isEmpty()) {
@@ -131,7 +137,12 @@ final class ProviderClient implements JWKSetSource<SecurityContext> {
         } catch (TimeoutException e) {
             throw new IOException(url + " has not answered within " + timeoutMs + " ms", e);
         } catch (ExecutionException e) {
-            throw new IOException(url + ": " + describe(e.getCause()), e);
+            throw new IOException(
+                    url
+                            + provider.proxy()
+                                    .map(proxy -> " through the proxy " + proxy)
+                                    .orElse("") + ": " + describe(e.getCause()),
+                    e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("the daemon is stopping", e);
@@ -141,6 +152,9 @@ final class ProviderClient implements JWKSetSource<SecurityContext> {
     }
 
     private static String remedy(int status) {
+        if (status == 407) {
+            return "; let the proxy admit this host without a password";
+        }
         if (status == 401 || status == 403) {
             return "; check auth.jwt.token-file";
         }
@@ -159,6 +173,9 @@ final class ProviderClient implements JWKSetSource<SecurityContext> {
     private HttpClient http() throws IOException, GeneralSecurityException {
         if (http == null) {
             HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+            provider.proxy()
+                    .ifPresent(proxy -> builder.proxy(
+                            ProxySelector.of(InetSocketAddress.createUnresolved(proxy.getHost(), proxy.getPort()))));
             http = provider.authorities().isEmpty()
                     ? builder.build()
                     : builder.sslContext(trusting()).build();

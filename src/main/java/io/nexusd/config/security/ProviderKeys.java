@@ -8,11 +8,8 @@ import com.nimbusds.jose.jwk.source.RateLimitReachedException;
 import com.nimbusds.jose.jwk.source.RateLimitedJWKSetSource;
 import com.nimbusds.jose.proc.SecurityContext;
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.MeterRegistry;
 import io.nexusd.security.JwtVerifier;
 import io.nexusd.security.KeyProvider;
-import io.nexusd.security.SecuritySettings;
-import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -21,15 +18,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The keys of the identity provider. They are fetched on a worker thread: periodically, and for tokens with an unknown key at a limited rate.
+ * The keys of one identity provider. They are fetched on a worker thread: periodically, and for tokens with an unknown key at a limited rate.
  * While the provider fails, the last keys stay in force. Lives on the event loop of the configuration.
  */
-public final class ProviderKeys {
+final class ProviderKeys {
     private static final Logger LOG = LoggerFactory.getLogger(ProviderKeys.class);
     private static final long TIMEOUT_MS = 5000;
     private static final long RETRY_MS = 5000;
@@ -41,12 +37,11 @@ public final class ProviderKeys {
     private final Runnable onChange;
     private final Counter succeeded;
     private final Counter failed;
-    /** 1 or 0; read by the metrics registry on other threads. */
-    private final AtomicInteger lastFetchSuccessful = new AtomicInteger(1);
+    private boolean isFailing;
 
     private final long startNs = System.nanoTime();
 
-    /** The verifier of the configuration; null without JSON Web Tokens. */
+    /** The verifier of the configuration; null until it is followed. */
     private JwtVerifier configured;
     /** Null without a provider. */
     private Source source;
@@ -73,29 +68,25 @@ public final class ProviderKeys {
     /**
      * Creates the keys, without a provider.
      *
-     * @param onChange called when {@link #addTo} has another result
+     * @param onChange called when {@link #verifier} has another result
      */
-    public ProviderKeys(Vertx vertx, MeterRegistry registry, Runnable onChange) {
+    ProviderKeys(Vertx vertx, Counter succeeded, Counter failed, Runnable onChange) {
         this.vertx = vertx;
         this.onChange = onChange;
-        succeeded = MeterId.JWT_KEY_FETCHES.counter(registry, "success");
-        failed = MeterId.JWT_KEY_FETCHES.counter(registry, "failure");
-        MeterId.JWT_KEYS_LAST_FETCH.gauge(registry, lastFetchSuccessful);
+        this.succeeded = succeeded;
+        this.failed = failed;
     }
 
     /** Follows the settings in force, and fetches at once if they have another provider. */
-    public void follow(SecuritySettings settings) {
+    void follow(JwtVerifier inForce) {
         JwtVerifier before = configured;
-        configured = settings.access().credentials().jwt().orElse(null);
+        configured = inForce;
         Optional<KeyProvider> provider = providerOf(configured);
-        if (before == null
-                || configured == null
-                || !before.rules().issuer().equals(configured.rules().issuer())) {
-            keys = null;
-            areInherited = false;
-        } else if (provider.equals(providerOf(before))) {
+        if (provider.equals(providerOf(before))) {
             return;
-        } else if (!provider.map(KeyProvider::url).equals(providerOf(before).map(KeyProvider::url))) {
+        }
+        if (before != null
+                && !provider.map(KeyProvider::url).equals(providerOf(before).map(KeyProvider::url))) {
             // Otherwise all open calls would end because the same keys have moved.
             keys = before.provider().isEmpty() ? before.keys() : keys;
             areInherited = true;
@@ -105,20 +96,25 @@ public final class ProviderKeys {
             source = new Source(provider.get());
             fetch(source, source.direct);
         } else {
-            lastFetchSuccessful.set(1);
+            isFailing = false;
         }
     }
 
-    /** Returns the settings that are followed with the keys of their provider. */
-    public SecuritySettings addTo(SecuritySettings settings) {
-        return source == null || keys == null
-                ? settings
-                : new SecuritySettings(
-                        settings.tls(), settings.access().with(configured.withKeys(keys)), settings.beacons());
+    /** Returns the verifier that is followed, with the keys of its provider. */
+    JwtVerifier verifier() {
+        if (source == null || keys == null) {
+            return configured;
+        }
+        JwtVerifier fetched = configured.withKeys(keys);
+        return isFailing ? fetched.pending() : fetched;
+    }
+
+    boolean isFailing() {
+        return isFailing;
     }
 
     /** Fetches the keys for a token with an unknown one, unless that was done too often. The future does not fail. */
-    public Future<Void> refresh() {
+    Future<Void> refresh() {
         if (source == null) {
             return Future.succeededFuture();
         }
@@ -127,7 +123,7 @@ public final class ProviderKeys {
     }
 
     /** Fetches no more. */
-    public void stop() {
+    void stop() {
         if (source != null) {
             vertx.cancelTimer(source.timer);
             source = null;
@@ -164,7 +160,8 @@ public final class ProviderKeys {
         boolean isChanged = before == null || !Set.copyOf(before.getKeys()).equals(Set.copyOf(keys.getKeys()));
         report(provider, result, isChanged);
         schedule(source, result.succeeded() ? provider.refreshMs() : Math.min(RETRY_MS, provider.refreshMs()));
-        if (isChanged) {
+        if (isChanged || isFailing != result.failed()) {
+            isFailing = result.failed();
             onChange.run();
         }
     }
@@ -180,7 +177,7 @@ public final class ProviderKeys {
 
     private void report(KeyProvider provider, AsyncResult<JWKSet> result, boolean isChanged) {
         (result.succeeded() ? succeeded : failed).increment();
-        lastFetchSuccessful.set(result.succeeded() ? 1 : 0);
+
         String problem = result.succeeded() ? "" : String.valueOf(result.cause().getMessage());
         if (result.failed() && !problem.equals(loggedProblem)) {
             LOG.warn("jwt keys not fetched, the last ones stay in force keys={} error=\"{}\"", keys.size(), problem);

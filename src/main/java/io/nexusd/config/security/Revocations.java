@@ -10,6 +10,7 @@ import io.nexusd.config.schema.Values.Value;
 import io.nexusd.config.source.Layers;
 import io.nexusd.config.source.NamedFile;
 import io.nexusd.config.source.Snapshot;
+import io.nexusd.model.IssuerSettings;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.TlsMode;
 import io.nexusd.model.Settings.TokensInClear;
@@ -17,6 +18,7 @@ import io.nexusd.security.Access;
 import io.nexusd.security.AccessRules;
 import io.nexusd.security.BeaconKeys;
 import io.nexusd.security.CertificateChains;
+import io.nexusd.security.JwtIssuers;
 import io.nexusd.security.JwtRules;
 import io.nexusd.security.JwtVerifier;
 import io.nexusd.security.PasswordFile;
@@ -28,8 +30,10 @@ import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -50,7 +54,7 @@ public record Revocations(
         boolean hasSocket,
         List<TokenFile.Parsed> tokens,
         List<PasswordFile.Parsed> passwords,
-        List<JwtVerifier.Parsed> keys,
+        Map<String, List<JwtVerifier.Parsed>> keysByIssuerName,
         List<AccessRules> rules,
         List<List<X509Certificate>> nodeAuthorities,
         List<List<X509Certificate>> clientAuthorities,
@@ -70,13 +74,7 @@ public record Revocations(
                 .filter(value -> !value.source().equals(Layers.DEFAULT))
                 .<Object>map(Value::value)
                 .orElseGet(() -> inForce.value(key).value()));
-        Settings.Jwt jwt = inForce.settings().auth().jwt();
-        JwtRules jwtRules = new JwtRules(
-                wanted.auth().jwt().issuer(),
-                wanted.auth().jwt().audience(),
-                jwt.principal(),
-                jwt.roles(),
-                jwt.leewayMs());
+
         return new Revocations(
                 inForce.namedPaths(),
                 wanted,
@@ -87,9 +85,7 @@ public record Revocations(
                 texts.of(SecurityKeys.AUTH_PASSWORDS)
                         .map(text -> PasswordFile.parse(text, ""))
                         .toList(),
-                texts.of(SecurityKeys.JWT_KEYS)
-                        .map(text -> JwtVerifier.parse(text, jwtRules))
-                        .toList(),
+                keySets(texts, wanted),
                 texts.paths(SecurityKeys.ACL_FILE)
                         .flatMap(path -> texts
                                 .readable(path)
@@ -110,6 +106,32 @@ public record Revocations(
                         .flatMap(text -> DeniedCertificates.parse(text).fingerprints().stream())
                         .collect(Collectors.toSet()),
                 texts.of(SecurityKeys.DISCOVERY_KEYS).toList());
+    }
+
+    private static Map<String, List<JwtVerifier.Parsed>> keySets(Texts texts, Settings wanted) {
+        Map<String, List<JwtVerifier.Parsed>> sets = new HashMap<>();
+        for (JwtVerifier verifier : texts.inForce()
+                .security()
+                .access()
+                .credentials()
+                .jwt()
+                .map(JwtIssuers::verifiers)
+                .orElse(List.of())) {
+            String name = verifier.rules().name();
+            String path = issuer(texts.inForce().settings(), name).orElseThrow().keys();
+            sets.put(
+                    name,
+                    texts.of(path, issuer(wanted, name).map(IssuerSettings::keys))
+                            .map(text -> JwtVerifier.parse(text, verifier.rules()))
+                            .toList());
+        }
+        return sets;
+    }
+
+    private static Optional<IssuerSettings> issuer(Settings settings, String name) {
+        return JwtLoader.issuers(settings.auth().jwt()).stream()
+                .filter(issuer -> issuer.name().equals(name))
+                .findFirst();
     }
 
     /** Returns the settings without what is taken away; equal ones if that is nothing. */
@@ -155,7 +177,7 @@ public record Revocations(
         Access.Credentials remaining = new Access.Credentials(
                 accepted.isRequired() || (wanted.auth().required() && canAuthenticate),
                 accepted.tokens().map(known -> limited(known, tokens, TokenFile::limitedTo)),
-                accepted.jwt().map(this::limited),
+                accepted.jwt().map(issuers -> issuers.map(this::limited)),
                 stricter(accepted.tokensInClear(), wanted.auth().tokensInClear()),
                 tls.denied(),
                 accepted.passwords().map(known -> limited(known, passwords, PasswordFile::limitedTo)));
@@ -168,11 +190,14 @@ public record Revocations(
     }
 
     private JwtVerifier limited(JwtVerifier before) {
-        Settings.Jwt jwt = wanted.auth().jwt();
-        boolean hasSameClaims = jwt.issuer().equals(before.rules().issuer())
-                && jwt.audience().equals(before.rules().audience());
-        return before.provider().isEmpty() || hasSameClaims
-                ? limited(before, keys, JwtVerifier::limitedTo)
+        JwtRules claims = before.rules();
+        boolean isStillWanted = issuer(wanted, claims.name())
+                .filter(issuer -> issuer.issuer().equals(claims.issuer())
+                        && issuer.audiences().containsAll(claims.audiences())
+                        && issuer.audienceClaim().equals(claims.audienceClaim()))
+                .isPresent();
+        return isStillWanted
+                ? limited(before, keysByIssuerName.getOrDefault(claims.name(), List.of()), JwtVerifier::limitedTo)
                 : JwtVerifier.withoutKeys(before.rules());
     }
 
@@ -211,16 +236,22 @@ public record Revocations(
     /** The files that a key names, in force and in the rejected configuration. */
     private record Texts(EffectiveConfig inForce, Values changed, Snapshot snapshot, boolean isLasting) {
         Stream<String> paths(Key<String> key) {
-            return Stream.concat(Stream.of(inForce.value(key).text()), changed.find(key).map(Value::value).stream())
-                    .distinct()
-                    .filter(snapshot.named()::containsKey);
+            return paths(inForce.value(key).text(), changed.find(key).map(Value::value));
+        }
+
+        private Stream<String> paths(String before, Optional<String> after) {
+            return Stream.concat(Stream.of(before), after.stream()).distinct().filter(snapshot.named()::containsKey);
         }
 
         /** A deleted file in force counts as an empty one. A new path without a file is probably mistyped. */
         Stream<String> of(Key<String> key) {
-            return paths(key).flatMap(path -> {
+            return of(inForce.value(key).text(), changed.find(key).map(Value::value));
+        }
+
+        Stream<String> of(String before, Optional<String> after) {
+            return paths(before, after).flatMap(path -> {
                 boolean isDeleted = isLasting
-                        && path.equals(inForce.value(key).text())
+                        && path.equals(before)
                         && snapshot.named().get(path).problem().equals(NamedFile.MISSING);
                 return isDeleted ? Stream.of("") : readable(path).stream();
             });

@@ -16,7 +16,7 @@ import io.nexusd.security.Access;
 import io.nexusd.security.AccessRules;
 import io.nexusd.security.BeaconKeys;
 import io.nexusd.security.CredentialFiles;
-import io.nexusd.security.JwtVerifier;
+import io.nexusd.security.JwtIssuers;
 import io.nexusd.security.PasswordFile;
 import io.nexusd.security.Secrets;
 import io.nexusd.security.SecuritySettings;
@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Loads the files of certificates, keys, tokens and access rules, and checks them together with the keys that concern them. All problems are
@@ -78,9 +79,10 @@ public final class SecurityLoader {
         Optional<TokenFile> tokens = text(SecurityKeys.AUTH_TOKENS).flatMap(text -> {
             TokenFile.Parsed parsed = TokenFile.parse(text, fileName(SecurityKeys.AUTH_TOKENS));
             parsed.problems().forEach(problem -> problem(SecurityKeys.AUTH_TOKENS, problem));
+            parsed.warnings().forEach(warning -> warning(SecurityKeys.AUTH_TOKENS, warning));
             return parsed.tokens();
         });
-        Optional<JwtVerifier> jwt = new JwtLoader(this, settings.auth().jwt()).load();
+        Optional<JwtIssuers> jwt = JwtLoader.load(this, settings.auth().jwt());
         Optional<AccessRules> rules = text(SecurityKeys.ACL_FILE).flatMap(text -> {
             AccessRules.Parsed parsed = AccessRules.parse(text, fileName(SecurityKeys.ACL_FILE));
             parsed.problems().forEach(problem -> problem(SecurityKeys.ACL_FILE, problem));
@@ -96,6 +98,7 @@ public final class SecurityLoader {
                 || isSet(SecurityKeys.AUTH_PASSWORDS)
                 || isSet(SecurityKeys.JWT_KEYS)
                 || jwt.isPresent()
+                || !settings.auth().jwt().issuers().isEmpty()
                 || isSet(SecurityKeys.APP_TLS_CLIENT_CA) && isTlsOn
                 || isSet(SecurityKeys.APP_SOCKET);
         if (settings.auth().required() && !hasCredentials) {
@@ -126,6 +129,7 @@ public final class SecurityLoader {
                         SecurityKeys.AUTH_PASSWORDS,
                         "has no user, so no password is accepted; mosquitto_passwd adds one");
             }
+            parsed.warnings().forEach(warning -> warning(SecurityKeys.AUTH_PASSWORDS, warning));
             return parsed.users();
         });
     }
@@ -136,6 +140,8 @@ public final class SecurityLoader {
         if (settings.auth().jwt().roles().isEmpty()) {
             roles.stream()
                     .filter(role -> !granted.contains(role))
+                    .filter(role -> settings.auth().jwt().issuers().stream()
+                            .noneMatch(issuer -> !issuer.roles().isEmpty() && role.startsWith(issuer.name() + ":")))
                     .forEach(
                             role -> warnings.add(
                                     entry(
@@ -198,13 +204,16 @@ public final class SecurityLoader {
 
     /** Returns the text of the file that a key names; empty if it names none or the file cannot be read, which is a problem. */
     Optional<String> text(Key<String> key) {
-        String path = values.get(key);
+        return text(values.get(key), rule -> problem(key, rule));
+    }
+
+    Optional<String> text(String path, Consumer<String> onProblem) {
         if (path.isEmpty()) {
             return Optional.empty();
         }
         NamedFile file = files.get(path);
         if (file == null || !file.problem().isEmpty()) {
-            problem(key, file == null ? "was not read yet; reload the configuration" : file.problem());
+            onProblem.accept(file == null ? "was not read yet; reload the configuration" : file.problem());
             return Optional.empty();
         }
         return Optional.of(file.text());

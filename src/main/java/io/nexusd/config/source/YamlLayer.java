@@ -139,6 +139,14 @@ final class YamlLayer {
         if (value instanceof ScalarNode scalar) {
             return Optional.of(scalar.getValue());
         }
+        if (key.type().refusesRepeatedKeys()) {
+            YamlTree.repeatedKeys(value)
+                    .forEach(name -> problem(
+                            key.path(),
+                            name.getValue(),
+                            name,
+                            "is set twice in one entry; begin each entry with '- '"));
+        }
         if (key.type().isStructured()) {
             return Optional.of(YamlTree.json(value));
         }

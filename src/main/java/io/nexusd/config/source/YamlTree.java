@@ -2,12 +2,16 @@ package io.nexusd.config.source;
 
 import io.nexusd.model.YamlText;
 import io.vertx.core.json.Json;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 
@@ -41,6 +45,22 @@ public final class YamlTree {
                 }
             });
         }
+    }
+
+    /** Returns the keys that an entry of a list has for the second time. */
+    static List<ScalarNode> repeatedKeys(Node list) {
+        List<ScalarNode> repeated = new ArrayList<>();
+        for (Node entry : list instanceof SequenceNode sequence ? sequence.getValue() : List.<Node>of()) {
+            Set<String> seen = new HashSet<>();
+            if (entry instanceof MappingNode mapping) {
+                for (NodeTuple tuple : mapping.getValue()) {
+                    if (tuple.getKeyNode() instanceof ScalarNode key && !seen.add(key.getValue())) {
+                        repeated.add(key);
+                    }
+                }
+            }
+        }
+        return repeated;
     }
 
     /** Returns a node as JSON in which every scalar is a text. */

@@ -379,6 +379,20 @@ public final class Sessions {
         return session.acknowledge(report, System.nanoTime());
     }
 
+    /**
+     * Gives a subscription the rights of a renewed credential.
+     *
+     * @throws SessionException if they do not allow it. It keeps its messages, as when a resume is denied
+     */
+    public void renew(Caller caller, String id) {
+        Session session = registry.get(caller, id);
+        if (session != null) {
+            checkRights(caller, session.options());
+            session.setCaller(caller);
+            registry.quotas().put(session);
+        }
+    }
+
     /** Applies changed limits to every subscription. */
     public void applyLimits() {
         Settings.Delivery delivery = settings.get().delivery();

@@ -117,7 +117,10 @@ public final class AdminVerticle extends VerticleBase {
                 vertx,
                 bus,
                 ListenerRole.ADMIN,
-                new KeyWait(() -> security.access(), () -> bus.request(Configuration.REFRESH_KEYS), this::onRequest));
+                new KeyWait(
+                        () -> security.access(),
+                        issuer -> bus.request(Configuration.REFRESH_KEYS, new Configuration.KeysWanted(issuer)),
+                        this::onRequest));
         bus.on(Lifecycle.CONFIG_CHANGED, changed -> {
             Settings.Admin admin = changed.after().admin();
             settings = changed.after();

@@ -133,7 +133,7 @@ final class HttpViews {
     }
 
     static HttpAnswer refused(Refusal refusal) {
-        return HttpAnswer.problem(refusal.kind() == Refusal.Kind.DENIED ? 403 : 401, refusal.text());
+        return HttpAnswer.problem(refusal.httpStatus(), refusal.text());
     }
 
     private static HttpAnswer problem(Throwable e) {

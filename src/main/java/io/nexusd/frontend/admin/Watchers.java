@@ -79,6 +79,10 @@ final class Watchers {
             watch.close();
         });
         call.onWritable(watch::onWritable);
+        call.onRenewed(renewed -> {
+            calls.replace(call, new Watcher(renewed, List.copyOf(request.getFiltersList())));
+            applyAccess();
+        });
         // The first event, which is empty, shows that the tap is on.
         call.write(GrpcFrames.frame(WatchEvent.getDefaultInstance()));
     }

@@ -7,12 +7,14 @@ import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.core.session.SubscriberEvent;
 import io.nexusd.core.session.SubscriberSink;
 import io.nexusd.frontend.SessionStatus;
+import io.nexusd.security.Caller;
 import io.nexusd.transport.grpc.ServerCall;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /** The gRPC call of one subscriber, to which its session writes. Lives on the event loop of the sessions. */
 final class GrpcSink implements SubscriberSink {
@@ -21,10 +23,13 @@ final class GrpcSink implements SubscriberSink {
 
     private final ServerCall call;
     private final EventBatchEncoder encoder;
+    private final BiConsumer<Caller, String> renewal;
     private boolean batches;
     private Future<Void> lastWrite = Future.succeededFuture();
 
-    GrpcSink(ServerCall call, EventBatchEncoder encoder) {
+    /** Creates a sink that passes each renewed caller with the id of the subscription to {@code renewal}. */
+    GrpcSink(ServerCall call, EventBatchEncoder encoder, BiConsumer<Caller, String> renewal) {
+        this.renewal = renewal;
         this.call = call;
         this.encoder = encoder;
     }
@@ -96,6 +101,11 @@ final class GrpcSink implements SubscriberSink {
     @Override
     public void notice(Notice notice) {
         call.write(NoticeEncoder.frame(notice));
+        if (notice instanceof Notice.SubscriptionInfo info) {
+            String id = info.id();
+            // An earlier renewal may end the stream, which must not happen within the session.
+            Vertx.currentContext().runOnContext(v -> call.onRenewed(caller -> renewal.accept(caller, id)));
+        }
     }
 
     @Override

@@ -46,7 +46,6 @@ final class NamedCalls {
         this.bus = bus;
         this.sessions = sessions;
         keys = sessions.keys();
-        bus.answer(Calls.SERVE, call -> Future.succeededFuture(serve(call)));
     }
 
     /**
@@ -183,7 +182,7 @@ final class NamedCalls {
                 && (outcome.status() == 0 || keys.presence(caller, id) != Presence.ABSENT);
     }
 
-    private Outcome serve(Call call) {
+    Outcome serve(Call call) {
         Optional<Name> name = keys.find(call.key());
         Presence presence =
                 name.map(known -> keys.presence(known.caller(), known.id())).orElse(Presence.ABSENT);
@@ -199,7 +198,7 @@ final class NamedCalls {
 
     private Bytes apply(Name name, Call call) {
         return switch (call.method()) {
-            case FIND -> Bytes.EMPTY;
+            case FIND, RENEW -> Bytes.EMPTY;
             case ACKNOWLEDGE -> {
                 AckRequest.Builder request = parsed(call.request(), AckRequest.parser()).toBuilder();
                 yield Bytes.wrap(acknowledgeHere(

@@ -42,7 +42,7 @@ final class PublishCall {
         BATCHES
     }
 
-    private final Caller caller;
+    private Caller caller;
     private final Shape shape;
     private final ServerCall call;
     private final PublishIntake intake;
@@ -61,7 +61,7 @@ final class PublishCall {
     private boolean paused;
     private boolean halfClosed;
     private boolean isHalted;
-    /** The status that ends the call after the responses to all requests; empty unless the node is draining. */
+    /** The status that ends the call after the responses to all requests; empty unless the node is draining or the token has expired. */
     private Optional<GrpcStatusException> draining = Optional.empty();
 
     PublishCall(Caller caller, Shape shape, ServerCall call, PublishIntake intake, ProtoFieldReader batch) {
@@ -74,6 +74,8 @@ final class PublishCall {
         call.onMessages(this::onMessages);
         call.onHalfClose(this::onHalfClose);
         call.onWritable(this::respond);
+        call.onRenewed(renewed -> this.caller = renewed);
+        call.onExpired(reason -> drain(reason.status(), reason.getMessage()));
     }
 
     private void onMessages(List<MessageSlice> messages) {

@@ -5,6 +5,7 @@ import static io.nexusd.security.Requirement.READ_TOPICS;
 import static io.nexusd.security.Requirement.SUBSCRIBE;
 
 import io.nexusd.bus.Bus;
+import io.nexusd.bus.Calls;
 import io.nexusd.core.session.FlushListener;
 import io.nexusd.core.session.SessionRules;
 import io.nexusd.core.session.Sessions;
@@ -20,6 +21,8 @@ import io.nexusd.transport.grpc.GrpcService;
 import io.nexusd.transport.grpc.GrpcService.Loop;
 import io.nexusd.transport.grpc.ServiceNames;
 import io.nexusd.transport.grpc.StatusTexts;
+import io.nexusd.transport.grpc.StreamKeys;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.ArrayList;
@@ -41,12 +44,18 @@ public final class SessionCalls {
     }
 
     /** Starts to serve the sessions, and returns the methods. */
-    public List<GrpcMethod> start(Vertx vertx, Bus bus, Sessions sessions, SessionRules rules) {
+    public List<GrpcMethod> start(Vertx vertx, Bus bus, Sessions sessions, SessionRules rules, ConnectionLoops loops) {
         // The maps in a request to resume need these descriptors. Loading them then would stop all subscriptions.
         vertx.setTimer(
                 LOAD_DESCRIPTORS_AFTER_MS,
                 timer -> vertx.executeBlocking(ResumeSubscribeRequest::getDescriptor, false));
         NamedCalls named = new NamedCalls(bus, sessions);
+        RenewalCalls renewals = new RenewalCalls(bus, loops);
+        bus.answer(
+                Calls.SERVE,
+                call -> StreamKeys.isKey(call.key())
+                        ? renewals.serve(call)
+                        : Future.succeededFuture(named.serve(call)));
         acknowledgements = new AcknowledgeCalls(named);
         SubscriptionCalls subscriptions = new SubscriptionCalls(sessions, named, encoder);
         SidecarQueries queries = new SidecarQueries(bus, rules.access());
@@ -70,6 +79,7 @@ public final class SessionCalls {
                         (caller, request) -> queries.peers(caller, request.getIncludeState())),
                 sidecar.unary("RestoreRetained", PUBLISH, RestoreRequest.parser(), restores::restore)));
         methods.addAll(acknowledgements.methods());
+        methods.add(renewals.method());
         methods.addAll(health.methods());
         return methods;
     }

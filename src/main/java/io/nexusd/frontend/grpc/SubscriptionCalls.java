@@ -63,7 +63,7 @@ final class SubscriptionCalls {
     }
 
     private GrpcSink sink(ServerCall call) {
-        return new GrpcSink(call, encoder);
+        return new GrpcSink(call, encoder, (caller, id) -> refusing(() -> sessions.renew(caller, id)));
     }
 
     private static void refusing(Runnable operation) {

@@ -69,15 +69,21 @@ final class Logins {
         if (isCertificateRefused || isOtherCredential) {
             return byToken(channel, login);
         }
+        boolean isToken = login.token() != null && access.isToken(login.token());
         if (!isEncrypted && !access.isAllowedInClear(connection)) {
-            return Future.succeededFuture(refused(
-                    connection,
-                    "passwords are accepted over TLS only; use TLS, or set auth.tokens-in-clear to always"));
+            return isToken
+                    ? byToken(channel, login)
+                    : Future.succeededFuture(refused(
+                            connection,
+                            "passwords are accepted over TLS only; use TLS, or set auth.tokens-in-clear to always"));
         }
         Optional<PasswordHash> hash = access.credentials().passwords().get().hashFor(login.user());
         Future<Boolean> matched =
                 hash.isEmpty() ? Future.succeededFuture(false) : compare(connection, hash.get(), login);
-        return matched.map(isMatch -> result(connection, login.user(), hash.filter(any -> isMatch)));
+        // A token that is no password either is refused for its own reason.
+        return matched.compose(isMatch -> isToken && !isMatch
+                ? byToken(channel, login)
+                : Future.succeededFuture(result(connection, login.user(), hash.filter(any -> isMatch))));
     }
 
     private Future<Callers.Result> byToken(Channel channel, Login login) {

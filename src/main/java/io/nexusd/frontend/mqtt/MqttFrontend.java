@@ -153,8 +153,10 @@ public final class MqttFrontend {
             return;
         }
         Logins.Login login = connection.request().login();
-        boolean lacksKey = login.token() != null && node.access().lacksKeyOf("Bearer " + login.token());
-        Future<Void> keys = lacksKey ? node.bus().request(Configuration.REFRESH_KEYS) : Future.succeededFuture();
+        Future<Void> keys = Optional.ofNullable(login.token())
+                .flatMap(token -> node.access().issuerToAsk("Bearer " + token))
+                .map(issuer -> node.bus().request(Configuration.REFRESH_KEYS, new Configuration.KeysWanted(issuer)))
+                .orElse(Future.succeededFuture());
         keys.transform(fetched -> logins.identify(channel, login))
                 .onSuccess(identified -> admit(connection, identified))
                 .onFailure(e -> connection.fail(Closed.TOO_MANY, Reason.BUSY, String.valueOf(e.getMessage())));
@@ -221,6 +223,10 @@ public final class MqttFrontend {
 
     /** Delays the answer to other hosts that have sent many invalid credentials, so that they cannot try them fast. */
     private void refuseCredential(Connection connection, Callers.Result identified) {
+        if (identified.refusal().kind() == Refusal.Kind.UNAVAILABLE) {
+            connection.dismiss(Reason.UNAVAILABLE, identified.refusal().text());
+            return;
+        }
         Reason ofToken =
                 identified.refusal().kind() == Refusal.Kind.DISCONNECTED ? Reason.UNAVAILABLE : Reason.BAD_PASSWORD;
         Reason reason = connection.request().login().token() == null ? Reason.NOT_AUTHORIZED : ofToken;
@@ -270,7 +276,9 @@ public final class MqttFrontend {
             if (caller != null && (isAccessNew || access.canExpire(caller))) {
                 access.revocation(caller, Requirement.IDENTITY).ifPresent(refusal -> {
                     node.audit().revoked(caller, refusal);
-                    connection.dismiss(Reason.NOT_AUTHORIZED, refusal.text());
+                    connection.dismiss(
+                            refusal.kind() == Refusal.Kind.UNAVAILABLE ? Reason.BUSY : Reason.NOT_AUTHORIZED,
+                            refusal.text());
                 });
             }
             if (caller != null && isTlsNew) {

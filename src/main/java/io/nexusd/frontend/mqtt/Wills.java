@@ -12,7 +12,6 @@ import io.nexusd.model.note.RoamingNote.Testament;
 import io.nexusd.model.note.RoamingNote.Title;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Refusal;
-import io.nexusd.security.Requirement;
 import java.util.List;
 import java.util.Optional;
 
@@ -127,7 +126,7 @@ final class Wills {
 
     private void publish(Will will, long ageMs) {
         Optional<String> problem = node.access()
-                .revocation(will.caller(), Requirement.PUBLISH)
+                .withdrawal(will.caller())
                 .map(Refusal::text)
                 .or(() ->
                         node.publisher().refusal(will.caller(), will.message()).map(PublishRefusal::text));

@@ -19,6 +19,7 @@ import io.nexusd.model.Settings;
 import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
 import io.nexusd.transport.EventLoops;
+import io.nexusd.transport.grpc.Admission;
 import io.nexusd.transport.grpc.CallDispatcher;
 import io.nexusd.transport.grpc.CallObserver;
 import io.nexusd.transport.grpc.GrpcMethod;
@@ -32,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /**
  * The application port on one event loop. Connects gRPC and HTTP to the connections of that loop. In: requests; settings,
@@ -111,14 +113,15 @@ final class ConnectionWorker {
                 shared.subscriptions(),
                 this::httpRules);
         calls.onOtherRequest(http::handle);
-        requests = new KeyWait(() -> this.access, () -> refreshKeys(verticleLoop), calls::dispatch);
+        requests = new KeyWait(() -> this.access, issuer -> refreshKeys(issuer, verticleLoop), calls::dispatch);
     }
 
     /** The verticle asks, because it passes new keys to this worker before it gets the reply. */
-    private Future<Void> refreshKeys(Executor verticleLoop) {
+    private Future<Void> refreshKeys(String issuer, Executor verticleLoop) {
         Promise<Void> refreshed = Promise.promise();
-        verticleLoop.execute(
-                () -> shared.bus().request(Configuration.REFRESH_KEYS).onComplete(refreshed));
+        verticleLoop.execute(() -> shared.bus()
+                .request(Configuration.REFRESH_KEYS, new Configuration.KeysWanted(issuer))
+                .onComplete(refreshed));
         return refreshed.future();
     }
 
@@ -159,6 +162,11 @@ final class ConnectionWorker {
     /** Ends the streams whose credentials have expired. */
     void judgeExpiry() {
         loop.execute(calls::judgeExpiry);
+    }
+
+    /** Runs a test of the open calls on this event loop. */
+    Future<Boolean> test(Predicate<Admission> test) {
+        return Future.future(result -> loop.execute(() -> result.complete(test.test(calls.admission()))));
     }
 
     void setReadiness(ReadinessChanged changed) {

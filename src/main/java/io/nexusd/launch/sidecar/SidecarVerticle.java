@@ -25,12 +25,14 @@ import io.nexusd.security.Audit;
 import io.nexusd.security.SecuritySettings;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.transport.EventLoops;
+import io.nexusd.transport.grpc.Admission;
 import io.nexusd.transport.grpc.GrpcMethod;
 import io.nexusd.transport.grpc.StatusTexts;
 import io.nexusd.transport.listen.RebindableListener;
 import io.nexusd.transport.listen.UnixListener;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.grpc.common.GrpcStatus;
 import java.security.SecureRandom;
@@ -39,6 +41,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /**
  * Hosts the frontends of applications, as the component {@code frontend.grpc}. Owns the sessions, which run on its event loop, and the workers that serve the connections on as many
@@ -90,7 +93,7 @@ public final class SidecarVerticle extends VerticleBase {
                 rules,
                 meters);
         admin = new AdminCalls(vertx, bus, meters, () -> access, audit);
-        List<GrpcMethod> methods = new ArrayList<>(grpc.start(vertx, bus, sessions, rules));
+        List<GrpcMethod> methods = new ArrayList<>(grpc.start(vertx, bus, sessions, rules, this::holdsOnAnyLoop));
         methods.add(admin.watch());
         bus.on(Lifecycle.READINESS_CHANGED, this::onReadiness);
         bus.on(Lifecycle.DRAINING, draining -> onDraining());
@@ -148,6 +151,16 @@ public final class SidecarVerticle extends VerticleBase {
         listener.move(changed.app().bind(), changed.app().port());
         socket.listen(changed.app().socket(), changed.app().socketMode());
         mqtt.apply();
+    }
+
+    private Future<Boolean> holdsOnAnyLoop(Predicate<Admission> test) {
+        List<Future<Boolean>> results =
+                workers.stream().map(worker -> worker.test(test)).toList();
+        Promise<Boolean> any = Promise.promise();
+        Future.all(results)
+                .onSuccess(all ->
+                        context.runOnContext(v -> any.complete(results.stream().anyMatch(Future::result))));
+        return any.future();
     }
 
     private void onReadiness(ReadinessChanged changed) {

@@ -11,7 +11,9 @@ public sealed interface CallNote extends Note {
         ACKNOWLEDGE,
         UNSUBSCRIBE,
         /** Ends the subscription and leaves a bookmark, because it is being resumed on the calling node. */
-        RELEASE
+        RELEASE,
+        /** Gives a stream another credential. Only sent to a node that has found the key of the stream. */
+        RENEW
     }
 
     /** What a node has of a subscription. The ordinals are on the wire. */

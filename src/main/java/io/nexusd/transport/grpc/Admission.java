@@ -104,6 +104,7 @@ public final class Admission {
     private void refuseCredential(HttpServerRequest request, Callers.Result identified, Refuser refuser) {
         SocketAddress from = request.connection().remoteAddress();
         boolean isDelayed = !identified.caller().local()
+                && identified.refusal().kind() != Refusal.Kind.UNAVAILABLE
                 && failures.add(String.valueOf(from.hostAddress()), MonotonicClock.nowMs());
         if (isDelayed) {
             Vertx.currentContext().owner().setTimer(DELAY_MS, timer -> {
@@ -118,7 +119,22 @@ public final class Admission {
 
     /** Remembers a call that lasts, until {@link #forget}. */
     public void remember(Caller caller, Requirement requirement, OpenCall call) {
-        openCalls.add(caller, requirement, call);
+        remember(caller, requirement, null, call);
+    }
+
+    /** Remembers a call whose token can be renewed under an id; null for none. */
+    void remember(Caller caller, Requirement requirement, String streamId, OpenCall call) {
+        openCalls.add(caller, requirement, streamId == null ? "" : StreamKeys.of(caller, streamId), call);
+    }
+
+    /** Whether a stream with one of the {@link StreamKeys} is open on this event loop. */
+    public boolean has(String key) {
+        return openCalls.has(key);
+    }
+
+    /** Gives a stream of this event loop the credential of a caller; returns whether it did. */
+    public boolean renew(String key, Caller caller) {
+        return openCalls.renew(key, caller, access.get());
     }
 
     /** The call has ended. */

@@ -141,7 +141,7 @@ public final class CallDispatcher {
         if (method.handler() instanceof ControlHandler handler) {
             serveControl(caller, request, head, method, handler);
         } else {
-            serveMessages(caller, head, method, (CallHandler) method.handler());
+            serveMessages(caller, request, head, method, (CallHandler) method.handler());
         }
     }
 
@@ -152,7 +152,7 @@ public final class CallDispatcher {
                 () -> maxRequestBytes(method),
                 method.service().loop() == Loop.CONNECTION ? Runnable::run : verticleLoop,
                 (message, open) -> handler.serve(caller, message, open));
-        if (remember(caller, method, call)) {
+        if (remember(caller, request, method, call)) {
             call.onStreamClosed(() -> admission.forget(call));
         }
         call.onEnded(observer.onCall(method));
@@ -162,12 +162,13 @@ public final class CallDispatcher {
         controlServer.serve(request, call);
     }
 
-    private void serveMessages(Caller caller, RequestHead head, GrpcMethod method, CallHandler handler) {
+    private void serveMessages(
+            Caller caller, HttpServerRequest request, RequestHead head, GrpcMethod method, CallHandler handler) {
         boolean crosses = method.service().loop() != Loop.CONNECTION;
         ServerCall call = crosses
                 ? withShape(head.call(() -> maxRequestBytes(method), verticleLoop), method)
                 : call(head, method);
-        if (remember(caller, method, call)) {
+        if (remember(caller, request, method, call)) {
             call.onStreamClosed(() -> admission.forget(call));
         }
         call.onEnded(observer.onCall(method));
@@ -179,12 +180,14 @@ public final class CallDispatcher {
     }
 
     /** Tracks a call if it can be revoked; returns whether it can. */
-    private boolean remember(Caller caller, GrpcMethod method, OpenCall call) {
+    private boolean remember(Caller caller, HttpServerRequest request, GrpcMethod method, OpenCall call) {
         // The request of a unary call may arrive long after its headers.
         boolean canBeRevoked =
                 (method.shape() != Shape.UNARY || !caller.isAnonymous()) && method.requirement() != Requirement.NONE;
         if (canBeRevoked) {
-            admission.remember(caller, method.requirement(), call);
+            // The handler of a control call keeps its first caller, so it could not apply other rights.
+            String streamId = call instanceof ServerCall ? request.getHeader(ServiceNames.STREAM_ID_HEADER) : null;
+            admission.remember(caller, method.requirement(), streamId, call);
         }
         return canBeRevoked;
     }

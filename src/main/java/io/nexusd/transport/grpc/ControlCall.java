@@ -150,6 +150,13 @@ public final class ControlCall implements OpenCall, RequestAccount.Call {
     }
 
     @Override
+    public void expire(GrpcStatusException reason) {
+        if (shape != Shape.UNARY || !gotRequest) {
+            refuse(reason);
+        }
+    }
+
+    @Override
     public boolean isRefusable() {
         return !resetAtEnd && !isOver();
     }

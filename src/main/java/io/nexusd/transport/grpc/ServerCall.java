@@ -2,6 +2,7 @@ package io.nexusd.transport.grpc;
 
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
+import io.nexusd.security.Caller;
 import io.nexusd.transport.http2.GuardedConnections;
 import io.nexusd.transport.http2.UnfinishedRequests;
 import io.vertx.core.Context;
@@ -49,6 +50,12 @@ public final class ServerCall implements OpenCall, RequestAccount.Call {
     private Consumer<String> onClosed = reason -> {};
     private CallEndHandler onEnded = CallEndHandler.NONE;
     private Runnable onWritable = () -> {};
+    private Consumer<Caller> onRenewed = caller -> {};
+    private Consumer<GrpcStatusException> onExpired = this::revoke;
+
+    /** Null unless the credential was renewed. */
+    private Caller renewed;
+
     private final Promise<Void> flushed = Promise.promise();
     private boolean closed;
     private boolean cancelled;
@@ -361,6 +368,41 @@ public final class ServerCall implements OpenCall, RequestAccount.Call {
     public void revoke(GrpcStatusException failure) {
         refuse(failure);
         handlerLoop.execute(() -> closed("revoked"));
+    }
+
+    /** Sets what an expiry does in place of {@link #revoke}, for a call whose handlers run on the event loop of the connection. */
+    public void onExpired(Consumer<GrpcStatusException> handler) {
+        onExpired = handler;
+    }
+
+    @Override
+    public void expire(GrpcStatusException reason) {
+        onExpired.accept(reason);
+    }
+
+    /** Sets the receiver of renewed credentials, which also gets one that came earlier. It throws to revoke the call. */
+    public void onRenewed(Consumer<Caller> handler) {
+        onRenewed = handler;
+        applyRenewal();
+    }
+
+    @Override
+    public void renew(Caller caller) {
+        handlerLoop.execute(() -> {
+            renewed = caller;
+            applyRenewal();
+        });
+    }
+
+    private void applyRenewal() {
+        try {
+            if (renewed != null && !isOver()) {
+                onRenewed.accept(renewed);
+            }
+        } catch (GrpcStatusException e) {
+            end(e.status(), e.getMessage());
+            closed("revoked");
+        }
     }
 
     @Override

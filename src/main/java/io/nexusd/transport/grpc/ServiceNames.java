@@ -10,6 +10,9 @@ public final class ServiceNames {
     /** The name under which older tools call the same service, with the same messages. */
     public static final String REFLECTION_ALPHA = "grpc.reflection.v1alpha.ServerReflection";
 
+    /** The metadata by which a client names a stream, so that it can renew its token. */
+    public static final String STREAM_ID_HEADER = "nexusd-stream-id";
+
     private ServiceNames() {}
 
     /** The path of the requests for a method. */

@@ -11,5 +11,8 @@ public final class StatusTexts {
     /** A part of each refusal of a job with too few copies. By it, clients tell that UNAVAILABLE from a lost connection. */
     public static final String MIN_COPIES = "jobs.min-copies";
 
+    /** A part of the refusal of a token that cannot be judged yet. By it, clients know that the call had no effect. */
+    public static final String NO_KEY = "no key of the identity provider";
+
     private StatusTexts() {}
 }

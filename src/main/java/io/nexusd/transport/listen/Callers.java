@@ -71,7 +71,9 @@ public final class Callers {
         Access.Authenticated result = access.authenticate(connection, encrypted, authorization);
         if (result.caller().isEmpty()) {
             audit.unauthenticated(connection, result.refusal(), kind(connection, authorization));
-            countFailure(request.connection());
+            if (result.refusal().kind() != Refusal.Kind.UNAVAILABLE) {
+                countFailure(request.connection());
+            }
             return new Result(connection, result.refusal());
         }
         Caller caller = result.caller().get();

@@ -8,6 +8,8 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -22,16 +24,16 @@ public final class KeyWait implements Handler<HttpServerRequest> {
     private static final int HTTP1_BYTES = 64 << 10;
 
     private final Supplier<Access> access;
-    private final Supplier<Future<Void>> refresh;
+    private final Function<String, Future<Void>> refresh;
     private final Handler<HttpServerRequest> next;
     private int waitingBytes;
 
     /**
      * Creates the handler.
      *
-     * @param refresh fetches the keys; completes on any thread, once the change is in force on this event loop or is queued there
+     * @param refresh fetches the keys of an issuer; completes on any thread, once the change is in force on this event loop or is queued there
      */
-    public KeyWait(Supplier<Access> access, Supplier<Future<Void>> refresh, Handler<HttpServerRequest> next) {
+    public KeyWait(Supplier<Access> access, Function<String, Future<Void>> refresh, Handler<HttpServerRequest> next) {
         this.access = access;
         this.refresh = refresh;
         this.next = next;
@@ -39,7 +41,9 @@ public final class KeyWait implements Handler<HttpServerRequest> {
 
     @Override
     public void handle(HttpServerRequest request) {
-        if (waitingBytes >= MAX_WAITING_BYTES || !lacksKey(request, access.get())) {
+        Optional<String> issuer =
+                waitingBytes >= MAX_WAITING_BYTES ? Optional.empty() : issuerToAsk(request, access.get());
+        if (issuer.isEmpty()) {
             next.handle(request);
             return;
         }
@@ -47,7 +51,7 @@ public final class KeyWait implements Handler<HttpServerRequest> {
         waitingBytes += bytes;
         request.pause();
         Context context = Vertx.currentContext();
-        refresh.get()
+        refresh.apply(issuer.get())
                 .onComplete(refreshed -> context.runOnContext(v -> {
                     waitingBytes -= bytes;
                     // The body follows in a later turn, unless the handler pauses the request again.
@@ -58,10 +62,10 @@ public final class KeyWait implements Handler<HttpServerRequest> {
                 }));
     }
 
-    private static boolean lacksKey(HttpServerRequest request, Access access) {
+    private static Optional<String> issuerToAsk(HttpServerRequest request, Access access) {
         String authorization = access.hasKeyProvider() ? request.getHeader(HttpHeaders.AUTHORIZATION) : null;
-        return authorization != null
-                && !Callers.isKnown(request, authorization, access)
-                && access.lacksKeyOf(authorization);
+        return authorization != null && !Callers.isKnown(request, authorization, access)
+                ? access.issuerToAsk(authorization)
+                : Optional.empty();
     }
 }

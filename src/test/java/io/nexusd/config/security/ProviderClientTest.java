@@ -15,6 +15,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -115,7 +116,8 @@ class ProviderClientTest {
     }
 
     private List<JWK> fetch(String path, boolean isDiscovered, long timeoutMs) throws KeySourceException {
-        KeyProvider provider = new KeyProvider(URI.create(base + path), isDiscovered, List.of(), "secret", 1000);
+        KeyProvider provider =
+                new KeyProvider(URI.create(base + path), isDiscovered, List.of(), "secret", 1000, Optional.empty());
         return new ProviderClient(provider, timeoutMs).getJWKSet(null, 0, null).getKeys();
     }
 

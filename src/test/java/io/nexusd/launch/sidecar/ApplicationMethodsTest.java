@@ -24,6 +24,7 @@ import io.nexusd.testkit.MethodCheck;
 import io.nexusd.testkit.TestSettings;
 import io.nexusd.transport.grpc.GrpcMethod;
 import io.nexusd.transport.grpc.ServiceNames;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.grpc.health.v1.HealthProto;
 import io.vertx.grpc.reflection.v1.ServerReflectionProto;
@@ -92,7 +93,8 @@ class ApplicationMethodsTest {
                 new NoBookmarks(),
                 new SecureRandom(),
                 grpc.flushListener());
-        List<GrpcMethod> methods = new ArrayList<>(grpc.start(vertx, bus, sessions, rules));
+        List<GrpcMethod> methods =
+                new ArrayList<>(grpc.start(vertx, bus, sessions, rules, test -> Future.succeededFuture(false)));
         methods.add(admin.watch());
         ConnectionWorker.Shared shared = new ConnectionWorker.Shared(
                 vertx,

@@ -25,7 +25,7 @@ final class ApiException extends RuntimeException {
     }
 
     static ApiException of(Refusal refusal) {
-        return new ApiException(refusal.kind() == Refusal.Kind.DENIED ? 403 : 401, refusal.text());
+        return new ApiException(refusal.httpStatus(), refusal.text());
     }
 
     /** The refusal for a failure: status 503 if a component did not reply, and 500 for an error in this software. */
