@@ -71,7 +71,7 @@ func (c *Client) Publish(ctx context.Context, message Message) (Receipt, error) 
 
 // Enqueue is like [Client.Publish], but waits only for room in the outbox. This is the fast way. The message is copied.
 func (c *Client) Enqueue(ctx context.Context, message Message) (Pending, error) {
-	return c.outbox.add(ctx, &message, false)
+	return c.outbox.add(ctx, &message, false, false)
 }
 
 // Flush waits for the enqueued messages, and returns the first failure among them since the last call.

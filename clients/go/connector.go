@@ -124,6 +124,9 @@ func (c *connector) dial(address string, backoff time.Duration) {
 	default:
 		c.current = l
 		c.counters.connections.Add(1)
+		if c.tokens.canChange() {
+			go l.followToken(c.life, c.config.Logger)
+		}
 	}
 	c.isDialing = false
 	c.dialed.wakeAll()

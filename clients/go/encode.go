@@ -5,6 +5,9 @@ import "google.golang.org/protobuf/encoding/protowire"
 // Publishes are encoded by hand, directly into their batch: the generated code would allocate several times for each.
 // All field numbers are below 16, so each tag is one byte.
 
+// requireJobField follows the other fields of a message that has to become a job.
+const requireJobField = "\x50\x01"
+
 // requestSize returns the size of a message as a PublishRequest.
 func requestSize(m *Message) int {
 	size := fieldSize(len(m.Topic)) + fieldSize(len(m.Payload)) + fieldSize(len(m.ContentType)) + fieldSize(len(m.CorrelationID))

@@ -32,6 +32,7 @@ var (
 	// ErrResponderFailed means that the responder has returned an error, or that its reply was refused.
 	ErrResponderFailed = errors.New("nexusd: the responder has failed")
 	// ErrUnreadable means that no delivery of a message can succeed. If a handler returns it, the message is given up.
+	// The exception is the error of [Delivery.JSON] for valid JSON that does not fit the type, which is retried.
 	ErrUnreadable = errors.New("nexusd: unreadable message")
 	// ErrNoReply means that a request was sent and no reply came in time.
 	ErrNoReply = errors.New("nexusd: no reply")
@@ -63,6 +64,23 @@ type refusalAlso struct {
 
 func (e refusalAlso) Unwrap() []error { return []error{e.error, e.reason} }
 
+// mismatch is the error for valid JSON that does not fit a type. A newer worker may read it.
+type mismatch struct{ error }
+
+func (e mismatch) Unwrap() error { return e.error }
+
+const maxRejectionBytes = 1024
+
+// errorText returns the valid UTF-8 that a rejection carries.
+func errorText(err error) string {
+	if err == nil {
+		return ""
+	}
+	// Unlike Error, Sprint survives a nil pointer.
+	text := strings.ToValidUTF8(fmt.Sprint(err), "?")
+	return strings.ToValidUTF8(text[:min(len(text), maxRejectionBytes)], "")
+}
+
 // ending is the status with which a call has ended.
 type ending struct {
 	code codes.Code
@@ -92,6 +110,11 @@ func (e ending) isPassing() bool {
 
 func (e ending) isDraining() bool {
 	return e.code == codes.Unavailable && strings.Contains(e.text, "this node is draining")
+}
+
+// lacksKey reports whether a daemon has not begun a call, because it cannot judge the token yet.
+func (e ending) lacksKey() bool {
+	return e.code == codes.Unavailable && strings.Contains(e.text, "no key of the identity provider")
 }
 
 // lacksCopies reports whether a daemon that is in order has refused a job, which no node keeps.

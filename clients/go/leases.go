@@ -129,7 +129,7 @@ func (s *leases) start(l *lease, isHeld bool) bool {
 	return true
 }
 
-func (s *leases) report(l *lease, outcome Outcome, delay time.Duration) {
+func (s *leases) report(l *lease, outcome Outcome, delay time.Duration, cause string) {
 	s.inbox.mu.Lock()
 	defer s.inbox.mu.Unlock()
 	if l.isReported {
@@ -141,7 +141,7 @@ func (s *leases) report(l *lease, outcome Outcome, delay time.Duration) {
 		delete(s.acknowledged, s.acknowledgedOrder.add(l.messageID))
 		s.acknowledged[l.messageID] = true
 	} else {
-		l.reports.send(&pb.AckRequest{Rejected: []int64{l.deliveryID}, RedeliveryDelayMs: milliseconds(delay), GiveUp: outcome == GivenUp})
+		l.reports.send(&pb.AckRequest{Rejected: []int64{l.deliveryID}, RedeliveryDelayMs: milliseconds(delay), GiveUp: outcome == GivenUp, Error: cause})
 	}
 	if !l.isHeld {
 		s.onFinished(l)

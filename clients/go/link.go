@@ -32,6 +32,7 @@ type link struct {
 	address string
 	conn    *grpc.ClientConn
 	tokens  tokenSource
+	streams streamTokens
 	users   atomic.Int32
 }
 
@@ -110,6 +111,9 @@ func (l *link) openPath(ctx context.Context, path string) (grpc.ClientStream, st
 	ctx, token, err := l.tokens.authorize(ctx)
 	if err != nil {
 		return nil, "", err
+	}
+	if l.tokens.canChange() && strings.HasPrefix(path, service) {
+		ctx = l.streams.add(ctx, token)
 	}
 	stream, err := l.conn.NewStream(ctx, &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, path)
 	return stream, token, err

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"time"
 	"unicode/utf8"
@@ -50,6 +51,17 @@ type Receipt struct {
 	Dropped int
 	// Copies counts the nodes that had the job when it was confirmed: 1 or 2. It is 0 for other messages, and before daemon 0.3.
 	Copies int
+
+	// One in each line. A slice would keep receipts from being compared.
+	missedGroups string
+}
+
+// MissedGroups returns the groups, as name/filter, that did not get the message because they are full.
+func (r Receipt) MissedGroups() []string {
+	if r.missedGroups == "" {
+		return nil
+	}
+	return strings.Split(r.missedGroups, "\n")
 }
 
 // Delivery is a message that was received. It shares memory with those that came with it, so an application that keeps
@@ -81,10 +93,14 @@ const (
 func (d *Delivery) Outcome() Outcome { return Outcome(atomic.LoadUint32(&d.outcome)) }
 
 // JSON decodes the payload into a value. Its error is an [ErrUnreadable], unless the value is no pointer.
+// A handler that returns it gives malformed JSON up, and has JSON that does not fit the type retried.
 func (d *Delivery) JSON(value any) error {
 	err := json.Unmarshal(d.Payload, value)
 	if misuse := (*json.InvalidUnmarshalError)(nil); err == nil || errors.As(err, &misuse) {
 		return err
+	}
+	if json.Valid(d.Payload) {
+		err = mismatch{err}
 	}
 	return fmt.Errorf("%w: %w", ErrUnreadable, err)
 }
@@ -112,29 +128,32 @@ func (d *Delivery) IsAbandoned() bool {
 //
 // Like the other reports, it waits for up to a second until the daemon has it, so the process may end afterwards.
 // Ack alone returns at once while jobs are short and the next one has arrived; closing waits for those.
-func (d *Delivery) Ack() { d.settle(Acked, 0) }
+func (d *Delivery) Ack() { d.settle(Acked, 0, nil) }
 
 // Reject has the message delivered again, after a random time that doubles with each delivery.
 func (d *Delivery) Reject() { d.RejectAfter(retryDelay(d.Count)) }
 
 // RejectAfter has the message delivered again after the delay.
-func (d *Delivery) RejectAfter(delay time.Duration) { d.settle(Rejected, delay) }
+func (d *Delivery) RejectAfter(delay time.Duration) { d.settle(Rejected, delay, nil) }
+
+// Fail is like [Delivery.Reject], with a reason that the job and its dead letter keep. It is cut to 1,024 bytes.
+func (d *Delivery) Fail(cause error) { d.settle(Rejected, retryDelay(d.Count), cause) }
 
 // GiveUp makes the message a dead letter at once, because no further delivery could succeed.
-func (d *Delivery) GiveUp() { d.settle(GivenUp, retryDelay(d.Count)) }
+func (d *Delivery) GiveUp() { d.settle(GivenUp, retryDelay(d.Count), nil) }
 
-func (d *Delivery) settle(outcome Outcome, delay time.Duration) {
-	d.report(outcome, delay)
+func (d *Delivery) settle(outcome Outcome, delay time.Duration, cause error) {
+	d.report(outcome, delay, cause)
 	if d.lease != nil {
 		d.lease.owner.awaitTaken(d.lease, outcome == Acked)
 	}
 }
 
 // report does not wait. It is for outcomes after which the client itself goes on.
-func (d *Delivery) report(outcome Outcome, delay time.Duration) {
+func (d *Delivery) report(outcome Outcome, delay time.Duration, cause error) {
 	atomic.CompareAndSwapUint32(&d.outcome, uint32(Unreported), uint32(outcome))
 	if d.lease != nil {
-		d.lease.owner.report(d.lease, d.Outcome(), delay)
+		d.lease.owner.report(d.lease, d.Outcome(), delay, errorText(cause))
 	}
 }
 

@@ -21,6 +21,7 @@ type subscribeOptions struct {
 	concurrency int32
 	onEvent     func(Event)
 	autoExtend  time.Duration
+	omitsErrors bool
 	// The name of an option that has no effect without acknowledgements.
 	needsAck string
 	// A name without Acknowledged: each outcome is an acknowledgement, and nothing is delivered again.
@@ -145,6 +146,16 @@ func DeadLetters(topic string) Option {
 	}
 }
 
+// SendErrors says whether the error of a handler is sent with its rejection, as by default. Operators and readers of
+// dead letters see it.
+func SendErrors(sends bool) Option {
+	return func(o *subscribeOptions) error {
+		o.needsAck = "SendErrors"
+		o.omitsErrors = !sends
+		return nil
+	}
+}
+
 // MaxInFlight limits the messages that are delivered and not acknowledged.
 func MaxInFlight(messages int) Option {
 	return func(o *subscribeOptions) error {
@@ -153,7 +164,7 @@ func MaxInFlight(messages int) Option {
 	}
 }
 
-// GiveUpAfter limits the deliveries of a message. It is then published on the topic, or dropped if that is empty.
+// GiveUpAfter limits the deliveries of a message. It is then published on the topic, unless that is empty.
 func GiveUpAfter(deliveries int, deadLetterTopic string) Option {
 	return func(o *subscribeOptions) error {
 		o.needsAck = "GiveUpAfter"

@@ -1,6 +1,7 @@
 package nexusd
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"slices"
@@ -21,6 +22,7 @@ const (
 type outbox struct {
 	config   *Config
 	counters *counters
+	missed   missedLog
 	// explain returns why nothing is sent.
 	explain func() string
 
@@ -34,7 +36,7 @@ type outbox struct {
 }
 
 // add encodes a message into the last batch as soon as there is room.
-func (o *outbox) add(ctx context.Context, m *Message, isAwaited bool) (Pending, error) {
+func (o *outbox) add(ctx context.Context, m *Message, isAwaited, isJob bool) (Pending, error) {
 	if o.config.InjectTrace != nil {
 		o.config.addTrace(ctx, m)
 	}
@@ -45,6 +47,9 @@ func (o *outbox) add(ctx context.Context, m *Message, isAwaited bool) (Pending, 
 		return Pending{}, fmt.Errorf("%w: %w before the message was sent", ErrUnavailable, err)
 	}
 	size := requestSize(m)
+	if isJob {
+		size += len(requireJobField)
+	}
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.isFullFor(size) && !o.config.FailWhenOutboxFull {
@@ -61,6 +66,10 @@ func (o *outbox) add(ctx context.Context, m *Message, isAwaited bool) (Pending, 
 	if isAwaited {
 		b.awaited = append(b.awaited, b.messages)
 	}
+	if isJob {
+		b.frame = append(b.frame, requireJobField...)
+		b.jobs = append(b.jobs, b.messages)
+	}
 	b.messages++
 	b.bytes += size
 	o.messages++
@@ -70,7 +79,11 @@ func (o *outbox) add(ctx context.Context, m *Message, isAwaited bool) (Pending, 
 
 // publish waits for the outcome. If the context ends first, a message that was not sent is withdrawn.
 func (o *outbox) publish(ctx context.Context, m *Message) (Receipt, error) {
-	p, err := o.add(ctx, m, true)
+	return o.publishAs(ctx, m, false)
+}
+
+func (o *outbox) publishAs(ctx context.Context, m *Message, isJob bool) (Receipt, error) {
+	p, err := o.add(ctx, m, true, isJob)
 	if err != nil {
 		return Receipt{}, err
 	}
@@ -272,6 +285,14 @@ func (o *outbox) settle(b *batch, responses []byte, err error) {
 	o.messages -= b.messages
 	o.bytes -= b.bytes
 	o.room.wakeAll()
+	// Each missed group has a slash, which spares most batches the decoding.
+	if bytes.IndexByte(responses, '/') >= 0 {
+		for index := range b.messages {
+			if receipt, err := b.receipt(index); err == nil && !slices.Contains(b.withdrawn, index) {
+				o.missed.note(receipt, o.config.Logger)
+			}
+		}
+	}
 	failed, count, first := b.failures()
 	o.counters.failed.Add(int64(failed))
 	o.counters.confirmed.Add(int64(b.messages - failed))

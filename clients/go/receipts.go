@@ -3,6 +3,7 @@ package nexusd
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -41,6 +42,10 @@ type DeliveryReceipt struct {
 // Deliver is like [Client.Publish], and waits for at most the limit until each receiver has the message or will not get
 // it. Such a message may overtake others.
 func (c *Client) Deliver(ctx context.Context, message Message, limit time.Duration) (DeliveryReceipt, error) {
+	return c.deliver(ctx, message, limit, false)
+}
+
+func (c *Client) deliver(ctx context.Context, message Message, limit time.Duration, isJob bool) (DeliveryReceipt, error) {
 	if limit < time.Millisecond || limit > maxDeliveryWait {
 		return DeliveryReceipt{}, invalid("the limit is %s; it must be from 1ms to %s", limit, maxDeliveryWait)
 	}
@@ -50,15 +55,19 @@ func (c *Client) Deliver(ctx context.Context, message Message, limit time.Durati
 	}
 	response, err := c.callPublish(ctx, limit, &pb.PublishRequest{
 		Topic: message.Topic, Payload: message.Payload, ContentType: message.ContentType, CorrelationId: message.CorrelationID,
-		Headers: message.Headers, Retain: message.Retain, TtlMs: milliseconds(message.TTL),
+		Headers: message.Headers, Retain: message.Retain, TtlMs: milliseconds(message.TTL), RequireJob: isJob,
 		WaitFor: pb.WaitFor_WAIT_DELIVERED, WaitTimeoutMs: int32(milliseconds(limit)),
 	})
+	if err == nil && isJob && response.Copies == 0 {
+		err = errNoJob
+	}
 	if err != nil {
 		c.connector.counters.failed.Add(1)
 		return DeliveryReceipt{}, err
 	}
 	c.connector.counters.confirmed.Add(1)
 	receipt := DeliveryReceipt{Receipt: receiptOf(response)}
+	c.outbox.missed.note(receipt.Receipt, c.config.Logger)
 	for _, node := range response.Receipts {
 		receipt.Nodes = append(receipt.Nodes,
 			NodeReceipt{node.NodeId, node.NodeName, NodeOutcome(node.Outcome), int(node.Subscribers), int(node.Dropped)})
@@ -89,7 +98,7 @@ func (c *Client) callPublish(ctx context.Context, limit time.Duration, request *
 			c.connector.retire(l, end)
 		}
 		switch {
-		case end.isDraining():
+		case end.isDraining(), end.lacksKey():
 			// The daemon has not accepted it.
 		case ctx.Err() != nil && err != nil:
 			return nil, fmt.Errorf("%w: %w before the answer", ErrUnconfirmed, ctx.Err())
@@ -110,5 +119,7 @@ func receiptOf(response *pb.PublishResponse) Receipt {
 		Waiting:   int(response.SubscribersWaiting),
 		Dropped:   int(response.SubscribersDropped),
 		Copies:    int(response.Copies),
+
+		missedGroups: strings.Join(response.MissedGroups, "\n"),
 	}
 }

@@ -37,6 +37,8 @@ type Subscription struct {
 	stopWork context.CancelFunc
 	// Whether messages that were received are still handled when it closes. Nobody else would answer requests.
 	drains bool
+	// Whether rejections leave out the errors of handlers.
+	omitsErrors bool
 	// Closed when the handlers have returned; nil without a handler.
 	idle chan struct{}
 	// The ids of their goroutines.
@@ -65,6 +67,7 @@ func newSubscription(c *Client, options *subscribeOptions, handler Handler, drai
 		b.leases = newLeases(b, options)
 	}
 	s := &Subscription{client: c, inbox: b, drains: drains && b.leases == nil, closed: make(chan struct{})}
+	s.omitsErrors = options.omitsErrors
 	work, cancel := context.WithCancel(c.connector.life)
 	s.work, s.stopWork = work, func() {
 		// Noted first, since a handler may return as soon as its context ends.
@@ -96,7 +99,7 @@ func (s *Subscription) Next(ctx context.Context) (*Delivery, error) {
 		return nil, invalid("the handler gets the messages of this subscription; use Subscribe to read them")
 	}
 	if previous := s.taken.Swap(nil); previous != nil {
-		previous.message.report(Acked, 0)
+		previous.message.report(Acked, 0, nil)
 	}
 	if err := ctx.Err(); err != nil {
 		return nil, err
@@ -104,7 +107,7 @@ func (s *Subscription) Next(ctx context.Context) (*Delivery, error) {
 	message, err := s.inbox.take(ctx, false)
 	if err == nil && s.isImplicit() {
 		if other := s.taken.Swap(&taken{message, goroutineID()}); other != nil {
-			other.message.report(Acked, 0)
+			other.message.report(Acked, 0, nil)
 		}
 	}
 	return message, err
@@ -192,7 +195,7 @@ func (s *Subscription) beginClosing(mode closeMode) {
 			s.inbox.close(ErrClosed, true)
 		}
 		if last := s.taken.Load(); last != nil && last.reader == goroutineID() {
-			last.message.report(Acked, 0)
+			last.message.report(Acked, 0, nil)
 		}
 		go s.close(mode)
 	})
@@ -284,15 +287,19 @@ func (s *Subscription) handle(handler Handler, message *Delivery) {
 	})
 	if message.lease != nil {
 		s.inbox.leases.finish(message.lease)
+		cause := err
+		if s.omitsErrors {
+			cause = nil
+		}
 		switch {
 		case err == nil:
-			message.report(Acked, 0)
+			message.report(Acked, 0, nil)
 		case s.isImplicit() && s.work.Err() != nil:
 			// Closing has interrupted it, so the successor gets the message.
-		case errors.Is(err, ErrUnreadable):
-			message.report(GivenUp, retryDelay(message.Count))
+		case errors.Is(err, ErrUnreadable) && !errors.As(err, new(mismatch)):
+			message.report(GivenUp, retryDelay(message.Count), cause)
 		default:
-			message.report(Rejected, retryDelay(message.Count))
+			message.report(Rejected, retryDelay(message.Count), cause)
 		}
 	}
 	if err == nil {

@@ -55,7 +55,7 @@ export class Acknowledgements implements Acknowledger {
     return this.#isClosed;
   }
 
-  settle(message: Message, outcome: Outcome, delayMs: number, isExplicit: boolean): void {
+  settle(message: Message, outcome: Outcome, delayMs: number, isExplicit: boolean, error?: string): void {
     this.#schedule();
     if (outcome === 'acknowledged' || this.listener.isImplicit) {
       this.#processed.push(message.deliveryId);
@@ -65,7 +65,7 @@ export class Acknowledgements implements Acknowledger {
       }
     } else {
       const giveUp = outcome === 'given-up';
-      this.#addTimed({ rejected: [message.deliveryId], redeliveryDelayMs: fromNumber(delayMs), giveUp }, isExplicit);
+      this.#addTimed({ rejected: [message.deliveryId], redeliveryDelayMs: fromNumber(delayMs), giveUp, error }, isExplicit);
     }
   }
 

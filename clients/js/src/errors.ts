@@ -82,9 +82,9 @@ export function lacksCopies(ended: Pick<StatusObject, 'code' | 'details'>): bool
   return ended.code === status.UNAVAILABLE && ended.details.includes('jobs.min-copies');
 }
 
-/** Whether gRPC has ended a call that no daemon has processed: it had no connection, or HTTP/2 refused its stream. @internal */
+/** Whether no daemon has processed a call: it had no connection, HTTP/2 refused its stream, or its token cannot be judged yet. @internal */
 export function isUnprocessed(ended: Pick<StatusObject, 'code' | 'details'>): boolean {
-  return ended.code === status.UNAVAILABLE && /^(No connection established|Stream refused by server)/.test(ended.details);
+  return ended.code === status.UNAVAILABLE && /^(No connection established|Stream refused by server)|no key of the identity provider/.test(ended.details);
 }
 
 /** Whether the daemon cannot resume a subscription from the position that it was given. @internal */
@@ -98,4 +98,12 @@ export function textOf(thrown: unknown): string {
     return String(thrown.message || thrown.name);
   }
   return typeof thrown === 'string' ? thrown : inspect(thrown);
+}
+
+const MAX_ERROR_BYTES = 1024;
+
+/** Returns the reason that a rejection carries: the whole characters that fit into the limit. @internal */
+export function reportedText(thrown: unknown): string {
+  const bytes = Buffer.alloc(MAX_ERROR_BYTES);
+  return bytes.toString('utf8', 0, bytes.write(thrown instanceof Error ? String(thrown) : textOf(thrown)));
 }

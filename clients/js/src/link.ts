@@ -2,6 +2,7 @@ import { Client, connectivityState, type Metadata, type StatusObject } from '@gr
 import type { Credentials } from './credentials.js';
 import { NexusdError } from './errors.js';
 import { Liveness } from './liveness.js';
+import { Renewal } from './renewal.js';
 import { type Question, checkHealth } from './rpc.js';
 
 /** The part of a call that a link needs to know when it ends. */
@@ -24,6 +25,7 @@ const WINDOW_BYTES = 512 * 1024;
 export class Link {
   readonly #calls = new Set<Call>();
   readonly #liveness = new Liveness();
+  readonly #renewal: Renewal | undefined;
   #isRetired = false;
 
   private constructor(
@@ -32,6 +34,7 @@ export class Link {
     readonly credentials: Credentials,
     private readonly closing: AbortSignal,
   ) {
+    this.#renewal = credentials.canChange ? new Renewal(credentials, (question) => this.ask(question)) : undefined;
     closing.addEventListener('abort', this.#cancel);
   }
 
@@ -71,7 +74,10 @@ export class Link {
     if (this.#isRetired) {
       throw new NexusdError('UNAVAILABLE', `the connection to ${this.address} is closed`);
     }
-    return this.#track(begin(this.client, metadata));
+    const forget = this.#renewal?.add(metadata);
+    const call = this.#track(begin(this.client, metadata));
+    call.on('status', () => forget?.());
+    return call;
   }
 
   /** Makes a call with one response. */

@@ -1,5 +1,6 @@
 import { retryDelayMs } from './backoff.js';
 import * as checks from './checks.js';
+import { reportedText } from './errors.js';
 import { type Int64, toBigInt, toNumber } from './int64.js';
 import type { sidecar } from './rpc.js';
 
@@ -12,12 +13,12 @@ export type Outcome = 'acknowledged' | 'rejected' | 'given-up';
 /** Notified whether messages were processed. @internal */
 export interface Acknowledger {
   /** @param isExplicit whether the application has made the report, and may block the event loop next */
-  settle(message: Message, outcome: Outcome, delayMs: number, isExplicit: boolean): void;
+  settle(message: Message, outcome: Outcome, delayMs: number, isExplicit: boolean, error?: string): void;
   extend(message: Message, limitMs: number, isExplicit: boolean): void;
   written(): Promise<void>;
 }
 
-const checkRejection = checks.options({ delayMs: checks.duration });
+const checkRejection = checks.options({ delayMs: checks.duration, error: () => {} });
 const checkExtension = checks.number(1, Number.MAX_SAFE_INTEGER);
 
 /** @internal */
@@ -143,10 +144,10 @@ export class Message {
     this.settle('acknowledged', 0, true);
   }
 
-  /** Has the message delivered again, to another member if the subscription is one of a group. */
-  reject(options: { readonly delayMs?: number } = {}): void {
+  /** Has the message delivered again, to another member if the subscription is one of a group. A job keeps the `error`. */
+  reject(options: { readonly delayMs?: number; readonly error?: unknown } = {}): void {
     checkRejection('the options of reject', options);
-    this.settle('rejected', options.delayMs ?? 0, true);
+    this.settle('rejected', options.delayMs ?? 0, true, options.error);
   }
 
   /** Makes the message a dead letter at once, because no further delivery could succeed. */
@@ -190,10 +191,10 @@ export class Message {
   }
 
   /** @internal */
-  settle(outcome: Outcome, delayMs = 0, isExplicit = false): void {
+  settle(outcome: Outcome, delayMs = 0, isExplicit = false, error?: unknown): void {
     if (this.#outcome === undefined) {
       this.#outcome = outcome;
-      this.#acknowledger?.settle(this, outcome, delayMs, isExplicit);
+      this.#acknowledger?.settle(this, outcome, delayMs, isExplicit, error === undefined ? undefined : reportedText(error));
     }
   }
 }

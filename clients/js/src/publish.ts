@@ -26,6 +26,8 @@ export interface PublishOptions {
    * publish returns when the daemon has accepted the message. One that waits may overtake others.
    */
   readonly awaitDeliveryMs?: number;
+  /** Whether the publish fails unless the message becomes a job: if its topic has no group of workers, or if one of them is full. */
+  readonly requireJob?: boolean;
 }
 
 /** What became of a message on one node. */
@@ -48,8 +50,13 @@ export interface PublishReceipt {
   readonly waiting: number;
   /** The number of subscribers on this node whose full queue lost a message. */
   readonly dropped: number;
-  /** The number of nodes that had the job when it was confirmed, 1 or 2; 0 for other messages, and from a daemon before version 0.3. */
-  readonly copies: number;
+  /**
+   * The number of nodes that had the job when it was confirmed, 1 or 2; 0 for other messages, and from a daemon before version 0.3. The client
+   * always sets a number. No other type lets programs both use it as one and leave it out of receipts that they create.
+   */
+  readonly copies?: any; // eslint-disable-line @typescript-eslint/no-explicit-any
+  /** The groups, as name/filter, that did not get the message because they are full; absent if there are none. */
+  readonly missedGroups?: readonly string[];
   /** The outcome on each node with receivers; only with `awaitDeliveryMs`. */
   readonly nodes: readonly NodeReceipt[];
 }
@@ -75,6 +82,7 @@ const checkOptions = checks.options<PublishOptions>({
   retain: checks.flag,
   ttlMs: checks.duration,
   resend: checks.flag,
+  requireJob: checks.flag,
   awaitDeliveryMs: checks.number(0),
 });
 
@@ -110,6 +118,7 @@ export function toRequest(topic: string, payload: Payload, options: PublishOptio
     topic,
     payload: Buffer.from(payload),
     ...(options.contentType && { contentType: options.contentType }),
+    ...(options.requireJob && { requireJob: true }),
     ...(options.retain && { retain: true }),
     ...(options.correlationId && { correlationId: options.correlationId }),
     ...(options.ttlMs && { ttlMs: fromNumber(Math.ceil(options.ttlMs)) }),
@@ -129,6 +138,7 @@ export function toReceipt(response: sidecar.IPublishResponse): PublishReceipt {
     waiting: response.subscribersWaiting ?? 0,
     dropped: response.subscribersDropped ?? 0,
     copies: response.copies ?? 0,
+    ...(response.missedGroups?.length ? { missedGroups: response.missedGroups } : {}),
     nodes: (response.receipts ?? []).map((node) => ({
       nodeId: node.nodeId ?? '',
       nodeName: node.nodeName ?? '',

@@ -15,6 +15,9 @@ const WINDOW = 4;
 const EXPIRY_CHECK_MS = 100;
 const MESSAGES_PER_CLOCK_READING = 64;
 const TOKEN_CHECK_MS = 1000;
+const MISSED_WARNING_MS = 10_000;
+const NO_JOB =
+  'the message was not confirmed as a job, though subscribers may have it; declare its group, and upgrade the daemon, which ignores requireJob';
 
 type BatchStream = Exchange<Buffer, Buffer>;
 
@@ -44,6 +47,7 @@ export class Publisher {
   #published = 0;
   #confirmed = 0;
   #failed = 0;
+  #missed = { warnedMs: -Infinity, messages: 0 };
 
   constructor(
     private readonly connector: Connector,
@@ -58,7 +62,7 @@ export class Publisher {
 
   publish(request: sidecar.IPublishRequest, resend: boolean, timeoutMs: number): Promise<PublishReceipt> {
     const alone = request.waitFor === sidecar.WaitFor.WAIT_DELIVERED ? request : undefined;
-    return this.#add(this.#encoder.request(request), alone, resend, timeoutMs);
+    return this.#add(this.#encoder.request(request), alone, resend, timeoutMs, request.requireJob === true);
   }
 
   /** Checks and publishes a message without options. */
@@ -70,14 +74,14 @@ export class Publisher {
     return this.#add(this.#encoder.plain(topic, payload), undefined, false, timeoutMs);
   }
 
-  #add(element: Element, alone: PendingPublish['alone'], resend: boolean, timeoutMs: number): Promise<PublishReceipt> {
+  #add(element: Element, alone: PendingPublish['alone'], resend: boolean, timeoutMs: number, requiresJob = false): Promise<PublishReceipt> {
     if (this.#published++ % MESSAGES_PER_CLOCK_READING === 0 || !this.#isScheduled) {
       this.#nowMs = performance.now();
     }
     this.#schedule();
     return new Promise<PublishReceipt>((resolve, reject) => {
       const bytes = element.end - element.start;
-      this.#outbox.add({ element, alone, bytes, resend, deadlineMs: this.#nowMs + timeoutMs, resolve, reject });
+      this.#outbox.add({ element, alone, bytes, resend, requiresJob, deadlineMs: this.#nowMs + timeoutMs, resolve, reject });
     });
   }
 
@@ -239,9 +243,23 @@ export class Publisher {
     this.#outbox.settled(publish);
     if (outcome instanceof NexusdError) {
       this.#fail(publish, outcome);
+    } else if (publish.requiresJob && outcome.copies === 0) {
+      this.#fail(publish, new NexusdError('REFUSED', NO_JOB));
     } else {
+      if (outcome.missedGroups !== undefined) {
+        this.#onMissed(outcome.missedGroups);
+      }
       this.#confirmed++;
       publish.resolve(outcome);
+    }
+  }
+
+  #onMissed(groups: readonly string[]): void {
+    const messages = ++this.#missed.messages;
+    if (performance.now() - this.#missed.warnedMs >= MISSED_WARNING_MS) {
+      this.#missed = { warnedMs: performance.now(), messages: 0 };
+      const text = `full groups have missed messages (${messages}): ${groups.join(', ')}; start their workers, or publish with requireJob`;
+      process.emitWarning(text, { type: 'NexusdWarning', code: 'NEXUSD_MISSED' });
     }
   }
 

@@ -1,6 +1,6 @@
 import { NexusdError } from './errors.js';
 import { Fields } from './fields.js';
-import type { NodeReceipt, PublishReceipt } from './publish.js';
+import { type NodeReceipt, type PublishReceipt, toReceipt } from './publish.js';
 import { sidecar } from './rpc.js';
 
 const NO_NODES: readonly NodeReceipt[] = Object.freeze([]);
@@ -18,6 +18,7 @@ export function receiptsOf(bytes: Buffer): (PublishReceipt | NexusdError)[] {
     }
     const receipt = { messageId: '', receivers: 0, waiting: 0, dropped: 0, copies: 0, nodes: NO_NODES };
     let isAccepted = false;
+    let isMissed = false;
     for (field.enter(responses); field.next(); ) {
       if (field.number === 1) {
         isAccepted = field.integer !== 0;
@@ -31,14 +32,16 @@ export function receiptsOf(bytes: Buffer): (PublishReceipt | NexusdError)[] {
         receipt.waiting = field.integer;
       } else if (field.number === 10) {
         receipt.copies = field.integer;
+      } else if (field.number === 11) {
+        isMissed = true;
       }
     }
-    outcomes.push(isAccepted ? receipt : refusalOf(bytes.subarray(responses.start, responses.end)));
+    outcomes.push(isAccepted && !isMissed ? receipt : outcomeOf(bytes.subarray(responses.start, responses.end)));
   }
   return outcomes;
 }
 
-function refusalOf(response: Buffer): NexusdError {
-  const { errorMessage, errorCode } = sidecar.PublishResponse.decode(response);
-  return NexusdError.ofRefusal(errorCode, errorMessage);
+function outcomeOf(bytes: Buffer): PublishReceipt | NexusdError {
+  const response = sidecar.PublishResponse.decode(bytes);
+  return response.success ? toReceipt(response) : NexusdError.ofRefusal(response.errorCode, response.errorMessage);
 }

@@ -109,6 +109,20 @@ export function unsubscribe(request: sidecar.IUnsubscribeRequest, deadlineMs: nu
     );
 }
 
+/** Gives open streams the token of this call. */
+export function renewToken(request: sidecar.IRenewTokenRequest, deadlineMs: number): Question<sidecar.RenewTokenResponse> {
+  return (client, metadata, onAnswer) =>
+    client.makeUnaryRequest(
+      `${SERVICE}RenewToken`,
+      serializer(sidecar.RenewTokenRequest),
+      deserializer(sidecar.RenewTokenResponse),
+      request,
+      metadata,
+      { deadline: Date.now() + deadlineMs },
+      onAnswer,
+    );
+}
+
 /** Reports about deliveries in a call of its own. */
 export function acknowledgeOnce(request: sidecar.IAckRequest, deadlineMs: number): Question<unknown> {
   return (client, metadata, onAnswer) =>

@@ -12,8 +12,10 @@ export interface AcknowledgeOptions {
   readonly autoExtendMs?: number;
   /** The number of deliveries after which a message is given up. */
   readonly maxDeliveries?: number;
-  /** The topic on which given up messages are published; otherwise they are dropped. */
+  /** The topic on which given up messages are published. */
   readonly deadLetterTopic?: string;
+  /** Whether the error of a handler is sent with its rejection; by default true. Operators and readers of dead letters see it. */
+  readonly sendErrors?: boolean;
 }
 
 /** The treatment of a message for a subscription whose queue is full. */
@@ -65,6 +67,7 @@ const checkAcknowledge = checks.options<AcknowledgeOptions>({
   autoExtendMs: checks.limit,
   maxDeliveries: checks.integer(0),
   deadLetterTopic: checks.text,
+  sendErrors: checks.flag,
 });
 
 const checkOptions = checks.options<SubscribeOptions>({

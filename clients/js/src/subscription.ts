@@ -131,6 +131,7 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
     lateAcknowledgements: 0,
   };
   readonly #deliveries: Deliveries;
+  readonly #sendsErrors: boolean;
   readonly #defaults: HandlerOptions;
   /** The ends of the handlers that closing waits for. */
   readonly #workers: Promise<unknown>[] = [];
@@ -159,6 +160,7 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
   ) {
     super();
     const request = toSubscribeRequest(filters, options);
+    this.#sendsErrors = typeof options.acknowledge !== 'object' || options.acknowledge?.sendErrors !== false;
     this.#defaults = { ...options };
     const rules = typeof options.acknowledge === 'object' ? { ...options.acknowledge } : {};
     this.#deliveries = new Deliveries(this.#inbox, Boolean(options.group), options.concurrency ?? 1, rules);
@@ -328,10 +330,11 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
       if (!survivesErrors) {
         throw error;
       }
+      const reported = this.#sendsErrors ? error : undefined;
       if (message.isUnreadable(error)) {
-        message.settle('given-up', retryDelayMs(message.deliveryCount));
+        message.settle('given-up', retryDelayMs(message.deliveryCount), false, reported);
       }
-      message.settle('rejected', delayMs ?? retryDelayMs(message.deliveryCount));
+      message.settle('rejected', delayMs ?? retryDelayMs(message.deliveryCount), false, reported);
       const text = `the handler of ${message.topic} failed for message ${message.id}: ${textOf(error)}`;
       emitOrWarn(this, 'failure', { message, error }, text);
     };

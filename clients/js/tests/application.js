@@ -50,8 +50,9 @@ class Role {
 
   async job() {
     try {
-      const { copies } = await this.client.publish(this.options.topic, '0 sleep 0', { awaitDeliveryMs: this.options.awaits && 60_000 });
-      this.#print('outcome', `copies ${copies}`);
+      const options = { awaitDeliveryMs: this.options.awaits && 60_000, requireJob: 'required' in this.options };
+      const { copies, missedGroups } = await this.client.publish(this.options.topic, '0 sleep 0', options);
+      this.#print('outcome', missedGroups ? `missed ${missedGroups.join(' ')}` : `copies ${copies}`);
     } catch (error) {
       this.#print('outcome', `${error.isTemporary && error.code === 'REFUSED' ? 'TEMPORARY' : error.code} ${error.message}`);
     }
@@ -84,6 +85,7 @@ class Role {
   async #subscribe(handler) {
     const { topic, group, durable, ack, window, limit, deliveries, dead, concurrency } = this.options;
     const rules = { maxInFlight: window, timeoutMs: limit, maxDeliveries: deliveries, deadLetterTopic: dead };
+    rules.sendErrors = this.options.discreet && false;
     rules.autoExtendMs = this.options.extends && 600_000;
     const subscription = await this.client.subscribe(topic, { group, durable, acknowledge: ack && rules, awaitInterestMs: 60_000 });
     for (const event of ['gap', 'drop']) {
@@ -104,6 +106,8 @@ class Role {
       process.kill(process.pid, 'SIGKILL');
     } else if (action === 'throw') {
       throw new Error('a fault');
+    } else if (action === 'rant') {
+      throw new Error(`\ud800${'€'.repeat(2000)}`);
     } else if (action === 'fail') {
       this.faultEndMs ??= Date.now() + ms;
       if (Date.now() < this.faultEndMs) throw new Error('a fault');

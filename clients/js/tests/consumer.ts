@@ -1,5 +1,5 @@
 // An application in TypeScript, which has to compile under strict rules.
-import { type Message, NexusdClient, NexusdError, type Subscription } from 'nexusd-client';
+import { type Message, NexusdClient, NexusdError, type PublishReceipt, type Subscription } from 'nexusd-client';
 
 const client = new NexusdClient({ addresses: ['localhost:5672'], tls: { caFile: 'ca.crt' }, whenOutboxFull: 'drop-oldest' });
 client.on('disconnect', ({ address, reason }) => console.log(address.length, reason.message));
@@ -29,3 +29,7 @@ export async function main(): Promise<void> {
     if (error instanceof NexusdError && error.code === 'UNANSWERED') console.log(error.message);
   }
 }
+
+// Programs create receipts without the later members, and read those of the client without a check.
+export const stub: PublishReceipt = { messageId: 'id', receivers: 0, waiting: 0, dropped: 0, nodes: [] };
+export const copiesOf = (receipt: PublishReceipt): number => receipt.copies;

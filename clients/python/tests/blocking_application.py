@@ -42,7 +42,7 @@ class Role(BaseRole):
     def job(self) -> None:
         try:
             receipt = self._client.publish(self.topic, "0 sleep 0", **self.job_options())
-            self.print("outcome", f"copies {receipt.copies}")
+            self.on_job(receipt)
         except nexusd.NexusdError as error:
             self.on_failed_job(error)
 

@@ -32,12 +32,17 @@ class BaseRole:
             "auto_extend": 600 if "extends" in self.options else None,
             "max_deliveries": self._number("deliveries"),
             "dead_letter_topic": self.options.get("dead"),
+            "send_errors": False if "discreet" in self.options else None,
             "await_interest": 60,
             "on_event": self._on_event,
         }
 
     def job_options(self) -> nexusd.PublishOptions:
-        return {"await_delivery": 60} if "awaits" in self.options else {}
+        return {"await_delivery": 60 if "awaits" in self.options else None, "require_job": "required" in self.options}
+
+    def on_job(self, receipt: nexusd.Receipt) -> None:
+        missed = " ".join(receipt.missed_groups)
+        self.print("outcome", f"missed {missed}" if missed else f"copies {receipt.copies}")
 
     def on_failed_job(self, error: nexusd.NexusdError) -> None:
         is_temporary = isinstance(error, nexusd.RefusedError) and isinstance(error, nexusd.UnavailableError)
@@ -66,6 +71,8 @@ class BaseRole:
                 if action == "throw" or time.monotonic() < self._fault_end:
                     raise RuntimeError("a fault")
                 return job, 0
+            case "rant":
+                raise RuntimeError("\ud800" + "€" * 2000)
             case "hang":
                 # It blocks an event loop, as a computation does.
                 time.sleep(time_s if message.delivery_count == 1 else 0)

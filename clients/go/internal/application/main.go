@@ -90,6 +90,8 @@ func (r *role) subscribeOptions() []nexusd.Option {
 		switch number, _ := strconv.Atoi(value); key {
 		case "ack":
 			options = append(options, nexusd.Acknowledged())
+		case "discreet":
+			options = append(options, nexusd.SendErrors(false))
 		case "durable":
 			options = append(options, nexusd.Durable(value))
 		case "concurrency":
@@ -137,6 +139,8 @@ func (r *role) work(_ context.Context, message *nexusd.Delivery) error {
 		os.Exit(1)
 	case "throw":
 		return errFault
+	case "rant":
+		return errors.New("\xff" + strings.Repeat("€", 2000))
 	case "fail":
 		r.faultEndMs.CompareAndSwap(0, time.Now().UnixMilli()+ms)
 		if time.Now().UnixMilli() < r.faultEndMs.Load() {
@@ -182,18 +186,24 @@ func (r *role) request(ctx context.Context, topic string) string {
 
 func (r *role) job(ctx context.Context, topic string) string {
 	job := nexusd.Message{Topic: topic, Payload: []byte("0 sleep 0")}
+	publish, deliver := r.client.Publish, r.client.Deliver
+	if r.options["required"] != "" {
+		publish, deliver = r.client.PublishJob, r.client.DeliverJob
+	}
 	var receipt nexusd.DeliveryReceipt
 	var err error
 	if r.options["awaits"] == "" {
-		receipt.Receipt, err = r.client.Publish(ctx, job)
+		receipt.Receipt, err = publish(ctx, job)
 	} else {
-		receipt, err = r.client.Deliver(ctx, job, time.Minute)
+		receipt, err = deliver(ctx, job, time.Minute)
 	}
 	switch {
 	case errors.Is(err, nexusd.ErrRefused) && errors.Is(err, nexusd.ErrUnavailable):
 		return "TEMPORARY " + err.Error()
 	case err != nil:
 		return err.Error()
+	case receipt.MissedGroups() != nil:
+		return "missed " + strings.Join(receipt.MissedGroups(), " ")
 	default:
 		return fmt.Sprint("copies ", receipt.Copies)
 	}

@@ -279,6 +279,98 @@ func (GapRecoveryMode) EnumDescriptor() ([]byte, []int) {
 	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{4}
 }
 
+// Extension.
+type RenewTokenRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The random values that the streams were opened with in the metadata `nexusd-stream-id`. At most 1000.
+	StreamIds     []string `protobuf:"bytes,1,rep,name=stream_ids,json=streamIds,proto3" json:"stream_ids,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RenewTokenRequest) Reset() {
+	*x = RenewTokenRequest{}
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[0]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RenewTokenRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RenewTokenRequest) ProtoMessage() {}
+
+func (x *RenewTokenRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[0]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RenewTokenRequest.ProtoReflect.Descriptor instead.
+func (*RenewTokenRequest) Descriptor() ([]byte, []int) {
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{0}
+}
+
+func (x *RenewTokenRequest) GetStreamIds() []string {
+	if x != nil {
+		return x.StreamIds
+	}
+	return nil
+}
+
+// Extension.
+type RenewTokenResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The streams that keep their token: they are not open, belong to another principal, or their node did not take the new one.
+	NotRenewed    []string `protobuf:"bytes,1,rep,name=not_renewed,json=notRenewed,proto3" json:"not_renewed,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RenewTokenResponse) Reset() {
+	*x = RenewTokenResponse{}
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RenewTokenResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RenewTokenResponse) ProtoMessage() {}
+
+func (x *RenewTokenResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RenewTokenResponse.ProtoReflect.Descriptor instead.
+func (*RenewTokenResponse) Descriptor() ([]byte, []int) {
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *RenewTokenResponse) GetNotRenewed() []string {
+	if x != nil {
+		return x.NotRenewed
+	}
+	return nil
+}
+
 type PublishRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Levels separated by `/`, 1 to 256 bytes, without wildcards.
@@ -296,13 +388,16 @@ type PublishRequest struct {
 	WaitFor WaitFor `protobuf:"varint,8,opt,name=wait_for,json=waitFor,proto3,enum=nexusd.client.WaitFor" json:"wait_for,omitempty"`
 	// Extension: the maximum wait with WAIT_DELIVERED; 0: 5000.
 	WaitTimeoutMs int32 `protobuf:"varint,9,opt,name=wait_timeout_ms,json=waitTimeoutMs,proto3" json:"wait_timeout_ms,omitempty"`
+	// Extension: the publish fails, and reaches nobody, unless it becomes a job of every group of workers for its topic. The status is
+	// FAILED_PRECONDITION if there is no such group, and RESOURCE_EXHAUSTED if one is full.
+	RequireJob    bool `protobuf:"varint,10,opt,name=require_job,json=requireJob,proto3" json:"require_job,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *PublishRequest) Reset() {
 	*x = PublishRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[0]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -314,7 +409,7 @@ func (x *PublishRequest) String() string {
 func (*PublishRequest) ProtoMessage() {}
 
 func (x *PublishRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[0]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -327,7 +422,7 @@ func (x *PublishRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishRequest.ProtoReflect.Descriptor instead.
 func (*PublishRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{0}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *PublishRequest) GetTopic() string {
@@ -393,6 +488,13 @@ func (x *PublishRequest) GetWaitTimeoutMs() int32 {
 	return 0
 }
 
+func (x *PublishRequest) GetRequireJob() bool {
+	if x != nil {
+		return x.RequireJob
+	}
+	return false
+}
+
 // Extension: the outcome of a message on one node.
 type NodeReceipt struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
@@ -409,7 +511,7 @@ type NodeReceipt struct {
 
 func (x *NodeReceipt) Reset() {
 	*x = NodeReceipt{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[1]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -421,7 +523,7 @@ func (x *NodeReceipt) String() string {
 func (*NodeReceipt) ProtoMessage() {}
 
 func (x *NodeReceipt) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[1]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -434,7 +536,7 @@ func (x *NodeReceipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeReceipt.ProtoReflect.Descriptor instead.
 func (*NodeReceipt) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{1}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *NodeReceipt) GetNodeId() string {
@@ -493,14 +595,16 @@ type PublishResponse struct {
 	ErrorCode int32 `protobuf:"varint,9,opt,name=error_code,json=errorCode,proto3" json:"error_code,omitempty"`
 	// Extension: the number of nodes that had the job when it was confirmed, 1 or 2. 0: the message is no job, or the daemon does not say.
 	// A job with fewer than jobs.min-copies is refused with UNAVAILABLE and a text that names this key.
-	Copies        int32 `protobuf:"varint,10,opt,name=copies,proto3" json:"copies,omitempty"`
+	Copies int32 `protobuf:"varint,10,opt,name=copies,proto3" json:"copies,omitempty"`
+	// Extension: the groups, as name/filter, that did not get the message because their backlogs are full. Other receivers have it.
+	MissedGroups  []string `protobuf:"bytes,11,rep,name=missed_groups,json=missedGroups,proto3" json:"missed_groups,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *PublishResponse) Reset() {
 	*x = PublishResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[2]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -512,7 +616,7 @@ func (x *PublishResponse) String() string {
 func (*PublishResponse) ProtoMessage() {}
 
 func (x *PublishResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[2]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -525,7 +629,7 @@ func (x *PublishResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishResponse.ProtoReflect.Descriptor instead.
 func (*PublishResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{2}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *PublishResponse) GetSuccess() bool {
@@ -598,6 +702,13 @@ func (x *PublishResponse) GetCopies() int32 {
 	return 0
 }
 
+func (x *PublishResponse) GetMissedGroups() []string {
+	if x != nil {
+		return x.MissedGroups
+	}
+	return nil
+}
+
 type SubscribeRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Topic filters: `+` matches one level, a final `#` all remaining levels.
@@ -644,7 +755,7 @@ type SubscribeRequest struct {
 
 func (x *SubscribeRequest) Reset() {
 	*x = SubscribeRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[3]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -656,7 +767,7 @@ func (x *SubscribeRequest) String() string {
 func (*SubscribeRequest) ProtoMessage() {}
 
 func (x *SubscribeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[3]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -669,7 +780,7 @@ func (x *SubscribeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubscribeRequest.ProtoReflect.Descriptor instead.
 func (*SubscribeRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{3}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *SubscribeRequest) GetTopics() []string {
@@ -810,7 +921,7 @@ type ResumeSubscribeRequest struct {
 
 func (x *ResumeSubscribeRequest) Reset() {
 	*x = ResumeSubscribeRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[4]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -822,7 +933,7 @@ func (x *ResumeSubscribeRequest) String() string {
 func (*ResumeSubscribeRequest) ProtoMessage() {}
 
 func (x *ResumeSubscribeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[4]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -835,7 +946,7 @@ func (x *ResumeSubscribeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResumeSubscribeRequest.ProtoReflect.Descriptor instead.
 func (*ResumeSubscribeRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{4}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *ResumeSubscribeRequest) GetSubscriptionId() string {
@@ -921,7 +1032,7 @@ type MessageEvent struct {
 
 func (x *MessageEvent) Reset() {
 	*x = MessageEvent{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[5]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -933,7 +1044,7 @@ func (x *MessageEvent) String() string {
 func (*MessageEvent) ProtoMessage() {}
 
 func (x *MessageEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[5]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -946,7 +1057,7 @@ func (x *MessageEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageEvent.ProtoReflect.Descriptor instead.
 func (*MessageEvent) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{5}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *MessageEvent) GetEvent() isMessageEvent_Event {
@@ -1134,7 +1245,7 @@ type SubscriptionInfo struct {
 
 func (x *SubscriptionInfo) Reset() {
 	*x = SubscriptionInfo{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[6]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1146,7 +1257,7 @@ func (x *SubscriptionInfo) String() string {
 func (*SubscriptionInfo) ProtoMessage() {}
 
 func (x *SubscriptionInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[6]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1159,7 +1270,7 @@ func (x *SubscriptionInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubscriptionInfo.ProtoReflect.Descriptor instead.
 func (*SubscriptionInfo) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{6}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *SubscriptionInfo) GetSubscriptionId() string {
@@ -1284,7 +1395,7 @@ type Message struct {
 
 func (x *Message) Reset() {
 	*x = Message{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[7]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1296,7 +1407,7 @@ func (x *Message) String() string {
 func (*Message) ProtoMessage() {}
 
 func (x *Message) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[7]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1309,7 +1420,7 @@ func (x *Message) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Message.ProtoReflect.Descriptor instead.
 func (*Message) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{7}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Message) GetMessageId() string {
@@ -1422,7 +1533,7 @@ type RestoreRequest struct {
 
 func (x *RestoreRequest) Reset() {
 	*x = RestoreRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[8]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1434,7 +1545,7 @@ func (x *RestoreRequest) String() string {
 func (*RestoreRequest) ProtoMessage() {}
 
 func (x *RestoreRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[8]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1447,7 +1558,7 @@ func (x *RestoreRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreRequest.ProtoReflect.Descriptor instead.
 func (*RestoreRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{8}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *RestoreRequest) GetMessages() []*Message {
@@ -1468,7 +1579,7 @@ type RestoreResponse struct {
 
 func (x *RestoreResponse) Reset() {
 	*x = RestoreResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[9]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1480,7 +1591,7 @@ func (x *RestoreResponse) String() string {
 func (*RestoreResponse) ProtoMessage() {}
 
 func (x *RestoreResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[9]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1493,7 +1604,7 @@ func (x *RestoreResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreResponse.ProtoReflect.Descriptor instead.
 func (*RestoreResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{9}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *RestoreResponse) GetVersions() []*RetainedVersion {
@@ -1518,7 +1629,7 @@ type RetainedVersion struct {
 
 func (x *RetainedVersion) Reset() {
 	*x = RetainedVersion{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[10]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1530,7 +1641,7 @@ func (x *RetainedVersion) String() string {
 func (*RetainedVersion) ProtoMessage() {}
 
 func (x *RetainedVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[10]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1543,7 +1654,7 @@ func (x *RetainedVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetainedVersion.ProtoReflect.Descriptor instead.
 func (*RetainedVersion) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{10}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *RetainedVersion) GetTimestampMs() int64 {
@@ -1597,14 +1708,17 @@ type AckRequest struct {
 	// The number of deliveries that the application takes beyond its concurrency. Each stream begins with 0.
 	Prefetch *int32 `protobuf:"varint,10,opt,name=prefetch,proto3,oneof" json:"prefetch,omitempty"`
 	// The rejected messages can never be processed: they are treated as after their last delivery.
-	GiveUp        bool `protobuf:"varint,11,opt,name=give_up,json=giveUp,proto3" json:"give_up,omitempty"`
+	GiveUp bool `protobuf:"varint,11,opt,name=give_up,json=giveUp,proto3" json:"give_up,omitempty"`
+	// Why the rejected deliveries have failed. A job keeps its last error, and a dead letter has it in the header nexusd-error. The daemon
+	// cuts it to 1024 bytes.
+	Error         string `protobuf:"bytes,12,opt,name=error,proto3" json:"error,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *AckRequest) Reset() {
 	*x = AckRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[11]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1616,7 +1730,7 @@ func (x *AckRequest) String() string {
 func (*AckRequest) ProtoMessage() {}
 
 func (x *AckRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[11]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1629,7 +1743,7 @@ func (x *AckRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AckRequest.ProtoReflect.Descriptor instead.
 func (*AckRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{11}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *AckRequest) GetSubscriptionId() string {
@@ -1709,6 +1823,13 @@ func (x *AckRequest) GetGiveUp() bool {
 	return false
 }
 
+func (x *AckRequest) GetError() string {
+	if x != nil {
+		return x.Error
+	}
+	return ""
+}
+
 // Extension.
 type AckResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1722,7 +1843,7 @@ type AckResponse struct {
 
 func (x *AckResponse) Reset() {
 	*x = AckResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[12]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1734,7 +1855,7 @@ func (x *AckResponse) String() string {
 func (*AckResponse) ProtoMessage() {}
 
 func (x *AckResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[12]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1747,7 +1868,7 @@ func (x *AckResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AckResponse.ProtoReflect.Descriptor instead.
 func (*AckResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{12}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *AckResponse) GetAccepted() int32 {
@@ -1774,7 +1895,7 @@ type PublishBatch struct {
 
 func (x *PublishBatch) Reset() {
 	*x = PublishBatch{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[13]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1786,7 +1907,7 @@ func (x *PublishBatch) String() string {
 func (*PublishBatch) ProtoMessage() {}
 
 func (x *PublishBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[13]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1799,7 +1920,7 @@ func (x *PublishBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishBatch.ProtoReflect.Descriptor instead.
 func (*PublishBatch) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{13}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *PublishBatch) GetRequests() []*PublishRequest {
@@ -1819,7 +1940,7 @@ type PublishBatchResponse struct {
 
 func (x *PublishBatchResponse) Reset() {
 	*x = PublishBatchResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[14]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1831,7 +1952,7 @@ func (x *PublishBatchResponse) String() string {
 func (*PublishBatchResponse) ProtoMessage() {}
 
 func (x *PublishBatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[14]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1844,7 +1965,7 @@ func (x *PublishBatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishBatchResponse.ProtoReflect.Descriptor instead.
 func (*PublishBatchResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{14}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *PublishBatchResponse) GetResponses() []*PublishResponse {
@@ -1864,7 +1985,7 @@ type MessageBatch struct {
 
 func (x *MessageBatch) Reset() {
 	*x = MessageBatch{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[15]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1876,7 +1997,7 @@ func (x *MessageBatch) String() string {
 func (*MessageBatch) ProtoMessage() {}
 
 func (x *MessageBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[15]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1889,7 +2010,7 @@ func (x *MessageBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageBatch.ProtoReflect.Descriptor instead.
 func (*MessageBatch) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{15}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *MessageBatch) GetMessages() []*Message {
@@ -1910,7 +2031,7 @@ type Heartbeat struct {
 
 func (x *Heartbeat) Reset() {
 	*x = Heartbeat{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[16]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1922,7 +2043,7 @@ func (x *Heartbeat) String() string {
 func (*Heartbeat) ProtoMessage() {}
 
 func (x *Heartbeat) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[16]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1935,7 +2056,7 @@ func (x *Heartbeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Heartbeat.ProtoReflect.Descriptor instead.
 func (*Heartbeat) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{16}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Heartbeat) GetTimestampMs() int64 {
@@ -1968,7 +2089,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[17]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1980,7 +2101,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[17]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1993,7 +2114,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{17}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Gap) GetReason() string {
@@ -2036,7 +2157,7 @@ type ReplayComplete struct {
 
 func (x *ReplayComplete) Reset() {
 	*x = ReplayComplete{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[18]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2048,7 +2169,7 @@ func (x *ReplayComplete) String() string {
 func (*ReplayComplete) ProtoMessage() {}
 
 func (x *ReplayComplete) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[18]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2061,7 +2182,7 @@ func (x *ReplayComplete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayComplete.ProtoReflect.Descriptor instead.
 func (*ReplayComplete) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{18}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ReplayComplete) GetTopic() string {
@@ -2103,7 +2224,7 @@ type BackpressureWarning struct {
 
 func (x *BackpressureWarning) Reset() {
 	*x = BackpressureWarning{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[19]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2115,7 +2236,7 @@ func (x *BackpressureWarning) String() string {
 func (*BackpressureWarning) ProtoMessage() {}
 
 func (x *BackpressureWarning) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[19]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2128,7 +2249,7 @@ func (x *BackpressureWarning) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackpressureWarning.ProtoReflect.Descriptor instead.
 func (*BackpressureWarning) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{19}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *BackpressureWarning) GetMessagesDropped() uint64 {
@@ -2186,7 +2307,7 @@ type UnsubscribeRequest struct {
 
 func (x *UnsubscribeRequest) Reset() {
 	*x = UnsubscribeRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[20]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2198,7 +2319,7 @@ func (x *UnsubscribeRequest) String() string {
 func (*UnsubscribeRequest) ProtoMessage() {}
 
 func (x *UnsubscribeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[20]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2211,7 +2332,7 @@ func (x *UnsubscribeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnsubscribeRequest.ProtoReflect.Descriptor instead.
 func (*UnsubscribeRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{20}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *UnsubscribeRequest) GetSubscriptionId() string {
@@ -2248,7 +2369,7 @@ type UnsubscribeResponse struct {
 
 func (x *UnsubscribeResponse) Reset() {
 	*x = UnsubscribeResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[21]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2260,7 +2381,7 @@ func (x *UnsubscribeResponse) String() string {
 func (*UnsubscribeResponse) ProtoMessage() {}
 
 func (x *UnsubscribeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[21]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2273,7 +2394,7 @@ func (x *UnsubscribeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnsubscribeResponse.ProtoReflect.Descriptor instead.
 func (*UnsubscribeResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{21}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *UnsubscribeResponse) GetSuccess() bool {
@@ -2307,7 +2428,7 @@ type GetTopicsRequest struct {
 
 func (x *GetTopicsRequest) Reset() {
 	*x = GetTopicsRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[22]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2319,7 +2440,7 @@ func (x *GetTopicsRequest) String() string {
 func (*GetTopicsRequest) ProtoMessage() {}
 
 func (x *GetTopicsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[22]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2332,7 +2453,7 @@ func (x *GetTopicsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTopicsRequest.ProtoReflect.Descriptor instead.
 func (*GetTopicsRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{22}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *GetTopicsRequest) GetIncludeCounts() bool {
@@ -2354,7 +2475,7 @@ type GetTopicsResponse struct {
 
 func (x *GetTopicsResponse) Reset() {
 	*x = GetTopicsResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[23]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2366,7 +2487,7 @@ func (x *GetTopicsResponse) String() string {
 func (*GetTopicsResponse) ProtoMessage() {}
 
 func (x *GetTopicsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[23]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2379,7 +2500,7 @@ func (x *GetTopicsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTopicsResponse.ProtoReflect.Descriptor instead.
 func (*GetTopicsResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{23}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *GetTopicsResponse) GetTopics() map[string]int32 {
@@ -2406,7 +2527,7 @@ type GetPeersRequest struct {
 
 func (x *GetPeersRequest) Reset() {
 	*x = GetPeersRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[24]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2418,7 +2539,7 @@ func (x *GetPeersRequest) String() string {
 func (*GetPeersRequest) ProtoMessage() {}
 
 func (x *GetPeersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[24]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2431,7 +2552,7 @@ func (x *GetPeersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetPeersRequest.ProtoReflect.Descriptor instead.
 func (*GetPeersRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{24}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *GetPeersRequest) GetIncludeState() bool {
@@ -2452,7 +2573,7 @@ type GetPeersResponse struct {
 
 func (x *GetPeersResponse) Reset() {
 	*x = GetPeersResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[25]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2464,7 +2585,7 @@ func (x *GetPeersResponse) String() string {
 func (*GetPeersResponse) ProtoMessage() {}
 
 func (x *GetPeersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[25]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2477,7 +2598,7 @@ func (x *GetPeersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetPeersResponse.ProtoReflect.Descriptor instead.
 func (*GetPeersResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{25}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *GetPeersResponse) GetPeers() []*PeerInfo {
@@ -2513,7 +2634,7 @@ type PeerInfo struct {
 
 func (x *PeerInfo) Reset() {
 	*x = PeerInfo{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[26]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2525,7 +2646,7 @@ func (x *PeerInfo) String() string {
 func (*PeerInfo) ProtoMessage() {}
 
 func (x *PeerInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[26]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2538,7 +2659,7 @@ func (x *PeerInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PeerInfo.ProtoReflect.Descriptor instead.
 func (*PeerInfo) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{26}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *PeerInfo) GetInstanceUuid() string {
@@ -2594,7 +2715,13 @@ var File_nexusd_generated_sidecar_proto protoreflect.FileDescriptor
 
 const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\n" +
-	"\x1enexusd/generated/sidecar.proto\x12\rnexusd.client\"\x96\x03\n" +
+	"\x1enexusd/generated/sidecar.proto\x12\rnexusd.client\"2\n" +
+	"\x11RenewTokenRequest\x12\x1d\n" +
+	"\n" +
+	"stream_ids\x18\x01 \x03(\tR\tstreamIds\"5\n" +
+	"\x12RenewTokenResponse\x12\x1f\n" +
+	"\vnot_renewed\x18\x01 \x03(\tR\n" +
+	"notRenewed\"\xb7\x03\n" +
 	"\x0ePublishRequest\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x18\n" +
 	"\apayload\x18\x02 \x01(\fR\apayload\x12!\n" +
@@ -2604,7 +2731,10 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\x06ttl_ms\x18\x06 \x01(\x03R\x05ttlMs\x12D\n" +
 	"\aheaders\x18\a \x03(\v2*.nexusd.client.PublishRequest.HeadersEntryR\aheaders\x121\n" +
 	"\bwait_for\x18\b \x01(\x0e2\x16.nexusd.client.WaitForR\awaitFor\x12&\n" +
-	"\x0fwait_timeout_ms\x18\t \x01(\x05R\rwaitTimeoutMs\x1a:\n" +
+	"\x0fwait_timeout_ms\x18\t \x01(\x05R\rwaitTimeoutMs\x12\x1f\n" +
+	"\vrequire_job\x18\n" +
+	" \x01(\bR\n" +
+	"requireJob\x1a:\n" +
 	"\fHeadersEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xb8\x01\n" +
@@ -2613,7 +2743,7 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\tnode_name\x18\x02 \x01(\tR\bnodeName\x127\n" +
 	"\aoutcome\x18\x03 \x01(\x0e2\x1d.nexusd.client.ReceiptOutcomeR\aoutcome\x12 \n" +
 	"\vsubscribers\x18\x04 \x01(\x05R\vsubscribers\x12\x18\n" +
-	"\adropped\x18\x05 \x01(\x05R\adropped\"\x9c\x03\n" +
+	"\adropped\x18\x05 \x01(\x05R\adropped\"\xc1\x03\n" +
 	"\x0fPublishResponse\x12\x18\n" +
 	"\asuccess\x18\x01 \x01(\bR\asuccess\x12\x1d\n" +
 	"\n" +
@@ -2627,7 +2757,8 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\n" +
 	"error_code\x18\t \x01(\x05R\terrorCode\x12\x16\n" +
 	"\x06copies\x18\n" +
-	" \x01(\x05R\x06copies\"\x93\x05\n" +
+	" \x01(\x05R\x06copies\x12#\n" +
+	"\rmissed_groups\x18\v \x03(\tR\fmissedGroups\"\x93\x05\n" +
 	"\x10SubscribeRequest\x12\x16\n" +
 	"\x06topics\x18\x01 \x03(\tR\x06topics\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12)\n" +
@@ -2719,7 +2850,7 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\x0esource_node_id\x18\x02 \x01(\tR\fsourceNodeId\x12\x1d\n" +
 	"\n" +
 	"message_id\x18\x03 \x01(\tR\tmessageId\x12\x18\n" +
-	"\acleared\x18\x04 \x01(\bR\acleared\"\x92\x03\n" +
+	"\acleared\x18\x04 \x01(\bR\acleared\"\xa8\x03\n" +
 	"\n" +
 	"AckRequest\x12'\n" +
 	"\x0fsubscription_id\x18\x01 \x01(\tR\x0esubscriptionId\x12!\n" +
@@ -2733,7 +2864,8 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\vconcurrency\x18\t \x01(\x05H\x00R\vconcurrency\x88\x01\x01\x12\x1f\n" +
 	"\bprefetch\x18\n" +
 	" \x01(\x05H\x01R\bprefetch\x88\x01\x01\x12\x17\n" +
-	"\agive_up\x18\v \x01(\bR\x06giveUpB\x0e\n" +
+	"\agive_up\x18\v \x01(\bR\x06giveUp\x12\x14\n" +
+	"\x05error\x18\f \x01(\tR\x05errorB\x0e\n" +
 	"\f_concurrencyB\v\n" +
 	"\t_prefetch\"C\n" +
 	"\vAckResponse\x12\x1a\n" +
@@ -2817,7 +2949,7 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\x0fGapRecoveryMode\x12\x15\n" +
 	"\x11GAP_RECOVERY_NONE\x10\x00\x12\x1e\n" +
 	"\x1aGAP_RECOVERY_RETAINED_ONLY\x10\x01\x12\x1e\n" +
-	"\x1aGAP_RECOVERY_REPLAY_BUFFER\x10\x022\x8b\a\n" +
+	"\x1aGAP_RECOVERY_REPLAY_BUFFER\x10\x022\xde\a\n" +
 	"\x0eSidecarService\x12H\n" +
 	"\aPublish\x12\x1d.nexusd.client.PublishRequest\x1a\x1e.nexusd.client.PublishResponse\x12K\n" +
 	"\tSubscribe\x12\x1f.nexusd.client.SubscribeRequest\x1a\x1b.nexusd.client.MessageEvent0\x01\x12W\n" +
@@ -2829,7 +2961,9 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\x12PublishBatchStream\x12\x1b.nexusd.client.PublishBatch\x1a#.nexusd.client.PublishBatchResponse(\x010\x01\x12D\n" +
 	"\vAcknowledge\x12\x19.nexusd.client.AckRequest\x1a\x1a.nexusd.client.AckResponse\x12N\n" +
 	"\x11AcknowledgeStream\x12\x19.nexusd.client.AckRequest\x1a\x1a.nexusd.client.AckResponse(\x010\x01\x12P\n" +
-	"\x0fRestoreRetained\x12\x1d.nexusd.client.RestoreRequest\x1a\x1e.nexusd.client.RestoreResponseB\x1b\n" +
+	"\x0fRestoreRetained\x12\x1d.nexusd.client.RestoreRequest\x1a\x1e.nexusd.client.RestoreResponse\x12Q\n" +
+	"\n" +
+	"RenewToken\x12 .nexusd.client.RenewTokenRequest\x1a!.nexusd.client.RenewTokenResponseB\x1b\n" +
 	"\x17io.nexusd.proto.sidecarP\x01b\x06proto3"
 
 var (
@@ -2845,99 +2979,103 @@ func file_nexusd_generated_sidecar_proto_rawDescGZIP() []byte {
 }
 
 var file_nexusd_generated_sidecar_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
-var file_nexusd_generated_sidecar_proto_msgTypes = make([]protoimpl.MessageInfo, 32)
+var file_nexusd_generated_sidecar_proto_msgTypes = make([]protoimpl.MessageInfo, 34)
 var file_nexusd_generated_sidecar_proto_goTypes = []any{
 	(WaitFor)(0),                   // 0: nexusd.client.WaitFor
 	(ReceiptOutcome)(0),            // 1: nexusd.client.ReceiptOutcome
 	(AckMode)(0),                   // 2: nexusd.client.AckMode
 	(Backpressure)(0),              // 3: nexusd.client.Backpressure
 	(GapRecoveryMode)(0),           // 4: nexusd.client.GapRecoveryMode
-	(*PublishRequest)(nil),         // 5: nexusd.client.PublishRequest
-	(*NodeReceipt)(nil),            // 6: nexusd.client.NodeReceipt
-	(*PublishResponse)(nil),        // 7: nexusd.client.PublishResponse
-	(*SubscribeRequest)(nil),       // 8: nexusd.client.SubscribeRequest
-	(*ResumeSubscribeRequest)(nil), // 9: nexusd.client.ResumeSubscribeRequest
-	(*MessageEvent)(nil),           // 10: nexusd.client.MessageEvent
-	(*SubscriptionInfo)(nil),       // 11: nexusd.client.SubscriptionInfo
-	(*Message)(nil),                // 12: nexusd.client.Message
-	(*RestoreRequest)(nil),         // 13: nexusd.client.RestoreRequest
-	(*RestoreResponse)(nil),        // 14: nexusd.client.RestoreResponse
-	(*RetainedVersion)(nil),        // 15: nexusd.client.RetainedVersion
-	(*AckRequest)(nil),             // 16: nexusd.client.AckRequest
-	(*AckResponse)(nil),            // 17: nexusd.client.AckResponse
-	(*PublishBatch)(nil),           // 18: nexusd.client.PublishBatch
-	(*PublishBatchResponse)(nil),   // 19: nexusd.client.PublishBatchResponse
-	(*MessageBatch)(nil),           // 20: nexusd.client.MessageBatch
-	(*Heartbeat)(nil),              // 21: nexusd.client.Heartbeat
-	(*Gap)(nil),                    // 22: nexusd.client.Gap
-	(*ReplayComplete)(nil),         // 23: nexusd.client.ReplayComplete
-	(*BackpressureWarning)(nil),    // 24: nexusd.client.BackpressureWarning
-	(*UnsubscribeRequest)(nil),     // 25: nexusd.client.UnsubscribeRequest
-	(*UnsubscribeResponse)(nil),    // 26: nexusd.client.UnsubscribeResponse
-	(*GetTopicsRequest)(nil),       // 27: nexusd.client.GetTopicsRequest
-	(*GetTopicsResponse)(nil),      // 28: nexusd.client.GetTopicsResponse
-	(*GetPeersRequest)(nil),        // 29: nexusd.client.GetPeersRequest
-	(*GetPeersResponse)(nil),       // 30: nexusd.client.GetPeersResponse
-	(*PeerInfo)(nil),               // 31: nexusd.client.PeerInfo
-	nil,                            // 32: nexusd.client.PublishRequest.HeadersEntry
-	nil,                            // 33: nexusd.client.ResumeSubscribeRequest.LastSequencePerTopicEntry
-	nil,                            // 34: nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
-	nil,                            // 35: nexusd.client.Message.HeadersEntry
-	nil,                            // 36: nexusd.client.GetTopicsResponse.TopicsEntry
+	(*RenewTokenRequest)(nil),      // 5: nexusd.client.RenewTokenRequest
+	(*RenewTokenResponse)(nil),     // 6: nexusd.client.RenewTokenResponse
+	(*PublishRequest)(nil),         // 7: nexusd.client.PublishRequest
+	(*NodeReceipt)(nil),            // 8: nexusd.client.NodeReceipt
+	(*PublishResponse)(nil),        // 9: nexusd.client.PublishResponse
+	(*SubscribeRequest)(nil),       // 10: nexusd.client.SubscribeRequest
+	(*ResumeSubscribeRequest)(nil), // 11: nexusd.client.ResumeSubscribeRequest
+	(*MessageEvent)(nil),           // 12: nexusd.client.MessageEvent
+	(*SubscriptionInfo)(nil),       // 13: nexusd.client.SubscriptionInfo
+	(*Message)(nil),                // 14: nexusd.client.Message
+	(*RestoreRequest)(nil),         // 15: nexusd.client.RestoreRequest
+	(*RestoreResponse)(nil),        // 16: nexusd.client.RestoreResponse
+	(*RetainedVersion)(nil),        // 17: nexusd.client.RetainedVersion
+	(*AckRequest)(nil),             // 18: nexusd.client.AckRequest
+	(*AckResponse)(nil),            // 19: nexusd.client.AckResponse
+	(*PublishBatch)(nil),           // 20: nexusd.client.PublishBatch
+	(*PublishBatchResponse)(nil),   // 21: nexusd.client.PublishBatchResponse
+	(*MessageBatch)(nil),           // 22: nexusd.client.MessageBatch
+	(*Heartbeat)(nil),              // 23: nexusd.client.Heartbeat
+	(*Gap)(nil),                    // 24: nexusd.client.Gap
+	(*ReplayComplete)(nil),         // 25: nexusd.client.ReplayComplete
+	(*BackpressureWarning)(nil),    // 26: nexusd.client.BackpressureWarning
+	(*UnsubscribeRequest)(nil),     // 27: nexusd.client.UnsubscribeRequest
+	(*UnsubscribeResponse)(nil),    // 28: nexusd.client.UnsubscribeResponse
+	(*GetTopicsRequest)(nil),       // 29: nexusd.client.GetTopicsRequest
+	(*GetTopicsResponse)(nil),      // 30: nexusd.client.GetTopicsResponse
+	(*GetPeersRequest)(nil),        // 31: nexusd.client.GetPeersRequest
+	(*GetPeersResponse)(nil),       // 32: nexusd.client.GetPeersResponse
+	(*PeerInfo)(nil),               // 33: nexusd.client.PeerInfo
+	nil,                            // 34: nexusd.client.PublishRequest.HeadersEntry
+	nil,                            // 35: nexusd.client.ResumeSubscribeRequest.LastSequencePerTopicEntry
+	nil,                            // 36: nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
+	nil,                            // 37: nexusd.client.Message.HeadersEntry
+	nil,                            // 38: nexusd.client.GetTopicsResponse.TopicsEntry
 }
 var file_nexusd_generated_sidecar_proto_depIdxs = []int32{
-	32, // 0: nexusd.client.PublishRequest.headers:type_name -> nexusd.client.PublishRequest.HeadersEntry
+	34, // 0: nexusd.client.PublishRequest.headers:type_name -> nexusd.client.PublishRequest.HeadersEntry
 	0,  // 1: nexusd.client.PublishRequest.wait_for:type_name -> nexusd.client.WaitFor
 	1,  // 2: nexusd.client.NodeReceipt.outcome:type_name -> nexusd.client.ReceiptOutcome
-	6,  // 3: nexusd.client.PublishResponse.receipts:type_name -> nexusd.client.NodeReceipt
+	8,  // 3: nexusd.client.PublishResponse.receipts:type_name -> nexusd.client.NodeReceipt
 	2,  // 4: nexusd.client.SubscribeRequest.ack_mode:type_name -> nexusd.client.AckMode
 	3,  // 5: nexusd.client.SubscribeRequest.backpressure:type_name -> nexusd.client.Backpressure
-	33, // 6: nexusd.client.ResumeSubscribeRequest.last_sequence_per_topic:type_name -> nexusd.client.ResumeSubscribeRequest.LastSequencePerTopicEntry
+	35, // 6: nexusd.client.ResumeSubscribeRequest.last_sequence_per_topic:type_name -> nexusd.client.ResumeSubscribeRequest.LastSequencePerTopicEntry
 	4,  // 7: nexusd.client.ResumeSubscribeRequest.gap_recovery_mode:type_name -> nexusd.client.GapRecoveryMode
-	8,  // 8: nexusd.client.ResumeSubscribeRequest.options:type_name -> nexusd.client.SubscribeRequest
-	34, // 9: nexusd.client.ResumeSubscribeRequest.last_sequence_per_source:type_name -> nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
-	11, // 10: nexusd.client.MessageEvent.subscription_info:type_name -> nexusd.client.SubscriptionInfo
-	12, // 11: nexusd.client.MessageEvent.message:type_name -> nexusd.client.Message
-	12, // 12: nexusd.client.MessageEvent.retained_message:type_name -> nexusd.client.Message
-	21, // 13: nexusd.client.MessageEvent.heartbeat:type_name -> nexusd.client.Heartbeat
-	12, // 14: nexusd.client.MessageEvent.replay_message:type_name -> nexusd.client.Message
-	23, // 15: nexusd.client.MessageEvent.replay_complete:type_name -> nexusd.client.ReplayComplete
-	24, // 16: nexusd.client.MessageEvent.backpressure_warning:type_name -> nexusd.client.BackpressureWarning
-	20, // 17: nexusd.client.MessageEvent.message_batch:type_name -> nexusd.client.MessageBatch
-	22, // 18: nexusd.client.MessageEvent.gap:type_name -> nexusd.client.Gap
-	22, // 19: nexusd.client.SubscriptionInfo.gaps:type_name -> nexusd.client.Gap
-	35, // 20: nexusd.client.Message.headers:type_name -> nexusd.client.Message.HeadersEntry
-	12, // 21: nexusd.client.RestoreRequest.messages:type_name -> nexusd.client.Message
-	15, // 22: nexusd.client.RestoreResponse.versions:type_name -> nexusd.client.RetainedVersion
-	5,  // 23: nexusd.client.PublishBatch.requests:type_name -> nexusd.client.PublishRequest
-	7,  // 24: nexusd.client.PublishBatchResponse.responses:type_name -> nexusd.client.PublishResponse
-	12, // 25: nexusd.client.MessageBatch.messages:type_name -> nexusd.client.Message
-	36, // 26: nexusd.client.GetTopicsResponse.topics:type_name -> nexusd.client.GetTopicsResponse.TopicsEntry
-	31, // 27: nexusd.client.GetPeersResponse.peers:type_name -> nexusd.client.PeerInfo
-	5,  // 28: nexusd.client.SidecarService.Publish:input_type -> nexusd.client.PublishRequest
-	8,  // 29: nexusd.client.SidecarService.Subscribe:input_type -> nexusd.client.SubscribeRequest
-	9,  // 30: nexusd.client.SidecarService.ResumeSubscribe:input_type -> nexusd.client.ResumeSubscribeRequest
-	25, // 31: nexusd.client.SidecarService.Unsubscribe:input_type -> nexusd.client.UnsubscribeRequest
-	27, // 32: nexusd.client.SidecarService.GetTopics:input_type -> nexusd.client.GetTopicsRequest
-	29, // 33: nexusd.client.SidecarService.GetPeers:input_type -> nexusd.client.GetPeersRequest
-	5,  // 34: nexusd.client.SidecarService.PublishStream:input_type -> nexusd.client.PublishRequest
-	18, // 35: nexusd.client.SidecarService.PublishBatchStream:input_type -> nexusd.client.PublishBatch
-	16, // 36: nexusd.client.SidecarService.Acknowledge:input_type -> nexusd.client.AckRequest
-	16, // 37: nexusd.client.SidecarService.AcknowledgeStream:input_type -> nexusd.client.AckRequest
-	13, // 38: nexusd.client.SidecarService.RestoreRetained:input_type -> nexusd.client.RestoreRequest
-	7,  // 39: nexusd.client.SidecarService.Publish:output_type -> nexusd.client.PublishResponse
-	10, // 40: nexusd.client.SidecarService.Subscribe:output_type -> nexusd.client.MessageEvent
-	10, // 41: nexusd.client.SidecarService.ResumeSubscribe:output_type -> nexusd.client.MessageEvent
-	26, // 42: nexusd.client.SidecarService.Unsubscribe:output_type -> nexusd.client.UnsubscribeResponse
-	28, // 43: nexusd.client.SidecarService.GetTopics:output_type -> nexusd.client.GetTopicsResponse
-	30, // 44: nexusd.client.SidecarService.GetPeers:output_type -> nexusd.client.GetPeersResponse
-	7,  // 45: nexusd.client.SidecarService.PublishStream:output_type -> nexusd.client.PublishResponse
-	19, // 46: nexusd.client.SidecarService.PublishBatchStream:output_type -> nexusd.client.PublishBatchResponse
-	17, // 47: nexusd.client.SidecarService.Acknowledge:output_type -> nexusd.client.AckResponse
-	17, // 48: nexusd.client.SidecarService.AcknowledgeStream:output_type -> nexusd.client.AckResponse
-	14, // 49: nexusd.client.SidecarService.RestoreRetained:output_type -> nexusd.client.RestoreResponse
-	39, // [39:50] is the sub-list for method output_type
-	28, // [28:39] is the sub-list for method input_type
+	10, // 8: nexusd.client.ResumeSubscribeRequest.options:type_name -> nexusd.client.SubscribeRequest
+	36, // 9: nexusd.client.ResumeSubscribeRequest.last_sequence_per_source:type_name -> nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
+	13, // 10: nexusd.client.MessageEvent.subscription_info:type_name -> nexusd.client.SubscriptionInfo
+	14, // 11: nexusd.client.MessageEvent.message:type_name -> nexusd.client.Message
+	14, // 12: nexusd.client.MessageEvent.retained_message:type_name -> nexusd.client.Message
+	23, // 13: nexusd.client.MessageEvent.heartbeat:type_name -> nexusd.client.Heartbeat
+	14, // 14: nexusd.client.MessageEvent.replay_message:type_name -> nexusd.client.Message
+	25, // 15: nexusd.client.MessageEvent.replay_complete:type_name -> nexusd.client.ReplayComplete
+	26, // 16: nexusd.client.MessageEvent.backpressure_warning:type_name -> nexusd.client.BackpressureWarning
+	22, // 17: nexusd.client.MessageEvent.message_batch:type_name -> nexusd.client.MessageBatch
+	24, // 18: nexusd.client.MessageEvent.gap:type_name -> nexusd.client.Gap
+	24, // 19: nexusd.client.SubscriptionInfo.gaps:type_name -> nexusd.client.Gap
+	37, // 20: nexusd.client.Message.headers:type_name -> nexusd.client.Message.HeadersEntry
+	14, // 21: nexusd.client.RestoreRequest.messages:type_name -> nexusd.client.Message
+	17, // 22: nexusd.client.RestoreResponse.versions:type_name -> nexusd.client.RetainedVersion
+	7,  // 23: nexusd.client.PublishBatch.requests:type_name -> nexusd.client.PublishRequest
+	9,  // 24: nexusd.client.PublishBatchResponse.responses:type_name -> nexusd.client.PublishResponse
+	14, // 25: nexusd.client.MessageBatch.messages:type_name -> nexusd.client.Message
+	38, // 26: nexusd.client.GetTopicsResponse.topics:type_name -> nexusd.client.GetTopicsResponse.TopicsEntry
+	33, // 27: nexusd.client.GetPeersResponse.peers:type_name -> nexusd.client.PeerInfo
+	7,  // 28: nexusd.client.SidecarService.Publish:input_type -> nexusd.client.PublishRequest
+	10, // 29: nexusd.client.SidecarService.Subscribe:input_type -> nexusd.client.SubscribeRequest
+	11, // 30: nexusd.client.SidecarService.ResumeSubscribe:input_type -> nexusd.client.ResumeSubscribeRequest
+	27, // 31: nexusd.client.SidecarService.Unsubscribe:input_type -> nexusd.client.UnsubscribeRequest
+	29, // 32: nexusd.client.SidecarService.GetTopics:input_type -> nexusd.client.GetTopicsRequest
+	31, // 33: nexusd.client.SidecarService.GetPeers:input_type -> nexusd.client.GetPeersRequest
+	7,  // 34: nexusd.client.SidecarService.PublishStream:input_type -> nexusd.client.PublishRequest
+	20, // 35: nexusd.client.SidecarService.PublishBatchStream:input_type -> nexusd.client.PublishBatch
+	18, // 36: nexusd.client.SidecarService.Acknowledge:input_type -> nexusd.client.AckRequest
+	18, // 37: nexusd.client.SidecarService.AcknowledgeStream:input_type -> nexusd.client.AckRequest
+	15, // 38: nexusd.client.SidecarService.RestoreRetained:input_type -> nexusd.client.RestoreRequest
+	5,  // 39: nexusd.client.SidecarService.RenewToken:input_type -> nexusd.client.RenewTokenRequest
+	9,  // 40: nexusd.client.SidecarService.Publish:output_type -> nexusd.client.PublishResponse
+	12, // 41: nexusd.client.SidecarService.Subscribe:output_type -> nexusd.client.MessageEvent
+	12, // 42: nexusd.client.SidecarService.ResumeSubscribe:output_type -> nexusd.client.MessageEvent
+	28, // 43: nexusd.client.SidecarService.Unsubscribe:output_type -> nexusd.client.UnsubscribeResponse
+	30, // 44: nexusd.client.SidecarService.GetTopics:output_type -> nexusd.client.GetTopicsResponse
+	32, // 45: nexusd.client.SidecarService.GetPeers:output_type -> nexusd.client.GetPeersResponse
+	9,  // 46: nexusd.client.SidecarService.PublishStream:output_type -> nexusd.client.PublishResponse
+	21, // 47: nexusd.client.SidecarService.PublishBatchStream:output_type -> nexusd.client.PublishBatchResponse
+	19, // 48: nexusd.client.SidecarService.Acknowledge:output_type -> nexusd.client.AckResponse
+	19, // 49: nexusd.client.SidecarService.AcknowledgeStream:output_type -> nexusd.client.AckResponse
+	16, // 50: nexusd.client.SidecarService.RestoreRetained:output_type -> nexusd.client.RestoreResponse
+	6,  // 51: nexusd.client.SidecarService.RenewToken:output_type -> nexusd.client.RenewTokenResponse
+	40, // [40:52] is the sub-list for method output_type
+	28, // [28:40] is the sub-list for method input_type
 	28, // [28:28] is the sub-list for extension type_name
 	28, // [28:28] is the sub-list for extension extendee
 	0,  // [0:28] is the sub-list for field type_name
@@ -2948,8 +3086,8 @@ func file_nexusd_generated_sidecar_proto_init() {
 	if File_nexusd_generated_sidecar_proto != nil {
 		return
 	}
-	file_nexusd_generated_sidecar_proto_msgTypes[3].OneofWrappers = []any{}
-	file_nexusd_generated_sidecar_proto_msgTypes[5].OneofWrappers = []any{
+	file_nexusd_generated_sidecar_proto_msgTypes[5].OneofWrappers = []any{}
+	file_nexusd_generated_sidecar_proto_msgTypes[7].OneofWrappers = []any{
 		(*MessageEvent_SubscriptionInfo)(nil),
 		(*MessageEvent_Message)(nil),
 		(*MessageEvent_RetainedMessage)(nil),
@@ -2960,14 +3098,14 @@ func file_nexusd_generated_sidecar_proto_init() {
 		(*MessageEvent_MessageBatch)(nil),
 		(*MessageEvent_Gap)(nil),
 	}
-	file_nexusd_generated_sidecar_proto_msgTypes[11].OneofWrappers = []any{}
+	file_nexusd_generated_sidecar_proto_msgTypes[13].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_nexusd_generated_sidecar_proto_rawDesc), len(file_nexusd_generated_sidecar_proto_rawDesc)),
 			NumEnums:      5,
-			NumMessages:   32,
+			NumMessages:   34,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

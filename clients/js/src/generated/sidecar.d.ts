@@ -4,6 +4,28 @@ export namespace nexusd {
 
     namespace sidecar {
 
+        interface IRenewTokenRequest {
+            streamIds?: (string[]|null);
+        }
+
+        class RenewTokenRequest implements IRenewTokenRequest {
+            constructor(properties?: nexusd.sidecar.IRenewTokenRequest);
+            public streamIds: string[];
+            public static encode(message: nexusd.sidecar.IRenewTokenRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.RenewTokenRequest;
+        }
+
+        interface IRenewTokenResponse {
+            notRenewed?: (string[]|null);
+        }
+
+        class RenewTokenResponse implements IRenewTokenResponse {
+            constructor(properties?: nexusd.sidecar.IRenewTokenResponse);
+            public notRenewed: string[];
+            public static encode(message: nexusd.sidecar.IRenewTokenResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.RenewTokenResponse;
+        }
+
         interface IPublishRequest {
             topic?: (string|null);
             payload?: (Uint8Array|null);
@@ -14,6 +36,7 @@ export namespace nexusd {
             headers?: ({ [k: string]: string }|null);
             waitFor?: (nexusd.sidecar.WaitFor|null);
             waitTimeoutMs?: (number|null);
+            requireJob?: (boolean|null);
         }
 
         class PublishRequest implements IPublishRequest {
@@ -27,6 +50,7 @@ export namespace nexusd {
             public headers: { [k: string]: string };
             public waitFor: nexusd.sidecar.WaitFor;
             public waitTimeoutMs: number;
+            public requireJob: boolean;
             public static encode(message: nexusd.sidecar.IPublishRequest, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.PublishRequest;
         }
@@ -73,6 +97,7 @@ export namespace nexusd {
             subscribersWaiting?: (number|null);
             errorCode?: (number|null);
             copies?: (number|null);
+            missedGroups?: (string[]|null);
         }
 
         class PublishResponse implements IPublishResponse {
@@ -87,6 +112,7 @@ export namespace nexusd {
             public subscribersWaiting: number;
             public errorCode: number;
             public copies: number;
+            public missedGroups: string[];
             public static encode(message: nexusd.sidecar.IPublishResponse, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.PublishResponse;
         }
@@ -328,6 +354,7 @@ export namespace nexusd {
             concurrency?: (number|null);
             prefetch?: (number|null);
             giveUp?: (boolean|null);
+            error?: (string|null);
         }
 
         class AckRequest implements IAckRequest {
@@ -343,6 +370,7 @@ export namespace nexusd {
             public concurrency?: (number|null);
             public prefetch?: (number|null);
             public giveUp: boolean;
+            public error: string;
             public static encode(message: nexusd.sidecar.IAckRequest, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.AckRequest;
         }

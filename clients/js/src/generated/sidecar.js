@@ -15,6 +15,146 @@ $root.nexusd = (function() {
 
         var sidecar = {};
 
+        sidecar.RenewTokenRequest = (function() {
+
+            function RenewTokenRequest(properties) {
+                this.streamIds = [];
+                if (properties)
+                    for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            RenewTokenRequest.prototype.streamIds = $util.emptyArray;
+
+            RenewTokenRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.streamIds != null && message.streamIds.length)
+                    for (var i = 0; i < message.streamIds.length; ++i)
+                        writer.uint32(10).string(message.streamIds[i]);
+                return writer;
+            };
+
+            RenewTokenRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                var end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.nexusd.sidecar.RenewTokenRequest();
+                while (reader.pos < end) {
+                    var tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            if (!(message.streamIds && message.streamIds.length))
+                                message.streamIds = [];
+                            message.streamIds.push(reader.string());
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RenewTokenRequest;
+        })();
+
+        sidecar.RenewTokenResponse = (function() {
+
+            function RenewTokenResponse(properties) {
+                this.notRenewed = [];
+                if (properties)
+                    for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            RenewTokenResponse.prototype.notRenewed = $util.emptyArray;
+
+            RenewTokenResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.notRenewed != null && message.notRenewed.length)
+                    for (var i = 0; i < message.notRenewed.length; ++i)
+                        writer.uint32(10).string(message.notRenewed[i]);
+                return writer;
+            };
+
+            RenewTokenResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                var end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.nexusd.sidecar.RenewTokenResponse();
+                while (reader.pos < end) {
+                    var tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            if (!(message.notRenewed && message.notRenewed.length))
+                                message.notRenewed = [];
+                            message.notRenewed.push(reader.string());
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RenewTokenResponse;
+        })();
+
         sidecar.PublishRequest = (function() {
 
             function PublishRequest(properties) {
@@ -34,6 +174,7 @@ $root.nexusd = (function() {
             PublishRequest.prototype.headers = $util.emptyObject;
             PublishRequest.prototype.waitFor = 0;
             PublishRequest.prototype.waitTimeoutMs = 0;
+            PublishRequest.prototype.requireJob = false;
 
             PublishRequest.encode = function encode(message, writer, q) {
                 if (!writer)
@@ -61,6 +202,8 @@ $root.nexusd = (function() {
                     writer.uint32(64).int32(message.waitFor);
                 if (message.waitTimeoutMs != null && Object.hasOwnProperty.call(message, "waitTimeoutMs"))
                     writer.uint32(72).int32(message.waitTimeoutMs);
+                if (message.requireJob != null && Object.hasOwnProperty.call(message, "requireJob"))
+                    writer.uint32(80).bool(message.requireJob);
                 return writer;
             };
 
@@ -148,6 +291,10 @@ $root.nexusd = (function() {
                         }
                     case 9: {
                             message.waitTimeoutMs = reader.int32();
+                            break;
+                        }
+                    case 10: {
+                            message.requireJob = reader.bool();
                             break;
                         }
                     default:
@@ -280,6 +427,7 @@ $root.nexusd = (function() {
 
             function PublishResponse(properties) {
                 this.receipts = [];
+                this.missedGroups = [];
                 if (properties)
                     for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -296,6 +444,7 @@ $root.nexusd = (function() {
             PublishResponse.prototype.subscribersWaiting = 0;
             PublishResponse.prototype.errorCode = 0;
             PublishResponse.prototype.copies = 0;
+            PublishResponse.prototype.missedGroups = $util.emptyArray;
 
             PublishResponse.encode = function encode(message, writer, q) {
                 if (!writer)
@@ -325,6 +474,9 @@ $root.nexusd = (function() {
                     writer.uint32(72).int32(message.errorCode);
                 if (message.copies != null && Object.hasOwnProperty.call(message, "copies"))
                     writer.uint32(80).int32(message.copies);
+                if (message.missedGroups != null && message.missedGroups.length)
+                    for (var i = 0; i < message.missedGroups.length; ++i)
+                        writer.uint32(90).string(message.missedGroups[i]);
                 return writer;
             };
 
@@ -391,6 +543,12 @@ $root.nexusd = (function() {
                         }
                     case 10: {
                             message.copies = reader.int32();
+                            break;
+                        }
+                    case 11: {
+                            if (!(message.missedGroups && message.missedGroups.length))
+                                message.missedGroups = [];
+                            message.missedGroups.push(reader.string());
                             break;
                         }
                     default:
@@ -1524,6 +1682,7 @@ $root.nexusd = (function() {
             AckRequest.prototype.concurrency = null;
             AckRequest.prototype.prefetch = null;
             AckRequest.prototype.giveUp = false;
+            AckRequest.prototype.error = "";
 
             var $oneOfFields;
 
@@ -1584,6 +1743,8 @@ $root.nexusd = (function() {
                     writer.uint32(80).int32(message.prefetch);
                 if (message.giveUp != null && Object.hasOwnProperty.call(message, "giveUp"))
                     writer.uint32(88).bool(message.giveUp);
+                if (message.error != null && Object.hasOwnProperty.call(message, "error"))
+                    writer.uint32(98).string(message.error);
                 return writer;
             };
 
@@ -1704,6 +1865,10 @@ $root.nexusd = (function() {
                         }
                     case 11: {
                             message.giveUp = reader.bool();
+                            break;
+                        }
+                    case 12: {
+                            message.error = reader.string();
                             break;
                         }
                     default:

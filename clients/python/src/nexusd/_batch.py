@@ -5,6 +5,7 @@ import threading
 from collections.abc import Sequence
 
 from ._errors import DeniedError, NexusdError, RefusedError, TemporaryRefusalError, fresh
+from ._jobs import refuse_plain
 from ._message import Receipt, receipt_of
 from ._waiting import Signal, Steps, Wait
 from .generated import sidecar_pb2 as pb
@@ -52,6 +53,8 @@ class Batch:
 
     def settle(self, outcome: Sequence[pb.PublishResponse] | NexusdError) -> list[NexusdError]:
         """Sets the outcome, and returns the failures for which no caller waits."""
+        if not isinstance(outcome, NexusdError):
+            refuse_plain(self.elements, outcome)
         self.elements = []
         self._outcome = outcome
         self.is_done = True

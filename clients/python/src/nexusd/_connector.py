@@ -14,6 +14,7 @@ from grpc import StatusCode
 from . import _checks as checks
 from . import _log
 from ._credentials import Credentials
+from ._jobs import MissedLog
 from ._link import CALL_ERRORS, Link, Status
 from ._status import ConnectionState, Statistics
 from ._waiting import Latch, Signal, new_lock, start_thread
@@ -47,6 +48,7 @@ class Connector:
         self.credentials = credentials
         self.is_used = False
         self.statistics = Statistics()
+        self.missed = MissedLog()
         self._is_watching = False
         # The addresses at which a daemon has accepted a connection and stayed silent, and how often.
         self._stalls: dict[str, int] = {}

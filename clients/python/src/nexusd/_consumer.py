@@ -15,7 +15,7 @@ from ._deliveries import Deliveries
 from ._errors import ClosedError, UnavailableError, fresh
 from ._feed import Feed
 from ._inbox import Inbox
-from ._message import Message, Outcome, is_unreadable
+from ._message import Message, Outcome, error_text, is_unreadable
 from ._options import SubscribeOptions
 from ._waiting import Latch, Signal, Steps, run, start_closing
 from .generated import sidecar_pb2 as pb
@@ -63,6 +63,7 @@ class Consumer:
         self._is_draining = False
         self.on_overdue: Callable[[], object] = lambda: None
         self.closed = Latch()
+        self._sends_errors = options.get("send_errors") is not False
         self._connector = connector
         self._interest_s = request.await_interest_ms / 1000
         self._on_closed = on_closed
@@ -123,10 +124,10 @@ class Consumer:
             self._deliveries.hold(message)
             _stepping.set(message)
 
-    def finish(self, message: Message, outcome: Outcome | None) -> None:
+    def finish(self, message: Message, outcome: Outcome | None, error: str = "") -> None:
         """Ends the work on a message. Without an outcome it was interrupted, and the message has to come again."""
         if self._deliveries is not None:
-            self._deliveries.finish(message, outcome if self._is_implicit else outcome or "rejected")
+            self._deliveries.finish(message, outcome if self._is_implicit else outcome or "rejected", error)
 
     @contextmanager
     def step(self, message: Message) -> Iterator[None]:
@@ -141,7 +142,8 @@ class Consumer:
 
     def fail(self, message: Message, error: BaseException) -> None:
         """Ends the work of a handler that has raised an error. The report comes first, since a logger may block."""
-        self.finish(message, "given_up" if is_unreadable(message, error) else "rejected")
+        text = error_text(error) if self._sends_errors else ""
+        self.finish(message, "given_up" if is_unreadable(message, error) else "rejected", text)
         log.error("the handler of %r has failed for message %s", message.topic, message.id, exc_info=error)
 
     def is_read_by_caller(self) -> bool:

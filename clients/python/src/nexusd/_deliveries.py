@@ -50,8 +50,8 @@ class Delivery:
         # Whether a handler or the step of a loop has it. Otherwise its work ends with its report.
         self.is_held = False
 
-    def settle(self, outcome: Outcome, delay_s: float | None, waits: bool = True) -> None:
-        self._owner.report(self, outcome, delay_s)
+    def settle(self, outcome: Outcome, delay_s: float | None, waits: bool = True, error: str = "") -> None:
+        self._owner.report(self, outcome, delay_s, error)
         if waits:
             self.reports.await_written()
 
@@ -150,7 +150,7 @@ class Deliveries(Inbox):
     def is_held(self, message: Message) -> bool:
         return message._lease in self._running and _delivery(message).is_held
 
-    def finish(self, message: Message, outcome: Outcome | None) -> None:
+    def finish(self, message: Message, outcome: Outcome | None, error: str = "") -> None:
         """Reports the outcome, if there is one, unless the application has done so."""
         delivery = _delivery(message)
         with self.lock:
@@ -160,7 +160,7 @@ class Deliveries(Inbox):
             elif outcome is None:
                 self._finished.wake_all()
             else:
-                self.report(delivery, outcome, None)
+                self.report(delivery, outcome, None, error)
 
     def acknowledge(self, message: Message) -> None:
         self.report(_delivery(message), "acknowledged", None)
@@ -169,7 +169,7 @@ class Deliveries(Inbox):
         for reports in self._open_reports:
             reports.await_written()
 
-    def report(self, delivery: Delivery, outcome: Outcome, retry_after_s: float | None) -> None:
+    def report(self, delivery: Delivery, outcome: Outcome, retry_after_s: float | None, error: str = "") -> None:
         with self.lock:
             if delivery.is_reported:
                 return
@@ -187,6 +187,7 @@ class Deliveries(Inbox):
                     rejected=[raw.delivery_id],
                     redelivery_delay_ms=checks.milliseconds(delay_s),
                     give_up=outcome == "given_up",
+                    error=error,
                 )
                 delivery.reports.send(request)
             if not delivery.is_held:

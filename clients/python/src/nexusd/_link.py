@@ -11,6 +11,7 @@ from grpc import StatusCode
 from . import _host
 from ._credentials import Credentials, Metadata
 from ._errors import DeniedError, NexusdError, RefusedError, UnavailableError
+from ._renewal import Renewal
 
 _SERVICE = "/nexusd.sidecar.SidecarService/"
 
@@ -74,6 +75,11 @@ class Status(NamedTuple):
         """Whether a daemon that is in order has refused a job, which no node keeps."""
         return self.code is StatusCode.UNAVAILABLE and "jobs.min-copies" in self.text
 
+    @property
+    def lacks_key(self) -> bool:
+        """Whether a daemon has not begun the call, because it cannot judge the token yet."""
+        return self.code is StatusCode.UNAVAILABLE and "no key of the identity provider" in self.text
+
     def error(self) -> NexusdError:
         if self.code in (StatusCode.UNAUTHENTICATED, StatusCode.PERMISSION_DENIED):
             return DeniedError(str(self))
@@ -92,6 +98,8 @@ class Stream(Protocol):
     def __iter__(self) -> Iterator[bytes]: ...
 
     def cancel(self) -> object: ...
+
+    def done(self) -> bool: ...
 
 
 def _without_polling(call: object) -> Stream:
@@ -121,6 +129,7 @@ class Link:
         self._credentials = credentials
         self._lock = threading.Lock()
         self._users = 1
+        self._renewal = Renewal(credentials, self.call)
         self._resolved = resolved
         self._siblings: list[Link] = []
         options = list(_CHANNEL_OPTIONS)
@@ -156,12 +165,12 @@ class Link:
 
     def read(self, method: str, request: bytes) -> Stream:
         begin: grpc.UnaryStreamMultiCallable[bytes, bytes] = self._channel.unary_stream(_SERVICE + method)
-        return _without_polling(begin(request, metadata=self._credentials.of_call()))
+        return self._renewal.open(lambda named: _without_polling(begin(request, metadata=named)))
 
     def exchange(self, method: str, requests: Iterator[bytes], metadata: Metadata | None = None) -> Stream:
         """Begins a call whose requests a thread of gRPC takes from the iterator."""
         begin: grpc.StreamStreamMultiCallable[bytes, bytes] = self._channel.stream_stream(_SERVICE + method)
-        return _without_polling(begin(requests, metadata=metadata or self._credentials.of_call()))
+        return self._renewal.open(lambda named: _without_polling(begin(requests, metadata=named)), metadata)
 
     def acquire(self) -> "Link":
         with self._lock:

@@ -2,6 +2,7 @@
 
 import json
 import time as clock
+import traceback
 import uuid
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -9,6 +10,7 @@ from datetime import datetime, timezone
 from typing import Any, Literal, Protocol
 
 from . import _checks as checks
+from ._jobs import RequiredJob
 from ._options import PUBLISH_RULES, PublishOptions
 from .generated import sidecar_pb2 as pb
 
@@ -16,6 +18,7 @@ Payload = bytes | bytearray | memoryview | str
 
 REPLY_DEADLINE = "reply-deadline"
 DEADLINE_DIGITS = 14
+_MAX_ERROR_BYTES = 1024
 
 Outcome = Literal["acknowledged", "rejected", "given_up"]
 
@@ -47,6 +50,8 @@ class Receipt:
     """The outcome on each node with receivers; only with `await_delivery`."""
     copies: int = 0
     """The nodes that had the job when it was confirmed, 1 or 2; 0 for other messages, and before daemon 0.3."""
+    missed_groups: tuple[str, ...] = ()
+    """The groups, as name/filter, that did not get the message because they are full."""
 
 
 _NODE_OUTCOMES = {
@@ -70,6 +75,7 @@ def receipt_of(answer: pb.PublishResponse) -> Receipt:
         answer.subscribers_dropped,
         tuple(nodes),
         answer.copies,
+        tuple(answer.missed_groups),
     )
 
 
@@ -78,7 +84,7 @@ class Lease(Protocol):
 
     outcome: Outcome | None
 
-    def settle(self, outcome: Outcome, delay_s: float | None, waits: bool = True) -> None: ...
+    def settle(self, outcome: Outcome, delay_s: float | None, waits: bool = True, error: str = "") -> None: ...
 
     def extend(self, limit_s: float | None) -> None: ...
 
@@ -86,7 +92,7 @@ class Lease(Protocol):
 class _RecordingLease:
     outcome: Outcome | None = None
 
-    def settle(self, outcome: Outcome, delay_s: float | None, waits: bool = True) -> None:
+    def settle(self, outcome: Outcome, delay_s: float | None, waits: bool = True, error: str = "") -> None:
         self.outcome = self.outcome or outcome
 
     def extend(self, limit_s: float | None) -> None:
@@ -186,7 +192,7 @@ class Message:
         """If the error for a payload that is not JSON ends a handler, the message is given up."""
         try:
             return json.loads(self._raw.payload)
-        except ValueError as error:
+        except (json.JSONDecodeError, UnicodeDecodeError) as error:
             error._nexusd_unreadable = self.id  # type: ignore[attr-defined]
             raise
 
@@ -205,11 +211,14 @@ class Message:
         if self._lease is not None:
             self._lease.settle("acknowledged", None, wait)
 
-    def reject(self, delay: float | None = None) -> None:
-        """Has the message delivered again after `delay` seconds; by default, a time that grows with each delivery."""
+    def reject(self, delay: float | None = None, *, error: BaseException | str | None = None) -> None:
+        """Has the message delivered again after `delay` seconds; by default, a time that grows with each delivery.
+
+        A job and its dead letter keep the `error`.
+        """
         checks.options({"delay": delay}, {"delay": checks.duration})
         if self._lease is not None:
-            self._lease.settle("rejected", delay)
+            self._lease.settle("rejected", delay, error=error_text(error))
 
     def give_up(self) -> None:
         """Makes the message a dead letter at once, because no further delivery could succeed."""
@@ -244,6 +253,15 @@ def _unpickle(encoded: bytes) -> Message:
     return Received(pb.Message.FromString(encoded))
 
 
+def error_text(error: BaseException | str | None) -> str:
+    """Returns the reason that a rejection carries: the whole characters that fit into the limit."""
+    if isinstance(error, BaseException):
+        error = "".join(traceback.format_exception_only(error)).strip()
+    elif not isinstance(error, str | None):
+        raise checks.wrong_type("error", error, "an exception or a str")
+    return (error or "").encode(errors="replace")[:_MAX_ERROR_BYTES].decode(errors="ignore")
+
+
 def is_unreadable(message: Message, error: BaseException) -> bool:
     """Whether the error is that of `json` for this message."""
     return getattr(error, "_nexusd_unreadable", None) == message.id
@@ -269,11 +287,13 @@ def encode(topic: str, payload: Payload, options: PublishOptions) -> bytes:
         correlation_id=options.get("correlation_id"),
         headers=dict(options.get("headers") or {}),
         retain=bool(options.get("retain")),
+        require_job=bool(options.get("require_job")),
         ttl_ms=checks.milliseconds(options.get("ttl")),
         wait_for=pb.WAIT_DELIVERED if options.get("await_delivery") else None,
         wait_timeout_ms=checks.milliseconds(options.get("await_delivery")),
     ).SerializeToString()
-    return _head(1, len(body)) + body
+    element = _head(1, len(body)) + body
+    return RequiredJob(element) if options.get("require_job") else element
 
 
 def _to_bytes(payload: object) -> bytes:

@@ -65,6 +65,8 @@ class PublishOptions(RequestOptions, total=False):
     correlation_id: str | None
     retain: bool | None
     """Keeps the message for later subscriptions. An empty payload removes the kept one."""
+    require_job: bool | None
+    """Fails the publish unless the message becomes a job: if its topic has no group of workers, or if one is full."""
     await_delivery: float | None
     """For `publish`: the longest wait until each receiver has the message. `nodes` of the receipt has the outcome."""
 
@@ -95,6 +97,8 @@ class SubscribeOptions(TypedDict, total=False):
     max_deliveries: int | None
     dead_letter_topic: str | None
     """Gets the messages whose last delivery has failed, or that were given up."""
+    send_errors: bool | None
+    """Whether the exception of a handler is sent with its rejection, for operators and dead letters; True."""
 
 
 def _tls(name: str, value: object) -> None:
@@ -139,6 +143,7 @@ PUBLISH_RULES: dict[str, checks.Rule] = {
     **REQUEST_RULES,
     "correlation_id": checks.text,
     "retain": checks.flag,
+    "require_job": checks.flag,
     "await_delivery": checks.seconds(0.001, 600),
 }
 
@@ -154,6 +159,7 @@ _ACKNOWLEDGE_RULES: dict[str, checks.Rule] = {
     "max_in_flight": checks.integer(1, 10_000),
     "max_deliveries": checks.integer(0),
     "dead_letter_topic": checks.text,
+    "send_errors": checks.flag,
 }
 
 _SUBSCRIBE_RULES: dict[str, checks.Rule] = {

@@ -73,7 +73,11 @@ class Publisher:
             metadata = self._connector.credentials.of_call()
             for response in link.exchange("PublishBatchStream", self._requests(call, metadata), metadata):
                 if call.is_served:
-                    self.outbox.answer(pb.PublishBatchResponse.FromString(response).responses)
+                    responses = pb.PublishBatchResponse.FromString(response).responses
+                    # Each missed group has a slash, which spares most batches the search.
+                    if b"/" in response:
+                        self._connector.missed.note(responses)
+                    self.outbox.answer(responses)
                     continue
                 self._connector.confirm(link)
                 self._was_served = True

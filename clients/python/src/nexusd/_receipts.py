@@ -5,7 +5,8 @@ from time import monotonic
 from grpc import StatusCode
 
 from ._connector import Connector
-from ._errors import ClosedError, NexusdError, TemporaryRefusalError, UnavailableError, UnconfirmedError, fresh
+from ._errors import ClosedError, NexusdError, RefusedError, TemporaryRefusalError, UnavailableError, UnconfirmedError, fresh
+from ._jobs import NO_JOB
 from ._link import CALL_ERRORS, Status
 from ._message import Receipt, receipt_of
 from ._waiting import Latch, Steps, start_thread
@@ -40,7 +41,10 @@ class AwaitedPublish:
                 try:
                     limit_s = self._timeout_s + self._request.wait_timeout_ms / 1000
                     response = link.call("Publish", self._request.SerializeToString(), limit_s)
-                    self._outcome = receipt_of(pb.PublishResponse.FromString(response))
+                    answer = pb.PublishResponse.FromString(response)
+                    self._connector.missed.note([answer])
+                    is_plain = self._request.require_job and not answer.copies
+                    self._outcome = RefusedError(NO_JOB) if is_plain else receipt_of(answer)
                     return
                 except CALL_ERRORS as error:
                     status = Status.of(error)
@@ -49,7 +53,7 @@ class AwaitedPublish:
                         return
                     if status.code is StatusCode.UNAVAILABLE:
                         self._connector.retire(link, status)
-                    if not status.is_draining:
+                    if not (status.is_draining or status.lacks_key):
                         unanswered = UnconfirmedError(f"{status}; the message may have been published")
                         self._outcome = unanswered if status.is_passing else status.error()
                         return

@@ -22,9 +22,10 @@ WAIT_ACCEPTED: WaitFor
 WAIT_DELIVERED: WaitFor
 
 class AckRequest(_message.Message):
-    __slots__ = ["concurrency", "delivery_ids", "extended", "extension_ms", "give_up", "prefetch", "redelivery_delay_ms", "rejected", "released", "subscription_id", "up_to"]
+    __slots__ = ["concurrency", "delivery_ids", "error", "extended", "extension_ms", "give_up", "prefetch", "redelivery_delay_ms", "rejected", "released", "subscription_id", "up_to"]
     CONCURRENCY_FIELD_NUMBER: _ClassVar[int]
     DELIVERY_IDS_FIELD_NUMBER: _ClassVar[int]
+    ERROR_FIELD_NUMBER: _ClassVar[int]
     EXTENDED_FIELD_NUMBER: _ClassVar[int]
     EXTENSION_MS_FIELD_NUMBER: _ClassVar[int]
     GIVE_UP_FIELD_NUMBER: _ClassVar[int]
@@ -36,6 +37,7 @@ class AckRequest(_message.Message):
     UP_TO_FIELD_NUMBER: _ClassVar[int]
     concurrency: int
     delivery_ids: _containers.RepeatedScalarFieldContainer[int]
+    error: str
     extended: _containers.RepeatedScalarFieldContainer[int]
     extension_ms: int
     give_up: bool
@@ -45,7 +47,7 @@ class AckRequest(_message.Message):
     released: _containers.RepeatedScalarFieldContainer[int]
     subscription_id: str
     up_to: int
-    def __init__(self, subscription_id: _Optional[str] = ..., delivery_ids: _Optional[_Iterable[int]] = ..., up_to: _Optional[int] = ..., rejected: _Optional[_Iterable[int]] = ..., redelivery_delay_ms: _Optional[int] = ..., released: _Optional[_Iterable[int]] = ..., extended: _Optional[_Iterable[int]] = ..., extension_ms: _Optional[int] = ..., concurrency: _Optional[int] = ..., prefetch: _Optional[int] = ..., give_up: bool = ...) -> None: ...
+    def __init__(self, subscription_id: _Optional[str] = ..., delivery_ids: _Optional[_Iterable[int]] = ..., up_to: _Optional[int] = ..., rejected: _Optional[_Iterable[int]] = ..., redelivery_delay_ms: _Optional[int] = ..., released: _Optional[_Iterable[int]] = ..., extended: _Optional[_Iterable[int]] = ..., extension_ms: _Optional[int] = ..., concurrency: _Optional[int] = ..., prefetch: _Optional[int] = ..., give_up: bool = ..., error: _Optional[str] = ...) -> None: ...
 
 class AckResponse(_message.Message):
     __slots__ = ["accepted", "unknown"]
@@ -238,7 +240,7 @@ class PublishBatchResponse(_message.Message):
     def __init__(self, responses: _Optional[_Iterable[_Union[PublishResponse, _Mapping]]] = ...) -> None: ...
 
 class PublishRequest(_message.Message):
-    __slots__ = ["content_type", "correlation_id", "headers", "payload", "retain", "topic", "ttl_ms", "wait_for", "wait_timeout_ms"]
+    __slots__ = ["content_type", "correlation_id", "headers", "payload", "require_job", "retain", "topic", "ttl_ms", "wait_for", "wait_timeout_ms"]
     class HeadersEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -250,6 +252,7 @@ class PublishRequest(_message.Message):
     CORRELATION_ID_FIELD_NUMBER: _ClassVar[int]
     HEADERS_FIELD_NUMBER: _ClassVar[int]
     PAYLOAD_FIELD_NUMBER: _ClassVar[int]
+    REQUIRE_JOB_FIELD_NUMBER: _ClassVar[int]
     RETAIN_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     TTL_MS_FIELD_NUMBER: _ClassVar[int]
@@ -259,19 +262,21 @@ class PublishRequest(_message.Message):
     correlation_id: str
     headers: _containers.ScalarMap[str, str]
     payload: bytes
+    require_job: bool
     retain: bool
     topic: str
     ttl_ms: int
     wait_for: WaitFor
     wait_timeout_ms: int
-    def __init__(self, topic: _Optional[str] = ..., payload: _Optional[bytes] = ..., content_type: _Optional[str] = ..., retain: bool = ..., correlation_id: _Optional[str] = ..., ttl_ms: _Optional[int] = ..., headers: _Optional[_Mapping[str, str]] = ..., wait_for: _Optional[_Union[WaitFor, str]] = ..., wait_timeout_ms: _Optional[int] = ...) -> None: ...
+    def __init__(self, topic: _Optional[str] = ..., payload: _Optional[bytes] = ..., content_type: _Optional[str] = ..., retain: bool = ..., correlation_id: _Optional[str] = ..., ttl_ms: _Optional[int] = ..., headers: _Optional[_Mapping[str, str]] = ..., wait_for: _Optional[_Union[WaitFor, str]] = ..., wait_timeout_ms: _Optional[int] = ..., require_job: bool = ...) -> None: ...
 
 class PublishResponse(_message.Message):
-    __slots__ = ["copies", "error_code", "error_message", "message_id", "receipts", "subscriber_count", "subscribers_blocked", "subscribers_dropped", "subscribers_waiting", "success"]
+    __slots__ = ["copies", "error_code", "error_message", "message_id", "missed_groups", "receipts", "subscriber_count", "subscribers_blocked", "subscribers_dropped", "subscribers_waiting", "success"]
     COPIES_FIELD_NUMBER: _ClassVar[int]
     ERROR_CODE_FIELD_NUMBER: _ClassVar[int]
     ERROR_MESSAGE_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
+    MISSED_GROUPS_FIELD_NUMBER: _ClassVar[int]
     RECEIPTS_FIELD_NUMBER: _ClassVar[int]
     SUBSCRIBERS_BLOCKED_FIELD_NUMBER: _ClassVar[int]
     SUBSCRIBERS_DROPPED_FIELD_NUMBER: _ClassVar[int]
@@ -282,13 +287,26 @@ class PublishResponse(_message.Message):
     error_code: int
     error_message: str
     message_id: str
+    missed_groups: _containers.RepeatedScalarFieldContainer[str]
     receipts: _containers.RepeatedCompositeFieldContainer[NodeReceipt]
     subscriber_count: int
     subscribers_blocked: int
     subscribers_dropped: int
     subscribers_waiting: int
     success: bool
-    def __init__(self, success: bool = ..., message_id: _Optional[str] = ..., subscriber_count: _Optional[int] = ..., error_message: _Optional[str] = ..., subscribers_dropped: _Optional[int] = ..., subscribers_blocked: _Optional[int] = ..., receipts: _Optional[_Iterable[_Union[NodeReceipt, _Mapping]]] = ..., subscribers_waiting: _Optional[int] = ..., error_code: _Optional[int] = ..., copies: _Optional[int] = ...) -> None: ...
+    def __init__(self, success: bool = ..., message_id: _Optional[str] = ..., subscriber_count: _Optional[int] = ..., error_message: _Optional[str] = ..., subscribers_dropped: _Optional[int] = ..., subscribers_blocked: _Optional[int] = ..., receipts: _Optional[_Iterable[_Union[NodeReceipt, _Mapping]]] = ..., subscribers_waiting: _Optional[int] = ..., error_code: _Optional[int] = ..., copies: _Optional[int] = ..., missed_groups: _Optional[_Iterable[str]] = ...) -> None: ...
+
+class RenewTokenRequest(_message.Message):
+    __slots__ = ["stream_ids"]
+    STREAM_IDS_FIELD_NUMBER: _ClassVar[int]
+    stream_ids: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, stream_ids: _Optional[_Iterable[str]] = ...) -> None: ...
+
+class RenewTokenResponse(_message.Message):
+    __slots__ = ["not_renewed"]
+    NOT_RENEWED_FIELD_NUMBER: _ClassVar[int]
+    not_renewed: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, not_renewed: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class ReplayComplete(_message.Message):
     __slots__ = ["latest_sequence", "replayed_count", "topic"]

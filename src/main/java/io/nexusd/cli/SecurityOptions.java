@@ -9,6 +9,7 @@ import io.nexusd.security.Identity;
 import io.nexusd.transport.connect.ClientOptions;
 import io.nexusd.transport.tls.ClientTls;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -93,7 +94,8 @@ public final class SecurityOptions {
                 usesTls ? Optional.of(ClientTls.ofApplication(authorities, identity)) : Optional.empty(),
                 Optional.ofNullable(name),
                 credential,
-                Optional.ofNullable(or(socket, profile.get("socket"))));
+                Optional.ofNullable(or(socket, profile.get("socket"))),
+                Optional.ofNullable(fileOfToken).filter(file -> Files.isRegularFile(Path.of(file))));
     }
 
     /** Returns the Java client with these options, for any daemon. {@link #load} reports invalid files. */

@@ -61,16 +61,19 @@ final class Acknowledgements implements Acknowledger, Link.CallHandler {
     }
 
     @Override
-    public void reject(ReceivedMessage message, long delayMs) {
-        report(() -> unsentWithTimes.add(
-                AckRequest.newBuilder().addRejected(message.deliveryId()).setRedeliveryDelayMs(delayMs)));
-    }
-
-    @Override
-    public void giveUp(ReceivedMessage message, long delayMs) {
+    public void reject(ReceivedMessage message, long delayMs, String error) {
         report(() -> unsentWithTimes.add(AckRequest.newBuilder()
                 .addRejected(message.deliveryId())
                 .setRedeliveryDelayMs(delayMs)
+                .setError(ErrorTexts.cut(error))));
+    }
+
+    @Override
+    public void giveUp(ReceivedMessage message, long delayMs, String error) {
+        report(() -> unsentWithTimes.add(AckRequest.newBuilder()
+                .addRejected(message.deliveryId())
+                .setRedeliveryDelayMs(delayMs)
+                .setError(ErrorTexts.cut(error))
                 .setGiveUp(true)));
     }
 

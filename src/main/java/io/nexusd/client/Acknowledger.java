@@ -10,7 +10,7 @@ interface Acknowledger {
         public void acknowledge(ReceivedMessage message) {}
 
         @Override
-        public void reject(ReceivedMessage message, long delayMs) {}
+        public void reject(ReceivedMessage message, long delayMs, String error) {}
 
         @Override
         public void extend(ReceivedMessage message, long limitMs) {}
@@ -21,11 +21,11 @@ interface Acknowledger {
 
     void acknowledge(ReceivedMessage message);
 
-    void reject(ReceivedMessage message, long delayMs);
+    void reject(ReceivedMessage message, long delayMs, String error);
 
     /** Makes a message a dead letter. A daemon before version 0.3 delivers it again after the delay. */
-    default void giveUp(ReceivedMessage message, long delayMs) {
-        reject(message, delayMs);
+    default void giveUp(ReceivedMessage message, long delayMs, String error) {
+        reject(message, delayMs, error);
     }
 
     /** Restarts the time limit of a delivery; 0 stands for the limit of the subscription. */

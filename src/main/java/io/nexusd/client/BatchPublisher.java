@@ -59,7 +59,7 @@ final class BatchPublisher implements Link.CallHandler {
         this.connections = connections;
         this.outbox = outbox;
         this.resends = resends;
-        receipts = new ReceiptDecoder(counters, loop.stages());
+        receipts = new ReceiptDecoder(counters, loop.stages(), new MissedGroups(loop.callbacks()));
     }
 
     void start() {
@@ -233,7 +233,9 @@ final class BatchPublisher implements Link.CallHandler {
     private void settle(List<OutgoingBatch> sent, GrpcStatus status, String text) {
         if (status == GrpcStatus.UNAVAILABLE) {
             // A stopping daemon answers everything that it has accepted before it ends the call.
-            boolean refused = text.equals(StatusTexts.DRAINING) || text.equals(Link.UNPROCESSED);
+            boolean refused = text.equals(StatusTexts.DRAINING)
+                    || text.equals(Link.UNPROCESSED)
+                    || text.contains(StatusTexts.NO_KEY);
             if (refused || resends) {
                 outbox.putBack(sent);
             } else {

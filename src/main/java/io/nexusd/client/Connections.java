@@ -5,6 +5,7 @@ import io.nexusd.model.MonotonicClock;
 import io.nexusd.transport.connect.ClientOptions;
 import io.nexusd.transport.connect.Connector;
 import io.nexusd.transport.connect.HttpClients;
+import io.nexusd.transport.grpc.StreamTokens;
 import io.vertx.core.Future;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -41,6 +42,7 @@ final class Connections implements Link.Owner {
     /** Wait for the next connection. */
     private final ArrayDeque<Consumer<Link>> waiting = new ArrayDeque<>();
 
+    private boolean isTokenReadable = true;
     private int next;
     private boolean failsFast;
     /** When the last connection that served calls was lost. */
@@ -89,6 +91,9 @@ final class Connections implements Link.Owner {
      */
     void start(Consumer<String> whenFailed) {
         onFailed = whenFailed;
+        if (settings.credentials().tokenFile() != null) {
+            loop.runAfter(StreamTokens.CHECK_MS, this::followToken);
+        }
         connect();
         loop.runAfter(settings.keepAliveMs(), this::check);
     }
@@ -188,6 +193,10 @@ final class Connections implements Link.Owner {
                 .map(connection -> {
                     Link link = new Link(this, connector, connection, daemon);
                     link.token(access.token());
+                    if (settings.credentials().tokenFile() != null) {
+                        link.renewStreams(reason -> loop.callbacks()
+                                .run(() -> LOG.warn("open streams keep their previous token reason={}", reason)));
+                    }
                     return link;
                 })
                 .onFailure(e -> connector.close());
@@ -281,26 +290,35 @@ final class Connections implements Link.Owner {
         disconnected(link.daemon(), reason);
     }
 
-    /** Checks the connection and the token file, and repeats itself. */
+    /** Checks the connection, and repeats itself. */
     private void check() {
         if (closed) {
             return;
         }
         open.forEach(link -> link.check(loop, settings.keepAliveMs()));
-        if (settings.credentials().tokenFile() != null) {
-            loop.vertx()
-                    .executeBlocking(settings.credentials()::currentToken)
-                    .onSuccess(this::useToken)
-                    .onFailure(e ->
-                            loop.callbacks().run(() -> LOG.warn("the token is not renewed reason={}", e.getMessage())));
-        }
+
         loop.runAfter(settings.keepAliveMs(), this::check);
     }
 
-    private void useToken(Optional<String> fresh) {
-        if (current != null) {
-            current.token(fresh);
+    /** Reads the token file, and repeats itself. */
+    private void followToken() {
+        if (closed) {
+            return;
         }
+        loop.vertx().executeBlocking(settings.credentials()::currentToken).onComplete(read -> {
+            if (read.succeeded()) {
+                List.copyOf(open).forEach(link -> link.token(read.result()));
+            } else if (isTokenReadable) {
+                loop.callbacks()
+                        .run(() -> LOG.warn(
+                                "the token is not renewed reason={}",
+                                read.cause().getMessage()));
+            }
+            isTokenReadable = read.succeeded();
+            if (!closed) {
+                loop.runAfter(StreamTokens.CHECK_MS, this::followToken);
+            }
+        });
     }
 
     private void change(ConnectionState changed) {

@@ -60,10 +60,14 @@ final class HandlerReceiver implements Handover.Receiver {
     }
 
     private void onFailure(ReceivedMessage message, Throwable failure) {
-        if (failure instanceof UnreadableMessageException) {
-            message.giveUp();
-        } else if (options.acknowledgement() == Acknowledgement.AUTOMATIC) {
-            message.reject(Duration.ofMillis(RetryDelay.afterMs(message.deliveryCount(), ThreadLocalRandom.current())));
+        String error = options.sendsErrors() ? ErrorTexts.of(failure) : "";
+        if (failure instanceof UnreadableMessageException unreadable && !unreadable.isRetried()) {
+            message.giveUpWith(error);
+        } else if (options.acknowledgement() == Acknowledgement.AUTOMATIC
+                || (options.acknowledgement() == Acknowledgement.MANUAL
+                        && failure instanceof UnreadableMessageException)) {
+            message.reject(
+                    Duration.ofMillis(RetryDelay.afterMs(message.deliveryCount(), ThreadLocalRandom.current())), error);
         }
         logFailure(message, failure);
     }

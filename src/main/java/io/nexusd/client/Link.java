@@ -6,7 +6,9 @@ import io.nexusd.transport.connect.ConnectionActivity;
 import io.nexusd.transport.connect.Connector;
 import io.nexusd.transport.grpc.ClientCall;
 import io.nexusd.transport.grpc.ServiceNames;
+import io.nexusd.transport.grpc.StreamTokens;
 import io.nexusd.transport.http2.FrameAssembly;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientConnection;
 import io.vertx.grpc.common.GrpcStatus;
@@ -60,6 +62,10 @@ final class Link {
     private boolean heard;
 
     private Optional<String> token = Optional.empty();
+
+    /** Null unless the token can change. */
+    private StreamTokens renewed;
+
     private boolean leaving;
     private boolean closed;
     private String reason = "the connection was closed";
@@ -108,10 +114,19 @@ final class Link {
         return leaving;
     }
 
-    /** Sets the token of later calls. */
+    /** Lets later streams follow the changes of the token. */
+    void renewStreams(Consumer<String> onProblem) {
+        renewed = new StreamTokens(connection, daemon.endpoint(), token, onProblem);
+    }
+
+    /** Sets the token of later calls, and of the streams that follow it. */
     void token(Optional<String> fresh) {
         token = fresh;
-        Connector.identify(connection, fresh);
+        if (renewed == null) {
+            Connector.identify(connection, fresh);
+        } else {
+            renewed.use(fresh);
+        }
     }
 
     Optional<String> token() {
@@ -132,12 +147,11 @@ final class Link {
             return;
         }
         calls.put(handler, Optional.empty());
-        ClientCall.open(
-                        connection,
-                        daemon.endpoint(),
-                        ServiceNames.path(ServiceNames.SIDECAR, method),
-                        MAX_MESSAGE_BYTES)
-                .onSuccess(call -> opened(call, handler))
+        String path = ServiceNames.path(ServiceNames.SIDECAR, method);
+        Future<ClientCall> opening = renewed == null || handler instanceof UnaryCall
+                ? ClientCall.open(connection, daemon.endpoint(), path, MAX_MESSAGE_BYTES)
+                : renewed.open(path, MAX_MESSAGE_BYTES);
+        opening.onSuccess(call -> opened(call, handler))
                 .onFailure(e -> ended(handler, GrpcStatus.UNAVAILABLE, String.valueOf(e.getMessage())));
     }
 

@@ -23,6 +23,8 @@ public final class Message {
     /** The time to wait for deliveries; 0 if the publish does not wait for them. */
     private final int waitMs;
 
+    private final boolean requiresJob;
+
     private Message(
             String topic,
             byte[] payload,
@@ -31,7 +33,8 @@ public final class Message {
             Map<String, String> headers,
             boolean retained,
             long ttlMs,
-            int waitMs) {
+            int waitMs,
+            boolean requiresJob) {
         this.topic = topic;
         this.payload = payload;
         this.contentType = contentType;
@@ -40,11 +43,12 @@ public final class Message {
         this.retained = retained;
         this.ttlMs = ttlMs;
         this.waitMs = waitMs;
+        this.requiresJob = requiresJob;
     }
 
     /** Creates a message. */
     public static Message of(String topic, byte[] payload) {
-        return new Message(topic, payload, "", "", Map.of(), false, 0, 0);
+        return new Message(topic, payload, "", "", Map.of(), false, 0, 0, false);
     }
 
     /** Creates a message with a text, encoded in UTF-8. */
@@ -59,12 +63,12 @@ public final class Message {
 
     /** Sets the media type of the payload. */
     public Message contentType(String type) {
-        return new Message(topic, payload, type, correlationId, headers, retained, ttlMs, waitMs);
+        return new Message(topic, payload, type, correlationId, headers, retained, ttlMs, waitMs, requiresJob);
     }
 
     /** Sets the id that connects a reply with its request. */
     public Message correlationId(String id) {
-        return new Message(topic, payload, contentType, id, headers, retained, ttlMs, waitMs);
+        return new Message(topic, payload, contentType, id, headers, retained, ttlMs, waitMs, requiresJob);
     }
 
     /** Adds a header, or replaces the one of this name. */
@@ -80,12 +84,20 @@ public final class Message {
         Map<String, String> all = new LinkedHashMap<>(headers);
         all.putAll(more);
         return new Message(
-                topic, payload, contentType, correlationId, Collections.unmodifiableMap(all), retained, ttlMs, waitMs);
+                topic,
+                payload,
+                contentType,
+                correlationId,
+                Collections.unmodifiableMap(all),
+                retained,
+                ttlMs,
+                waitMs,
+                requiresJob);
     }
 
     /** Lets the nodes keep the message as the last one of its topic, for later subscribers. */
     public Message retained() {
-        return new Message(topic, payload, contentType, correlationId, headers, true, ttlMs, waitMs);
+        return new Message(topic, payload, contentType, correlationId, headers, true, ttlMs, waitMs, requiresJob);
     }
 
     /** Limits the lifetime. An expired message is not delivered. */
@@ -98,7 +110,8 @@ public final class Message {
                 headers,
                 retained,
                 Math.max(1, lifetime.toMillis()),
-                waitMs);
+                waitMs,
+                requiresJob);
     }
 
     /**
@@ -108,7 +121,12 @@ public final class Message {
      */
     public Message awaitDelivery(Duration limit) {
         int ms = (int) Math.max(1, Math.min(Integer.MAX_VALUE, limit.toMillis()));
-        return new Message(topic, payload, contentType, correlationId, headers, retained, ttlMs, ms);
+        return new Message(topic, payload, contentType, correlationId, headers, retained, ttlMs, ms, requiresJob);
+    }
+
+    /** Lets the publish fail unless the message becomes a job: if its topic has no group of workers, or if one of them is full. */
+    public Message requireJob() {
+        return new Message(topic, payload, contentType, correlationId, headers, retained, ttlMs, waitMs, true);
     }
 
     public String topic() {
@@ -139,6 +157,10 @@ public final class Message {
     /** The lifetime in milliseconds; 0 for the default of the daemon. */
     public long ttlMs() {
         return ttlMs;
+    }
+
+    boolean requiresJob() {
+        return requiresJob;
     }
 
     int waitMs() {

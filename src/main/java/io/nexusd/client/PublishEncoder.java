@@ -26,6 +26,7 @@ final class PublishEncoder implements PendingPublish.Request {
         headers = headers(message.headers());
         int bytes = field(topic) + field(message.payload()) + field(contentType) + field(correlationId);
         bytes += message.isRetained() ? 2 : 0;
+        bytes += message.requiresJob() ? 2 : 0;
         bytes += message.ttlMs() == 0 ? 0 : 1 + ProtoFieldWriter.varintBytes(message.ttlMs());
         bytes += message.waitMs() == 0 ? 0 : 3 + ProtoFieldWriter.varintBytes(message.waitMs());
         for (byte[] header : headers) {
@@ -59,7 +60,15 @@ final class PublishEncoder implements PendingPublish.Request {
                     target, at, PublishRequest.WAIT_FOR_FIELD_NUMBER, WaitFor.WAIT_DELIVERED_VALUE);
             at = ProtoFieldWriter.number(target, at, PublishRequest.WAIT_TIMEOUT_MS_FIELD_NUMBER, message.waitMs());
         }
+        if (message.requiresJob()) {
+            at = ProtoFieldWriter.number(target, at, PublishRequest.REQUIRE_JOB_FIELD_NUMBER, 1);
+        }
         return at;
+    }
+
+    @Override
+    public boolean requiresJob() {
+        return message.requiresJob();
     }
 
     private static byte[][] headers(Map<String, String> headers) {

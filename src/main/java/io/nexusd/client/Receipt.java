@@ -30,26 +30,43 @@ public record Receipt(String messageId, int receivers, int dropped, int waiting,
      */
     public record Node(String id, String name, Outcome outcome, int subscribers, int dropped) {}
 
+    private record Job(int copies, List<String> missedGroups) {
+        static final Job NONE = new Job(0, List.of());
+    }
+
     public Receipt {
         nodes = TaggedList.copyOf(nodes);
     }
 
     /** Returns this receipt with a number of {@link #copies}. */
     public Receipt withCopies(int copies) {
-        return copies == copies()
-                ? this
-                : new Receipt(messageId, receivers, dropped, waiting, new TaggedList<>(nodes, copies));
+        return copies == copies() ? this : with(new Job(copies, missedGroups()));
+    }
+
+    /** Returns this receipt with {@link #missedGroups}. */
+    public Receipt withMissedGroups(List<String> groups) {
+        return groups.equals(missedGroups()) ? this : with(new Job(copies(), List.copyOf(groups)));
+    }
+
+    private Receipt with(Job job) {
+        return new Receipt(messageId, receivers, dropped, waiting, new TaggedList<>(nodes, job));
+    }
+
+    /** The groups, as name/filter, that did not get the message because they are full. See {@link Message#requireJob}. */
+    public List<String> missedGroups() {
+        return TaggedList.tagOf(nodes, Job.class, Job.NONE).missedGroups();
     }
 
     /** The number of nodes that had the job when it was confirmed, 1 or 2. It is 0 for other messages, and from a daemon before version 0.3. */
     public int copies() {
-        return TaggedList.tagOf(nodes, Integer.class, 0);
+        return TaggedList.tagOf(nodes, Job.class, Job.NONE).copies();
     }
 
     @Override
     public String toString() {
         return "Receipt[messageId=" + messageId + ", receivers=" + receivers + ", dropped=" + dropped + ", waiting="
-                + waiting + ", nodes=" + nodes + (copies() == 0 ? "" : ", copies=" + copies()) + "]";
+                + waiting + ", nodes=" + nodes + (copies() == 0 ? "" : ", copies=" + copies())
+                + (missedGroups().isEmpty() ? "" : ", missedGroups=" + missedGroups()) + "]";
     }
 
     /** Whether the message has reached every receiver; known only with {@link Message#awaitDelivery}. */

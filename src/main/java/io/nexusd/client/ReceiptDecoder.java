@@ -16,10 +16,12 @@ final class ReceiptDecoder {
     private final ProtoFieldReader response = new ProtoFieldReader();
 
     private final Stages stages;
+    private final MissedGroups missed;
     /** The outcomes of a batch are passed on together. */
     private final List<PendingPublish> settled = new ArrayList<>();
 
-    ReceiptDecoder(ClientCounters counters, Stages stages) {
+    ReceiptDecoder(ClientCounters counters, Stages stages, MissedGroups missed) {
+        this.missed = missed;
         this.stages = stages;
         this.counters = counters;
     }
@@ -109,6 +111,9 @@ final class ReceiptDecoder {
             refuse(publish, Failures.ofRefusal(parsed.getErrorCode(), parsed.getErrorMessage()));
             return;
         }
+        if (parsed.getMissedGroupsCount() > 0) {
+            missed.add(parsed.getMissedGroupsList());
+        }
         List<Receipt.Node> nodes = parsed.getReceiptsList().stream()
                 .map(node -> new Receipt.Node(
                         node.getNodeId(),
@@ -130,10 +135,19 @@ final class ReceiptDecoder {
                                 parsed.getSubscribersDropped(),
                                 parsed.getSubscribersWaiting(),
                                 nodes)
-                        .withCopies(parsed.getCopies()));
+                        .withCopies(parsed.getCopies())
+                        .withMissedGroups(parsed.getMissedGroupsList()));
     }
 
     private void confirm(PendingPublish publish, Receipt receipt) {
+        if (publish.requiresJob() && receipt.copies() == 0) {
+            refuse(
+                    publish,
+                    new NexusdException(
+                            Reason.REJECTED,
+                            "the message was not confirmed as a job, though subscribers may have it; declare its group, and upgrade the daemon, which ignores requireJob"));
+            return;
+        }
         counters.confirmed();
         if (publish.settle(receipt, null)) {
             settled.add(publish);

@@ -127,7 +127,7 @@ public final class ReceivedMessage {
     /**
      * The payload as an object.
      *
-     * @throws UnreadableMessageException if Jackson refuses the payload
+     * @throws UnreadableMessageException if Jackson refuses the payload. Only a payload that is no JSON at all is given up
      * @throws Exception any other failure of the codec
      */
     public <T> T decode(Codec<T> codec) throws Exception {
@@ -136,8 +136,7 @@ public final class ReceivedMessage {
         } catch (Exception e) {
             if (UnreadableMessageException.isBadJson(e)) {
                 // Without the cause, whose text can quote the payload.
-                throw new UnreadableMessageException("the payload of " + id + " is not JSON of the expected type ("
-                        + e.getClass().getSimpleName() + ")");
+                throw UnreadableMessageException.ofJson(id, payload, e);
             }
             throw e;
         }
@@ -210,17 +209,27 @@ public final class ReceivedMessage {
 
     /** As {@link #reject()}, after a delay. */
     public void reject(Duration delay) {
+        reject(delay, "");
+    }
+
+    /** As {@link #reject(Duration)}, with a reason that the job and its dead letter keep. It is cut to 1,024 bytes. */
+    public void reject(Duration delay, String error) {
+        Objects.requireNonNull(error, "error");
         long delayMs = Math.max(0, delay.toMillis());
         if (REPORTED.compareAndSet(this, null, Outcome.REJECTED)) {
-            acknowledger.reject(this, delayMs);
+            acknowledger.reject(this, delayMs, error);
             acknowledger.flush();
         }
     }
 
     /** Makes the message a dead letter at once, because no further delivery could succeed; as {@link #acknowledge}. */
     public void giveUp() {
+        giveUpWith("");
+    }
+
+    void giveUpWith(String error) {
         if (REPORTED.compareAndSet(this, null, Outcome.GIVEN_UP)) {
-            acknowledger.giveUp(this, RetryDelay.afterMs(deliveryCount, ThreadLocalRandom.current()));
+            acknowledger.giveUp(this, RetryDelay.afterMs(deliveryCount, ThreadLocalRandom.current()), error);
             acknowledger.flush();
         }
     }

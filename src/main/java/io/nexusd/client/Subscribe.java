@@ -42,6 +42,7 @@ public final class Subscribe {
     private int concurrency;
     private long ackTimeoutMs = DEFAULT_ACK_TIMEOUT;
     private long autoExtendMs;
+    private boolean sendsErrors = true;
     private int maxDeliveries;
     private String deadLetterTopic = "";
     private Consumer<SubscriptionEvent> events;
@@ -155,7 +156,7 @@ public final class Subscribe {
      * Gives up a message of an acknowledged subscription after a number of deliveries.
      *
      * @param deliveries 0 for no limit
-     * @param deadLetterTopic the topic on which it is published then; empty if it is dropped
+     * @param deadLetterTopic the topic on which it is published then; empty for none
      */
     public Subscribe giveUpAfter(int deliveries, String deadLetterTopic) {
         Subscribe changed = copy();
@@ -176,6 +177,13 @@ public final class Subscribe {
     public Subscribe durable(String id) {
         Subscribe changed = copy();
         changed.durableId = id;
+        return changed;
+    }
+
+    /** Sets whether the exception of a handler is sent with its rejection, as by default. Operators and readers of dead letters see it. */
+    public Subscribe sendErrors(boolean sends) {
+        Subscribe changed = copy();
+        changed.sendsErrors = sends;
         return changed;
     }
 
@@ -201,6 +209,7 @@ public final class Subscribe {
         copy.maxDeliveries = maxDeliveries;
         copy.deadLetterTopic = deadLetterTopic;
         copy.events = events;
+        copy.sendsErrors = sendsErrors;
         copy.durableId = durableId;
         return copy;
     }
@@ -252,6 +261,10 @@ public final class Subscribe {
 
     long autoExtendMs() {
         return autoExtendMs;
+    }
+
+    boolean sendsErrors() {
+        return sendsErrors;
     }
 
     int maxDeliveries() {

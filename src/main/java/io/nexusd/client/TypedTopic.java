@@ -49,7 +49,7 @@ public final class TypedTopic<T> {
         return subscribe(Subscribe.to(topic), handler);
     }
 
-    /** Subscribes with options. A payload that cannot be decoded counts as a failure of the handler; bad JSON is given up at once. */
+    /** Subscribes with options. A payload that cannot be decoded counts as a failure of the handler; malformed JSON is given up at once. */
     public Subscription subscribe(Subscribe options, Handler<T> handler) {
         return client.subscribe(options, message -> handler.onValue(message.decode(codec), message));
     }

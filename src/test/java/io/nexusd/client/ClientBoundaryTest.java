@@ -27,7 +27,7 @@ class ClientBoundaryTest {
             "transport", "EventLoops FileAccess NettyBuffers NettyChannels",
             "transport.connect", "ClientOptions ConnectionActivity Connector HttpClients",
             "transport.grpc",
-                    "CallEndHandler ClientCall GrpcDeframer GrpcFrames GzipMessage PartialMessage ServiceNames SpareArray StatusTexts",
+                    "CallEndHandler ClientCall GrpcDeframer GrpcFrames GzipMessage PartialMessage ServiceNames SpareArray StatusTexts StreamTokens",
             "transport.http2", "ConnectionWrites FrameAssembly StreamWritability",
             "transport.tls", "ClientKey ClientTls KeyStores TlsEngines TlsFailures");
 

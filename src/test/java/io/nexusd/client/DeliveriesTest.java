@@ -123,7 +123,7 @@ class DeliveriesTest {
         }
 
         @Override
-        public void reject(ReceivedMessage message, long delayMs) {
+        public void reject(ReceivedMessage message, long delayMs, String error) {
             reports.add("rejected " + message.deliveryId());
         }
 

@@ -36,7 +36,8 @@ class ReceiptFuzzTest extends ProtobufTarget<PublishBatchResponse> {
         List<PendingPublish> publishes = Stream.generate(() -> new PendingPublish(request, false, 0))
                 .limit(bytes.size() / 2 + 1L)
                 .toList();
-        new ReceiptDecoder(new ClientCounters(), new Stages()).complete(publishes, bytes);
+        new ReceiptDecoder(new ClientCounters(), new Stages(), new MissedGroups(new Callbacks()))
+                .complete(publishes, bytes);
         assertThat(publishes).allMatch(PendingPublish::isDone);
         return publishes.stream()
                 .filter(publish -> !publish.isCompletedExceptionally())

@@ -24,7 +24,8 @@ class ReceivedMessageTest {
     @Test
     void shouldGiveUpBadJsonWithoutQuotingIt() {
         assertThat(outcomeOf("s3cret", Order.class)).isEqualTo(Outcome.GIVEN_UP);
-        assertThat(outcomeOf("{\"apples\": \"many\"}", Order.class)).isEqualTo(Outcome.GIVEN_UP);
+        assertThat(outcomeOf("{\"apples\": \"many\"", Order.class)).isEqualTo(Outcome.GIVEN_UP);
+        assertThat(outcomeOf("", Order.class)).isEqualTo(Outcome.GIVEN_UP);
         assertThatThrownBy(() -> ReceivedMessage.of(Message.of("t", "s3cret")).decode(Codec.json(Order.class)))
                 .hasNoCause()
                 .hasMessageNotContaining("s3cret");
@@ -48,5 +49,12 @@ class ReceivedMessageTest {
                 .filteredOn(text -> ReceivedMessage.of(Message.of("t", "").header("reply-deadline", text))
                         .isAbandoned())
                 .containsExactly("1000");
+    }
+
+    @Test
+    void shouldRetryValidJsonThatDoesNotFitTheType() {
+        assertThat(List.of("{\"apples\": \"many\"}", "{\"apples\": 12345678901}", "[1]"))
+                .allMatch(json -> outcomeOf(json, Order.class) == Outcome.REJECTED);
+        assertThat(outcomeOf("\"NEWER\"", Outcome.class)).isEqualTo(Outcome.REJECTED);
     }
 }

@@ -3,10 +3,12 @@ package io.nexusd.bridge.route;
 import io.nexusd.bridge.model.BridgeSettings.Daemon;
 import io.nexusd.client.ClientBuilder;
 import io.nexusd.client.NexusdClient;
+import io.nexusd.client.NexusdException;
 import io.nexusd.client.WhenFull;
 import io.nexusd.model.Endpoint;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 
 /** Connects routes to the mesh. Each route has a client of its own, so that none waits for another. */
@@ -18,6 +20,9 @@ final class MeshClients {
     private static final Duration MAX_BACKOFF = Duration.ofMillis(500);
 
     private static final long OUTBOX_BYTES = 1L << 30;
+
+    /** The pause before a denied subscription is tried again. */
+    static final long DENIED_RETRY_MS = 5000;
 
     private MeshClients() {}
 
@@ -48,5 +53,11 @@ final class MeshClients {
             builder.tokenFile(Path.of(daemon.tokenFile()));
         }
         return builder.connect();
+    }
+
+    /** Whether a subscription that has failed may succeed later, with a renewed token or other access rules. */
+    static boolean isDenied(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof NexusdException refusal && refusal.isDenied();
     }
 }

@@ -84,6 +84,9 @@ public final class RetainedRoute implements Route, TableReader.Listener {
     private void onSubscribed(Subscription begun, Throwable failure) {
         if (failure != null) {
             reading.blocked("the daemon refuses the subscription: " + failure.getMessage());
+            if (MeshClients.isDenied(failure)) {
+                compareAfter(MeshClients.DENIED_RETRY_MS);
+            }
             return;
         }
         if (subscription != null) {

@@ -33,7 +33,7 @@ public final class SinkRoute implements Route {
     private final RouteHealth health;
     private final NexusdClient client;
     private final RecordWriter writer;
-    private final CompletionStage<Subscription> subscription;
+    private volatile CompletionStage<Subscription> subscription;
 
     /** Starts the route. */
     public SinkRoute(BridgeSettings bridge, RouteSettings settings, Engine engine) {
@@ -53,14 +53,27 @@ public final class SinkRoute implements Route {
                 ledger,
                 health);
         thread.execute(writer::open);
-        subscription = client.subscribeAsync(options(), this::onMessage);
-        subscription.whenComplete((begun, failure) -> thread.execute(() -> onSubscribed(failure)));
+        subscribe(options());
     }
 
-    private void onSubscribed(Throwable failure) {
+    private void subscribe(Subscribe options) {
+        subscription = client.subscribeAsync(options, this::onMessage);
+        subscription.whenComplete((begun, failure) -> thread.execute(() -> onSubscribed(options, failure)));
+    }
+
+    private void onSubscribed(Subscribe options, Throwable failure) {
+        String refusal = "the daemon refuses the subscription: ";
         if (failure != null) {
-            health.blocked("the daemon refuses the subscription: " + failure.getMessage());
-        } else if (!settings.group().isEmpty()) {
+            health.blocked(refusal + failure.getMessage());
+            if (MeshClients.isDenied(failure)) {
+                thread.schedule(MeshClients.DENIED_RETRY_MS, () -> subscribe(options));
+            }
+            return;
+        }
+        if (health.state().problem().startsWith(refusal)) {
+            health.running();
+        }
+        if (!settings.group().isEmpty()) {
             // The daemon keeps nothing for a group without members, and nobody knows whether it had another one.
             ledger.gap();
         }
@@ -100,8 +113,7 @@ public final class SinkRoute implements Route {
                     "another bridge has the same name and route; continuing without a named subscription route={}",
                     name);
             ledger.gap();
-            client.subscribeAsync(options().durable(""), this::onMessage)
-                    .whenComplete((begun, failure) -> thread.execute(() -> onSubscribed(failure)));
+            subscribe(options().durable(""));
         } else if (event instanceof SubscriptionEvent.Ended ended) {
             health.blocked("the subscription has ended: " + ended.failure().getMessage());
         }

@@ -18,6 +18,7 @@ import io.nexusd.transport.connect.HttpClients;
 import io.nexusd.transport.grpc.ClientCall;
 import io.nexusd.transport.grpc.GrpcFrames;
 import io.nexusd.transport.grpc.ServiceNames;
+import io.nexusd.transport.grpc.StreamTokens;
 import io.nexusd.transport.grpc.UnaryCalls;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -46,10 +47,11 @@ public final class DaemonClient implements AutoCloseable {
 
     private final HttpClientConnection connection;
     private final Endpoint daemon;
+    private final StreamTokens streams;
     /** Methods whose incomplete responses were reported. */
     private final Set<String> reportedPaths = new HashSet<>();
 
-    private Consumer<String> onIncomplete = text -> {};
+    private volatile Consumer<String> onIncomplete = text -> {};
     private int timeoutMs;
     /** Written on the event loop. */
     private volatile boolean open = true;
@@ -58,7 +60,8 @@ public final class DaemonClient implements AutoCloseable {
     /** The reason that the daemon states when it closes the connection. Used on the event loop. */
     private String reason = "";
 
-    public DaemonClient(Endpoint daemon, int timeoutMs, ClientOptions options) {
+    public DaemonClient(Endpoint daemon, int timeoutMs, ClientOptions given) {
+        ClientOptions options = given.refreshed();
         this.daemon = daemon;
         this.timeoutMs = timeoutMs;
         vertx = Vertx.vertx(new VertxOptions()
@@ -80,6 +83,25 @@ public final class DaemonClient implements AutoCloseable {
             close();
             throw e;
         }
+        streams = new StreamTokens(
+                connection,
+                daemon,
+                options.token(),
+                problem -> onIncomplete.accept("open streams keep their previous token: " + problem));
+        if (options.tokenFile().isPresent()) {
+            followToken(options);
+        }
+    }
+
+    private void followToken(ClientOptions last) {
+        vertx.timer(StreamTokens.CHECK_MS)
+                .compose(due -> vertx.executeBlocking(last::refreshed))
+                .onSuccess(current -> {
+                    if (open) {
+                        streams.use(current.token());
+                        followToken(current);
+                    }
+                });
     }
 
     public Endpoint daemon() {
@@ -121,7 +143,7 @@ public final class DaemonClient implements AutoCloseable {
         return response;
     }
 
-    /** Sets the handler of a warning, given once for each method whose response the daemon has truncated. */
+    /** Sets the handler of a warning, given once for each method whose response the daemon has truncated, and for a failed renewal. */
     public void onIncomplete(Consumer<String> handler) {
         onIncomplete = handler;
     }
@@ -147,8 +169,7 @@ public final class DaemonClient implements AutoCloseable {
      */
     public ClientCall watch(WatchRequest request, Consumer<ClientCall> handlers) {
         return await(
-                onLoop(() -> ClientCall.open(
-                                connection, daemon, ServiceNames.path(ServiceNames.ADMIN, "Watch"), MAX_MESSAGE_BYTES)
+                onLoop(() -> streams.open(ServiceNames.path(ServiceNames.ADMIN, "Watch"), MAX_MESSAGE_BYTES)
                         .map(call -> {
                             handlers.accept(call);
                             call.write(GrpcFrames.frame(request));

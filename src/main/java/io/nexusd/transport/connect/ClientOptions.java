@@ -1,6 +1,8 @@
 package io.nexusd.transport.connect;
 
+import io.nexusd.security.CredentialFiles;
 import io.nexusd.transport.tls.ClientTls;
+import java.io.IOException;
 import java.util.Optional;
 
 /**
@@ -9,12 +11,35 @@ import java.util.Optional;
  * @param serverName the name that the certificate of the daemon has to have, if it is not the host that is dialed
  * @param token sent with each call
  * @param socket path of a unix socket to use instead of host and port
+ * @param tokenFile the file of the token, if it can be read again
  */
 public record ClientOptions(
-        Optional<ClientTls> tls, Optional<String> serverName, Optional<String> token, Optional<String> socket) {
+        Optional<ClientTls> tls,
+        Optional<String> serverName,
+        Optional<String> token,
+        Optional<String> socket,
+        Optional<String> tokenFile) {
     /** No TLS and no credential. */
     public static final ClientOptions PLAIN =
             new ClientOptions(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+
+    /** Options whose token does not change. */
+    public ClientOptions(
+            Optional<ClientTls> tls, Optional<String> serverName, Optional<String> token, Optional<String> socket) {
+        this(tls, serverName, token, socket, Optional.empty());
+    }
+
+    /** Returns the options with the token that its file has now, or with the last one while that cannot be read. Blocks. */
+    public ClientOptions refreshed() {
+        try {
+            return tokenFile.isEmpty()
+                    ? this
+                    : new ClientOptions(
+                            tls, serverName, Optional.of(CredentialFiles.token(tokenFile.get())), socket, tokenFile);
+        } catch (IOException e) {
+            return this;
+        }
+    }
 
     /** Without the token. */
     @Override
@@ -28,6 +53,9 @@ public record ClientOptions(
      */
     public ClientOptions forDiscovered(boolean isThisHost) {
         return new ClientOptions(
-                tls, serverName, isThisHost || tls.isPresent() ? token : Optional.empty(), Optional.empty());
+                tls,
+                serverName,
+                isThisHost || tls.isPresent() ? refreshed().token() : Optional.empty(),
+                Optional.empty());
     }
 }

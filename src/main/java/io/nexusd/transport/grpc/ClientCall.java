@@ -48,7 +48,12 @@ public final class ClientCall {
      */
     public static Future<ClientCall> open(
             HttpClientConnection connection, Endpoint authority, String path, int maxMessageBytes) {
-        return request(connection, authority, new RequestOptions().setURI(path)).map(request -> {
+        return open(connection, authority, new RequestOptions().setURI(path), maxMessageBytes);
+    }
+
+    static Future<ClientCall> open(
+            HttpClientConnection connection, Endpoint authority, RequestOptions options, int maxMessageBytes) {
+        return request(connection, authority, options).map(request -> {
             request.setChunked(true)
                     .putHeader(HttpHeaders.CONTENT_TYPE, "application/grpc")
                     .putHeader("te", "trailers");

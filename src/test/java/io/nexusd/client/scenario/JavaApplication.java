@@ -5,6 +5,7 @@ import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.client.NexusdException;
 import io.nexusd.client.NoRespondersException;
+import io.nexusd.client.Receipt;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.ResponderFailedException;
 import io.nexusd.client.Subscribe;
@@ -115,6 +116,9 @@ final class JavaApplication {
         if (options.containsKey("durable")) {
             subscribe = subscribe.durable(options.get("durable"));
         }
+        if (options.containsKey("discreet")) {
+            subscribe = subscribe.sendErrors(false);
+        }
         if (options.containsKey("extends")) {
             subscribe = subscribe.autoExtend(Duration.ofMinutes(10));
         }
@@ -128,6 +132,7 @@ final class JavaApplication {
         switch (job[1]) {
             case "crash" -> Runtime.getRuntime().halt(1);
             case "throw" -> throw new IllegalStateException("a fault");
+            case "rant" -> throw new IllegalStateException(Character.MIN_HIGH_SURROGATE + "\u20ac".repeat(2000));
             case "fail" -> {
                 faultEndMs.compareAndSet(0, System.currentTimeMillis() + ms);
                 if (System.currentTimeMillis() < faultEndMs.get()) {
@@ -162,9 +167,12 @@ final class JavaApplication {
     private String job() {
         Message job = Message.of(options.get("topic"), "0 sleep 0");
         try {
-            return "copies "
-                    + client.publish(options.containsKey("awaits") ? job.awaitDelivery(Duration.ofMinutes(1)) : job)
-                            .copies();
+            job = options.containsKey("required") ? job.requireJob() : job;
+            Receipt receipt =
+                    client.publish(options.containsKey("awaits") ? job.awaitDelivery(Duration.ofMinutes(1)) : job);
+            return receipt.missedGroups().isEmpty()
+                    ? "copies " + receipt.copies()
+                    : "missed " + String.join(" ", receipt.missedGroups());
         } catch (NexusdException e) {
             return (e.isTemporary() && e.reason() == NexusdException.Reason.REJECTED ? "TEMPORARY" : e.reason()) + " "
                     + e.getMessage();

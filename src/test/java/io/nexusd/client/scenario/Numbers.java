@@ -60,8 +60,12 @@ final class Numbers implements AutoCloseable {
                 indexes.forEach(index -> awaitReceived(subscriber, publishers.get(index), confirmed.get(index))));
     }
 
-    void awaitResumes() {
-        subscribers.keySet().forEach(subscriber -> subscriber.awaitEvents("resumed", 1));
+    void assertUninterrupted() {
+        subscribers
+                .keySet()
+                .forEach(subscriber -> assertThat(subscriber.events("resumed"))
+                        .as(subscriber.toString())
+                        .isEmpty());
     }
 
     /** Ends publishing, and asserts that no publish has failed, and that each message came once, in order and without a gap. */

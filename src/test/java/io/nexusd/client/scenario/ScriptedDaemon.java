@@ -1,7 +1,10 @@
 package io.nexusd.client.scenario;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
+import io.nexusd.proto.sidecar.AckRequest;
+import io.nexusd.proto.sidecar.AckResponse;
 import io.nexusd.proto.sidecar.Gap;
 import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.MessageEvent;
@@ -9,7 +12,9 @@ import io.nexusd.proto.sidecar.PublishBatch;
 import io.nexusd.proto.sidecar.PublishBatchResponse;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.PublishResponse;
+import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.proto.sidecar.SubscriptionInfo;
+import io.nexusd.transport.grpc.StatusTexts;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
@@ -17,11 +22,15 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.parsetools.RecordParser;
 import io.vertx.grpc.common.GrpcStatus;
 import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Gives answers for which a real mesh needs a fault. It confirms jobs with two copies, and refuses those on {@code lonely}. A subscription gets
  * {@link #GAP} and a message when a job is published on {@code gap}. One on {@code cut} ends its stream, and it resumes with a gap of two parts.
+ * Groups miss messages on {@code full}, those on {@code plain} become no jobs, and a worker for {@code rant} gets one job.
  */
 final class ScriptedDaemon implements AutoCloseable {
     /** Also has the word by which clients recognize a drain. */
@@ -38,6 +47,8 @@ final class ScriptedDaemon implements AutoCloseable {
 
     private final Vertx vertx = Vertx.vertx();
     private final AtomicInteger refusals = new AtomicInteger();
+    private final List<String> errors = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean lacksKeys = new AtomicBoolean();
     private final int port = vertx.createHttpServer()
             .requestHandler(this::serve)
             .listen(0, "127.0.0.1")
@@ -55,6 +66,16 @@ final class ScriptedDaemon implements AutoCloseable {
         return port;
     }
 
+    /** The errors of the rejections so far. */
+    List<String> errors() {
+        return errors;
+    }
+
+    /** Refuses the next publishing call like a node that has no keys of its provider. */
+    void lackKeysOnce() {
+        lacksKeys.set(true);
+    }
+
     int refusals() {
         return refusals.get();
     }
@@ -66,8 +87,17 @@ final class ScriptedDaemon implements AutoCloseable {
 
     private void serve(HttpServerRequest call) {
         call.response().putHeader("content-type", "application/grpc");
+        if (call.path().contains("/Publish") && lacksKeys.getAndSet(false)) {
+            end(call.response(), GrpcStatus.UNAVAILABLE.code, "this node has " + StatusTexts.NO_KEY);
+            return;
+        }
         RecordParser frames = RecordParser.newFixed(PREFIX_BYTES, call);
         boolean[] hasPrefix = {false};
+        frames.endHandler(v -> {
+            if (call.path().endsWith("/AcknowledgeStream")) {
+                end(call.response(), 0, "");
+            }
+        });
         frames.handler(part -> {
             int length = hasPrefix[0] ? 0 : part.getInt(1);
             if (length == 0) {
@@ -104,6 +134,25 @@ final class ScriptedDaemon implements AutoCloseable {
                                     .setSubscriptionInfo(
                                             SubscriptionInfo.newBuilder().setSubscriptionId("sub"))
                                     .build());
+                    if (SubscribeRequest.parseFrom(request).getTopics(0).equals("rant")) {
+                        write(
+                                out,
+                                MessageEvent.newBuilder()
+                                        .setMessage(Message.newBuilder()
+                                                .setMessageId("id")
+                                                .setTopic("rant")
+                                                .setDeliveryId(1)
+                                                .setDeliveryCount(1)
+                                                .setPayload(ByteString.copyFromUtf8("1 rant 0")))
+                                        .build());
+                    }
+                }
+                case "AcknowledgeStream" -> {
+                    AckRequest report = AckRequest.parseFrom(request);
+                    if (report.getRejectedCount() > 0) {
+                        errors.add(report.getError());
+                    }
+                    write(out, AckResponse.getDefaultInstance());
                 }
                 case "ResumeSubscribe" ->
                     write(
@@ -134,6 +183,18 @@ final class ScriptedDaemon implements AutoCloseable {
                     .setErrorMessage(REFUSAL)
                     .build();
         }
+        if (request.getTopic().equals("full")) {
+            return request.getRequireJob()
+                    ? PublishResponse.newBuilder()
+                            .setErrorCode(GrpcStatus.RESOURCE_EXHAUSTED.code)
+                            .setErrorMessage("the group is full")
+                            .build()
+                    : PublishResponse.newBuilder()
+                            .setSuccess(true)
+                            .addMissedGroups("mail/full")
+                            .addMissedGroups("audit/#")
+                            .build();
+        }
         if (request.getTopic().equals("cut")) {
             end(subscriber, GrpcStatus.UNAVAILABLE.code, "cut");
         }
@@ -148,7 +209,7 @@ final class ScriptedDaemon implements AutoCloseable {
         return PublishResponse.newBuilder()
                 .setSuccess(true)
                 .setMessageId("id")
-                .setCopies(2)
+                .setCopies(request.getTopic().equals("plain") ? 0 : 2)
                 .build();
     }
 

@@ -1,6 +1,8 @@
 package io.nexusd.client.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
@@ -10,6 +12,7 @@ import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,7 +29,7 @@ class SingleDaemonIT {
     private static final int MIB = 1024 * 1024;
     private static final String RULES = """
             rules:
-              - {who: [anonymous, "*"], allow: [publish, subscribe, admin], topics: ["#"]}
+              - {who: [anonymous, "*"], allow: [publish, subscribe, admin, watch], topics: ["#"]}
               - {who: [anonymous], deny: [publish], topics: [forbidden]}
             """;
 
@@ -61,9 +64,26 @@ class SingleDaemonIT {
     }
 
     @Test
-    void shouldLoseNothingWhenATokenIsReplaced() throws IOException {
+    void shouldRenewTheTokenOfOpenStreams() throws IOException {
         String where = address + " token=" + TokenFiles.replace(directory.resolve("token"), "first\n");
         try (Numbers numbers = new Numbers(applications, "rotation")) {
+            List<Role> workers = applications.stream()
+                    .map(application -> application.start(
+                            "work ack=1 topic=renewed group=" + application.language() + " at=" + where))
+                    .toList();
+            CliRun monitor = CliRun.start(
+                            "127.0.0.1",
+                            daemon.appPort(),
+                            "",
+                            "--token-file",
+                            directory.resolve("token").toString(),
+                            "MONITOR",
+                            "renewed",
+                            "--ready",
+                            "--count",
+                            "2")
+                    .awaitReady();
+            daemon.client().publish("renewed", "long sleep 12000");
             numbers.listen(where);
             numbers.publish(where);
             TokenFiles.permit(directory, "first", "second");
@@ -80,8 +100,20 @@ class SingleDaemonIT {
             // Seven seconds of publishing, in which each client reads the file.
             numbers.awaitMore(1400);
             TokenFiles.permit(directory, "second");
-            numbers.awaitResumes();
+            await().atMost(Application.LIMIT)
+                    .untilAsserted(() -> assertThatThrownBy(
+                                    () -> daemon.client().withToken("first").topics())
+                            .hasMessageContaining("UNAUTHENTICATED"));
+            daemon.client().publish("renewed", "last sleep 0");
+            for (Role worker : workers) {
+                worker.awaitEvents("done", 2);
+                assertThat(worker.events("started")).as(worker.toString()).containsExactly("long", "last");
+                assertThat(worker.events("resumed")).as(worker.toString()).isEmpty();
+                worker.close();
+            }
+            monitor.ends(0);
             numbers.assertComplete();
+            numbers.assertUninterrupted();
         }
     }
 
@@ -105,6 +137,77 @@ class SingleDaemonIT {
                     assertThat(scripted.refusals()).isEqualTo(++refusals);
                     List.of(confirmed, refused).forEach(Role::close);
                 }
+            }
+        }
+    }
+
+    @Test
+    void shouldInsistOnAJobAndShowTheGroupsThatMissAMessage() {
+        try (ScriptedDaemon scripted = new ScriptedDaemon()) {
+            for (Application application : applications) {
+                for (String how : List.of("job", "job awaits=1")) {
+                    String job = how + " at=" + scripted.address();
+                    assertThat(outcomeOf(application, job + " topic=copied required=1"))
+                            .endsWith("copies 2");
+                    assertThat(outcomeOf(application, job + " topic=plain")).endsWith("copies 0");
+                    assertThat(outcomeOf(application, job + " topic=plain required=1"))
+                            .contains("not confirmed as a job");
+                    assertThat(outcomeOf(application, job + " topic=full required=1"))
+                            .contains("the group is full");
+                    Role missed = application.start(job + " topic=full");
+                    application.tell(missed, "job");
+                    missed.awaitEvents("outcome", 2);
+                    assertThat(missed.events("outcome")).as(missed.toString()).containsOnly("missed mail/full audit/#");
+                    missed.close();
+                }
+                application.expect(
+                        "one warning of each client",
+                        () -> (application.errors() + application.otherOutput())
+                                        .split("full groups have missed", -1)
+                                        .length
+                                == 3);
+            }
+        }
+    }
+
+    @Test
+    void shouldPublishOnceTheDaemonHasTheKeysOfItsProvider() {
+        try (ScriptedDaemon scripted = new ScriptedDaemon()) {
+            for (Application application : applications) {
+                for (String how : List.of("job", "job awaits=1")) {
+                    scripted.lackKeysOnce();
+                    assertThat(outcomeOf(application, how + " topic=copied at=" + scripted.address()))
+                            .endsWith("copies 2");
+                }
+            }
+        }
+    }
+
+    private static String outcomeOf(Application application, String command) {
+        Role publisher = application.start(command);
+        publisher.close();
+        return application.language() + " " + command + ": "
+                + publisher.events("outcome").get(0);
+    }
+
+    @Test
+    void shouldSendTheBeginningOfAnErrorUnlessToldNotTo() {
+        for (Application application : applications) {
+            try (ScriptedDaemon scripted = new ScriptedDaemon()) {
+                for (String how : List.of("work", "work discreet=1")) {
+                    int before = scripted.errors().size();
+                    Role worker = application.start(how + " ack=1 topic=rant at=" + scripted.address());
+                    application.expect("the rejection", () -> scripted.errors().size() > before);
+                    worker.close();
+                }
+                assertThat(scripted.errors().get(0))
+                        .as(application.language().name())
+                        .endsWith("\u20ac");
+                assertThat(scripted.errors().get(0).getBytes(StandardCharsets.UTF_8))
+                        .hasSizeBetween(1022, 1024);
+                assertThat(scripted.errors().get(1))
+                        .as(application.language().name())
+                        .isEmpty();
             }
         }
     }

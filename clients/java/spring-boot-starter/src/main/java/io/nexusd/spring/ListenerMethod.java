@@ -11,6 +11,7 @@ import java.lang.reflect.Parameter;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
@@ -27,6 +28,7 @@ final class ListenerMethod implements MessageHandler {
     private final String name;
     private final NexusdListener annotation;
     private final List<Codec.Conversion<ReceivedMessage, Object>> parameters = new ArrayList<>();
+    private boolean isNullable;
 
     ListenerMethod(Object bean, Method declared, NexusdListener annotation, Payloads payloads) {
         this.bean = bean;
@@ -58,23 +60,14 @@ final class ListenerMethod implements MessageHandler {
             } else {
                 Codec<Object> codec =
                         payloads.codec(GenericTypeResolver.resolveType(type, AopUtils.getTargetClass(bean)));
-                boolean isNullable = Stream.of(
+                isNullable = Stream.of(
                                 parameter.getAnnotations(),
                                 parameter.getAnnotatedType().getAnnotations())
                         .flatMap(Stream::of)
                         .anyMatch(mark -> mark.annotationType().getSimpleName().equals("Nullable"));
-                parameters.add(message -> payload(message, codec, isNullable));
+                parameters.add(message -> message.decode(codec));
             }
         }
-    }
-
-    private Object payload(ReceivedMessage message, Codec<Object> codec, boolean isNullable) throws Exception {
-        Object payload = message.decode(codec);
-        if (payload == null && !isNullable) {
-            throw new UnreadableMessageException("the payload of " + message.id()
-                    + " is null; to get it, mark the parameter of " + name + " as @Nullable");
-        }
-        return payload;
     }
 
     private void require(boolean condition, String problem) {
@@ -92,6 +85,7 @@ final class ListenerMethod implements MessageHandler {
                         Stream.of(annotation.value()).map(placeholders).toArray(String[]::new))
                 .group(placeholders.apply(annotation.group()))
                 .durable(placeholders.apply(annotation.durable()))
+                .sendErrors(annotation.sendErrors())
                 .concurrency(annotation.concurrency());
         if (annotation.retained()) {
             options = options.withRetained();
@@ -124,6 +118,12 @@ final class ListenerMethod implements MessageHandler {
         try {
             method.invoke(bean, arguments);
         } catch (InvocationTargetException e) {
+            if (e.getCause() instanceof NullPointerException
+                    && !isNullable
+                    && Arrays.asList(arguments).contains(null)) {
+                throw new UnreadableMessageException(
+                        "the payload of " + message.id() + " is null, on which " + name + " has failed");
+            }
             ReflectionUtils.rethrowException(e.getCause());
         }
     }

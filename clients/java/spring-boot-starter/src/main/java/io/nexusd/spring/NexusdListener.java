@@ -33,7 +33,7 @@ public @interface NexusdListener {
     /** The deliveries after which an acknowledged listener gives a message up; 0 for no limit. */
     int maxDeliveries() default 0;
 
-    /** The topic of messages that were given up: after {@link #maxDeliveries}, or because their JSON cannot be read. */
+    /** The topic of messages that were given up: after {@link #maxDeliveries}, or because they are no valid JSON. */
     String deadLetterTopic() default "";
 
     /** The time from the start of the method after which its message is delivered again, such as {@code 5m}; empty for 30 s. */
@@ -47,4 +47,7 @@ public @interface NexusdListener {
 
     /** The name under which a later process continues this subscription on any node, see {@link io.nexusd.client.Subscribe#durable}; empty for none. */
     String durable() default "";
+
+    /** Whether the exception of the method is sent with its rejection. Operators and readers of dead letters see it. */
+    boolean sendErrors() default true;
 }

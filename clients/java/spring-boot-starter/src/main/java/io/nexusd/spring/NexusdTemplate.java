@@ -22,6 +22,11 @@ public final class NexusdTemplate {
         return client.publish(message(topic, payload));
     }
 
+    /** As {@link #publish}, and fails unless the message becomes a job; see {@link Message#requireJob}. */
+    public Receipt publishJob(String topic, Object payload) {
+        return client.publish(message(topic, payload).requireJob());
+    }
+
     /** Publishes as {@link NexusdClient#publishAsync} does. */
     public CompletionStage<Receipt> publishAsync(String topic, Object payload) {
         return client.publishAsync(message(topic, payload));

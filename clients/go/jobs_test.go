@@ -1,0 +1,29 @@
+package nexusd_test
+
+import (
+	"context"
+	"testing"
+
+	"nexusd.io/nexusd"
+)
+
+func TestRetriesValidJSONThatDoesNotFitTheType(t *testing.T) {
+	f := begin(t)
+	dead := must(f.client.Subscribe(f.ctx, "dead/"+f.topic))
+	deliveries := make(chan int, 8)
+	must(f.client.Handle(f.ctx, f.topic, func(_ context.Context, job *nexusd.Delivery) error {
+		deliveries <- job.Count
+		return job.JSON(new(int))
+	}, nexusd.Acknowledged(), nexusd.GiveUpAfter(3, "dead/"+f.topic)))
+	must(f.client.Publish(f.ctx, f.message(`"text"`)))
+	f.receives(dead, `"text"`, 0)
+	if len(deliveries) != 3 {
+		t.Fatalf("given up after %d deliveries, want 3", len(deliveries))
+	}
+}
+
+func TestFlushReportsAnEnqueuedJobWithoutAGroup(t *testing.T) {
+	f := begin(t)
+	must(f.client.EnqueueJob(f.ctx, f.message("job")))
+	f.fails(f.client.Flush(f.ctx), "group", nexusd.ErrRefused)
+}
