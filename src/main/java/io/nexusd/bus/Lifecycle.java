@@ -170,8 +170,13 @@ public final class Lifecycle {
         }
     }
 
-    /** The time limit of the whole drain. */
-    public record Draining(int timeoutMs) {}
+    /** The time limit of the whole drain, and whether the process ends with it. A node that retires drains first, and stops later. */
+    public record Draining(int timeoutMs, boolean stops) {
+        /** The drain of a node that stops. */
+        public Draining(int timeoutMs) {
+            this(timeoutMs, true);
+        }
+    }
 
     /** The time limit of a step of the drain. */
     public record Flush(int withinMs) {}

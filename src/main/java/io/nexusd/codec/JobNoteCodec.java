@@ -81,7 +81,8 @@ final class JobNoteCodec {
             out.getHandedBuilder()
                     .setSerial(handed.serial())
                     .setJobs(toWire(handed.jobs(), nowNs))
-                    .setMayRun(handed.mayRun());
+                    .setMayRun(handed.mayRun())
+                    .setToDisk(handed.isForDisk());
         } else if (note instanceof JobNote.Returned returned) {
             out.getReturnedBuilder()
                     .setId(returned.id())
@@ -161,7 +162,8 @@ final class JobNoteCodec {
                 new JobNote.Handed(
                         in.getHanded().getSerial(),
                         fromWire(in.getHanded().getJobs(), nowNs),
-                        in.getHanded().getMayRun());
+                        in.getHanded().getMayRun(),
+                        in.getHanded().getToDisk());
             case RETURNED ->
                 new JobNote.Returned(
                         in.getReturned().getId(),

@@ -46,6 +46,11 @@ final class DrainPlan {
 
     /** Runs all steps; never fails. */
     Future<Void> run() {
+        return releaseClients().compose(v -> leave());
+    }
+
+    /** Runs the steps after which the node has no clients. */
+    Future<Void> releaseClients() {
         return logged("publishes", bus.request(Lifecycle.FLUSH_PUBLISHES, share(0.35, handoverNs)))
                 .compose(v -> logged("routes", bus.request(Lifecycle.FLUSH_ROUTES, share(0.35, handoverNs))))
                 .compose(v -> bus.request(Lifecycle.FLUSH_LINKS, brief()).otherwiseEmpty())
@@ -54,8 +59,12 @@ final class DrainPlan {
                 .compose(v -> vertx.timer(PEERS_NOTICE_MS, TimeUnit.MILLISECONDS))
                 // Without a member to take them over, jobs are done here while there is time.
                 .compose(v -> logged("jobs", bus.request(Lifecycle.FLUSH_ROUTES, share(0.85, handoverNs))))
-                .compose(v -> logged("streams", bus.request(Lifecycle.FLUSH_STREAMS, share(1, handoverNs))))
-                .compose(v -> logged("handover", bus.request(Lifecycle.HAND_OVER, untilLeaving())))
+                .compose(v -> logged("streams", bus.request(Lifecycle.FLUSH_STREAMS, share(1, handoverNs))));
+    }
+
+    /** Runs the other steps. */
+    Future<Void> leave() {
+        return logged("handover", bus.request(Lifecycle.HAND_OVER, untilLeaving()))
                 .andThen(v -> bus.publish(Lifecycle.LEAVING))
                 .compose(v -> vertx.timer(PEERS_NOTICE_MS, TimeUnit.MILLISECONDS))
                 // Messages that members of groups have not processed are now sent to other nodes.

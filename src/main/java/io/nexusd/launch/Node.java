@@ -7,6 +7,7 @@ import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Lifecycle.ListenerBound;
 import io.nexusd.bus.Lifecycle.ListenerRole;
 import io.nexusd.bus.LogControl;
+import io.nexusd.bus.Retirement;
 import io.nexusd.config.ConfigVerticle;
 import io.nexusd.config.EffectiveConfig;
 import io.nexusd.core.memory.Heap;
@@ -60,11 +61,9 @@ public final class Node implements ProcessSignals.Running {
     /** With less memory for requests, the node would refuse even the calls by which it is inspected. */
     private static final long MIN_REQUEST_BYTES = 1 << 20;
 
-    /** Kept back from the drain for closing sockets. */
-    private static final long CLOSE_RESERVE_NS = 500_000_000L;
-
     private final Vertx vertx;
     private final Bus bus;
+    private final Drains drains;
     private final PrometheusMeterRegistry registry;
     private final Meters meters;
     private final GuardedTransport connections;
@@ -97,6 +96,7 @@ public final class Node implements ProcessSignals.Running {
         this.tls = tls;
         this.settings = settings;
         bus = new Bus(vertx, memory);
+        drains = new Drains(vertx, bus, this::settings);
         id = NodeId.random();
     }
 
@@ -193,14 +193,10 @@ public final class Node implements ProcessSignals.Running {
      */
     @Override
     public Future<Void> stop() {
-        long deadlineNs = System.nanoTime() + settings.delivery().drainTimeoutMs() * 1_000_000L;
         LOG.info("draining timeout_ms={}", settings.delivery().drainTimeoutMs());
-        bus.publish(
-                Lifecycle.DRAINING, new Lifecycle.Draining(settings.delivery().drainTimeoutMs()));
         // Without a context, since the event loops have ended when this promise completes.
         Promise<Void> stopped = Promise.promise();
-        new DrainPlan(vertx, bus, System::nanoTime, deadlineNs - CLOSE_RESERVE_NS)
-                .run()
+        drains.beforeStop()
                 .onComplete(v -> vertx.close().onComplete(closed -> {
                     LOG.info("stopped");
                     stopped.complete();
@@ -288,6 +284,7 @@ public final class Node implements ProcessSignals.Running {
         // Clients that keep reconnecting get a refusal for their last call, and not a connection that closes under it.
         bus.on(Lifecycle.LEAVING, () -> connections.stopAccepting(ListenerRole.APP));
         bus.answer(LogControl.LEVEL, this::onLogLevel);
+        bus.answer(Retirement.RETIRE, drains::retire);
         RouterVerticle router = new RouterVerticle(bus, settings, id, startedAtMs, meters);
         SidecarVerticle sidecar = new SidecarVerticle(bus, settings, security, id, meters);
         DialerVerticle dialer = new DialerVerticle(bus, settings, security, id, meters);

@@ -172,6 +172,13 @@ public final class Audit {
         }
     }
 
+    /** Logs that a caller has ordered this node to retire. */
+    public void retired(Caller caller) {
+        if (isLogged(Kind.GRANTED, "retire " + caller.principal())) {
+            LOG.warn("retirement ordered principal={} by={} from={}", shown(caller), by(caller), caller.address());
+        }
+    }
+
     /** A node stated the identity of another one. */
     public void refusedNode(String from, String problem) {
         meters.denied("join");

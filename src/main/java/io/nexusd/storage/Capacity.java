@@ -2,7 +2,6 @@ package io.nexusd.storage;
 
 import io.nexusd.bus.Storage;
 import io.nexusd.bus.Storage.Table;
-import io.nexusd.telemetry.SafeText;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -77,7 +76,7 @@ final class Capacity {
                 switch (share.table()) {
                     case JOBS ->
                         form.formatted(
-                                "the group '" + SafeText.excerpt(share.group()) + "', which has its",
+                                "the group " + Inventory.groupName(share.group()) + ", which has its",
                                 whole,
                                 "start more workers");
                     case SESSIONS ->

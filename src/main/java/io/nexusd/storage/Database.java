@@ -51,6 +51,11 @@ public interface Database {
     /** Notes the cluster of this process and that it runs, and returns unused space to the file system. */
     void maintain(String cluster) throws StorageException;
 
+    /** Whether a large deletion is committed, and {@link #maintain} has yet to free its rows. */
+    default boolean isDeleting() {
+        return false;
+    }
+
     Usage usage() throws StorageException;
 
     void close() throws StorageException;

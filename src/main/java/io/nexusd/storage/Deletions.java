@@ -8,13 +8,14 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 
 /**
  * Deletes a bounded number of rows in each transaction, because each row may put a page into the log, and the disk may be nearly full. A
- * transaction notes the ranges that it leaves. They are finished before anything else is read or written, also after a kill.
+ * transaction notes the ranges that it leaves. They are finished before their rows are read or written, also after a kill.
  */
 final class Deletions {
     static final String SCHEMA =
@@ -37,13 +38,15 @@ final class Deletions {
     }
 
     private final Connection connection;
+    /** For each key, a span that covers all noted ones. */
+    private final Map<Key, Span> pending = new HashMap<>();
 
     Deletions(Connection connection) {
         this.connection = connection;
     }
 
-    /** Deletes or notes ranges, without the rows that the same commit has written. Returns whether it has noted any. */
-    boolean begin(List<Storage.Range> ranges, Map<Key, NavigableSet<Long>> written) throws SQLException {
+    /** Deletes or notes ranges, without the rows that the same commit has written. */
+    void begin(List<Storage.Range> ranges, Map<Key, NavigableSet<Long>> written) throws SQLException {
         List<Span> spans = new ArrayList<>();
         for (Storage.Range range : ranges) {
             Key key = new Key(range.table().id(), range.key());
@@ -65,14 +68,35 @@ final class Deletions {
             try (PreparedStatement note = connection.prepareStatement("INSERT INTO deletions VALUES (?, ?, ?, ?)")) {
                 for (Span span : left) {
                     span.update(note);
+                    pending.merge(
+                            span.of(),
+                            span,
+                            (one, other) -> new Span(
+                                    one.of(),
+                                    Math.min(one.first(), other.first()),
+                                    Math.max(one.last(), other.last())));
                 }
             }
         }
-        return !left.isEmpty();
     }
 
     boolean areLeft() throws SQLException {
-        return Format.number(connection, "SELECT 1 FROM deletions LIMIT 1") > 0;
+        boolean areLeft = Format.number(connection, "SELECT 1 FROM deletions LIMIT 1") > 0;
+        if (!areLeft) {
+            pending.clear();
+        }
+        return areLeft;
+    }
+
+    /** Whether this process has noted ranges that may not be finished. */
+    boolean arePending() {
+        return !pending.isEmpty();
+    }
+
+    /** Whether these may include rows of a key from one number to another. */
+    boolean overlap(int table, String key, long first, long last) {
+        Span span = pending.get(new Key(table, key));
+        return span != null && first <= span.last() && span.first() <= last;
     }
 
     /** Deletes further rows of the noted ranges. */

@@ -4,6 +4,7 @@ import io.nexusd.bus.Storage.Table;
 import io.nexusd.codec.SessionRowCodec;
 import io.nexusd.codec.StoredMessageCodec;
 import io.nexusd.model.Bytes;
+import io.nexusd.model.SharedFilter;
 import io.nexusd.telemetry.SafeText;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -54,12 +55,18 @@ final class Inventory {
         } else if (row.table() == Table.SESSIONS.id()) {
             addOfSession(row);
         } else if (row.table() == Table.GROUPS.id()) {
-            groups.computeIfAbsent(row.key(), Line::new);
+            groups.computeIfAbsent(row.key(), key -> new Line(groupName(key)));
         } else if (Table.withId(row.table())
                 .filter(Database.JOB_TABLES::contains)
                 .isPresent()) {
-            groups.computeIfAbsent(row.key(), Line::new).add(row.message().length);
+            groups.computeIfAbsent(row.key(), key -> new Line(groupName(key))).add(row.message().length);
         }
+    }
+
+    static String groupName(String key) {
+        return SharedFilter.of(key)
+                .map(shared -> "'" + shared.group() + "' on '" + shared.filter() + "'")
+                .orElse(key);
     }
 
     private void addOfSession(Database.Entry row) {

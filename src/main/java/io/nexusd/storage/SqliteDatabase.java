@@ -35,6 +35,8 @@ final class SqliteDatabase implements Database {
     private static final int VACUUM_STEP_PAGES = 256;
     /** Messages of this size end a transaction, so that the log stays within the reserve of the disk. */
     private static final int STEP_BYTES = 4 * 1024 * 1024;
+    /** The time for which a large deletion holds up other work at once. */
+    private static final long DELETION_NS = 200_000_000L;
 
     /** Each write of the time costs a page, which wears flash memory. */
     private static final long ALIVE_MS = 60_000;
@@ -54,7 +56,6 @@ final class SqliteDatabase implements Database {
     private final Deletions deletions;
     private final List<Storage.Extent> jobs;
     private final AtomicLong steps = new AtomicLong();
-    private boolean mayHaveDeletions = true;
 
     private String cluster;
     private long notedAtMs;
@@ -75,7 +76,7 @@ final class SqliteDatabase implements Database {
                 execute("COMMIT");
             }
             deletions = new Deletions(connection);
-            finishDeletions();
+            delete(Long.MAX_VALUE);
             LogPairing.begin(directory.file().getParent(), connection);
             jobs = Tallies.jobs(connection);
         } catch (SQLException | IOException | StorageException e) {
@@ -105,7 +106,11 @@ final class SqliteDatabase implements Database {
 
     @Override
     public void commit(List<Storage.Range> deletes, List<Entry> puts) throws StorageException {
-        finishDeletions();
+        if (deletions.arePending()
+                && puts.stream()
+                        .anyMatch(row -> deletions.overlap(row.table(), row.key(), row.number(), row.number()))) {
+            delete(Long.MAX_VALUE);
+        }
         transact(() -> {
             Map<Deletions.Key, NavigableSet<Long>> written = new HashMap<>();
             deletes.forEach(range -> written.computeIfAbsent(
@@ -113,29 +118,31 @@ final class SqliteDatabase implements Database {
             if (!puts.isEmpty()) {
                 put(puts, written);
             }
-            mayHaveDeletions = !deletes.isEmpty() && deletions.begin(deletes, written);
+            if (!deletes.isEmpty()) {
+                deletions.begin(deletes, written);
+            }
             if (isNoteOlder(ALIVE_IN_COMMITS_MS)) {
                 noteAlive();
             }
         });
-        finishDeletions();
+        if (deletions.arePending()) {
+            delete(DELETION_NS);
+        }
     }
 
-    private void finishDeletions() throws StorageException {
-        if (!mayHaveDeletions) {
-            return;
-        }
+    /** Continues the noted deletions for at most this time. */
+    private void delete(long limitNs) throws StorageException {
+        long beganNs = System.nanoTime();
         try {
             // A step that a power loss undoes is repeated.
             execute("PRAGMA synchronous = NORMAL");
             try {
-                while (deletions.areLeft()) {
+                while (deletions.areLeft() && System.nanoTime() - beganNs < limitNs) {
                     transact(deletions::step);
                 }
             } finally {
                 execute("PRAGMA synchronous = FULL");
             }
-            mayHaveDeletions = false;
         } catch (SQLException e) {
             throw new StorageException(e.getMessage(), e);
         }
@@ -183,7 +190,11 @@ final class SqliteDatabase implements Database {
 
     @Override
     public List<Entry> read(Storage.Read wanted) throws StorageException {
-        finishDeletions();
+        if (wanted.staysInKey()
+                ? deletions.overlap(wanted.table().id(), wanted.key(), wanted.afterNumber() + 1, Long.MAX_VALUE)
+                : deletions.arePending()) {
+            delete(Long.MAX_VALUE);
+        }
         String after = wanted.staysInKey() ? "key = ? AND number > ?" : "(key, number) > (?, ?)";
         try (PreparedStatement select = connection.prepareStatement(
                 "SELECT " + Format.COLUMNS + " FROM entries WHERE tbl = ? AND " + after + " ORDER BY key, number")) {
@@ -219,6 +230,10 @@ final class SqliteDatabase implements Database {
 
     @Override
     public void maintain(String presentCluster) throws StorageException {
+        if (deletions.arePending()) {
+            delete(DELETION_NS);
+            return;
+        }
         if (!presentCluster.equals(cluster) || isNoteOlder(ALIVE_MS)) {
             cluster = presentCluster;
             notedAtMs = 0;
@@ -233,6 +248,11 @@ final class SqliteDatabase implements Database {
         } catch (SQLException | IOException e) {
             throw new StorageException(e.getMessage(), e);
         }
+    }
+
+    @Override
+    public boolean isDeleting() {
+        return deletions.arePending();
     }
 
     @Override
@@ -253,6 +273,7 @@ final class SqliteDatabase implements Database {
     public void close() throws StorageException {
         try {
             try (connection) {
+                delete(Long.MAX_VALUE);
                 transact(this::noteAlive);
             }
             LogPairing.end(directory.file().getParent());

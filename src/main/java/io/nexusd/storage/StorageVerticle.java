@@ -35,6 +35,8 @@ public final class StorageVerticle extends VerticleBase {
     /** A directory that is full may change between refusing and accepting with every commit. */
     private static final long LOG_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
+    private record Maintained(Database.Usage usage, boolean isDeleting) {}
+
     private final Bus bus;
     private final Meters meters;
 
@@ -58,6 +60,7 @@ public final class StorageVerticle extends VerticleBase {
     private long quietUntilNs = System.nanoTime();
     private long timer;
     private boolean isMaintaining;
+    private boolean isStopped;
     private int operations;
     private int silentTicks;
     private long steps;
@@ -99,12 +102,13 @@ public final class StorageVerticle extends VerticleBase {
         bus.answer(Storage.COMMIT, this::commit);
         bus.answer(Storage.READ, this::read);
         bus.on(Lifecycle.CONFIG_CHANGED, changed -> settings = changed.after());
-        timer = vertx.setPeriodic(TICK_MS, id -> tick());
+        timer = vertx.setTimer(TICK_MS, id -> tick());
     }
 
     @Override
     public Future<?> stop() {
         vertx.cancelTimer(timer);
+        isStopped = true;
         return offLoop(thread, () -> {
                     database.close();
                     return null;
@@ -150,6 +154,8 @@ public final class StorageVerticle extends VerticleBase {
     }
 
     private void tick() {
+        // A periodic timer would make up for the ticks of a pause.
+        timer = vertx.setTimer(TICK_MS, id -> tick());
         long before = steps;
         steps = database.steps();
         silentTicks = operations > 0 && steps == before ? silentTicks + 1 : 0;
@@ -163,18 +169,23 @@ public final class StorageVerticle extends VerticleBase {
         isMaintaining = true;
         String cluster = settings.cluster().id();
         watched(() -> {
+                    boolean isDeleting = false;
                     try {
                         database.maintain(cluster);
+                        isDeleting = database.isDeleting();
                     } catch (StorageException e) {
                         // Nothing depends on it, and the next commit reports a disk that fails.
                         LOG.debug("maintenance of the data directory failed error={}", e.getMessage());
                     }
-                    return database.usage();
+                    return new Maintained(database.usage(), isDeleting);
                 })
-                .onSuccess(this::onUsage)
-                .onComplete(any -> {
+                .onSuccess(done -> onUsage(done.usage()))
+                .onComplete(done -> {
                     isMaintaining = false;
                     report();
+                    if (done.succeeded() && done.result().isDeleting() && !isStopped) {
+                        maintain();
+                    }
                 });
     }
 

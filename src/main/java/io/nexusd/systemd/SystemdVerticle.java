@@ -60,7 +60,11 @@ public final class SystemdVerticle extends VerticleBase {
         report(status());
         bus.on(Lifecycle.LISTENER_BOUND, this::onListenerBound);
         bus.on(Lifecycle.READINESS_CHANGED, this::onReadinessChanged);
-        bus.on(Lifecycle.DRAINING, draining -> onDraining(draining.timeoutMs()));
+        bus.on(Lifecycle.DRAINING, draining -> {
+            if (draining.stops()) {
+                onDraining(draining.timeoutMs());
+            }
+        });
         bus.on(Configuration.RELOADING, this::onReloading);
         bus.on(Configuration.RELOADED, this::onReloaded);
         if (manager.watchdogUs() > 0) {

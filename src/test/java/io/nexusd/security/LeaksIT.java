@@ -70,6 +70,7 @@ class LeaksIT {
             Map.entry("PUBSUB NUMSUB", List.of(TOPIC)),
             Map.entry("REPLY", List.of("--count", "1", TOPIC, "--", "echo", RED)),
             Map.entry("REQUEST", List.of(TOPIC, RED, "--timeout", "100")),
+            Map.entry("RETIRE", List.of(RED)),
             Map.entry("SUBSCRIBE", List.of("#", "--retained", "--count", "1")),
             Map.entry("TOP", List.of("--count", "2", "--interval", "100")));
 

@@ -180,6 +180,11 @@ public final class GrpcClient {
         host.vanish();
     }
 
+    /** Calls a method of the AdminService. */
+    public <R> R admin(String method, MessageLite request, Parser<R> parser) {
+        return call("/nexusd.admin.AdminService/" + method, request, parser);
+    }
+
     private <R> R call(String method, MessageLite request, Parser<R> parser) {
         return stream(method, List.of(request), parser).get(0);
     }

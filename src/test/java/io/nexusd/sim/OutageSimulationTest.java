@@ -219,6 +219,9 @@ class OutageSimulationTest {
         Simulation sim = Visits.mesh(9, 2).up();
         Visits visits = new Visits(sim).come(1).leave();
         GrpcSubscription plain = sim.node(1).client().subscribe(GrpcClient.awaiting("t/#"));
+        sim.node(1).pause().endAfter(ofSeconds(8));
+        sim.run(ofSeconds(20));
+        assertThat(sim.node(1).log()).as("a pause is no stall").noneMatch(line -> line.contains("stalled"));
         sim.node(1).disk().stall();
 
         sim.node(0).client().publishNumbers("t/a", 0, 200);

@@ -6,11 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
+import io.nexusd.testkit.CliRun;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LoopbackMesh;
 import io.nexusd.testkit.Needs;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,6 +97,42 @@ class DataDirectoryIT {
 
         try (TestDaemon restored = daemon(copy).start().awaitReady()) {
             assertThat(load.awaitAll(restored)).isGreaterThanOrEqualTo(40);
+        }
+    }
+
+    @Test
+    void shouldRetireANodeFromTheCommandLine() throws Exception {
+        String meshPort = String.valueOf(FreePort.tcp());
+        try (TestDaemon old = daemon(parent.resolve("old"))
+                .environment("NEXUSD_NODE_NAME", "old")
+                .environment("NEXUSD_MESH_PORT", meshPort)
+                .environment("NEXUSD_JOBS_BACKLOG_BYTES", "8K")
+                .start()
+                .awaitReady()) {
+            MixedLoad.KINDS.forEach(kind -> load.receive(kind, old));
+            load.disconnect();
+            load.publish(old, 400);
+            load.disconnect();
+            CliRun.start("127.0.0.1", old.appPort(), "", "RETIRE", "old").ends(6);
+
+            try (TestDaemon heir = TestDaemon.onLoopback("heir")
+                    .environment("NEXUSD_DATA_DIR", parent.resolve("heir").toString())
+                    .environment("NEXUSD_PEERS_STATIC", "127.0.0.1:" + meshPort)
+                    .start()
+                    .awaitReady()) {
+                await().atMost(LoopbackMesh.LIMIT).until(() -> old.metric("nexusd_jobs_copies") == 2);
+                List<JsonObject> progress = CliRun.start("127.0.0.1", old.appPort(), "", "--json", "RETIRE", "old")
+                        .ends(0)
+                        .objects();
+
+                assertThat(progress.get(0).getLong("jobs")).isPositive();
+                assertThat(progress.get(progress.size() - 1).getBoolean("done")).isTrue();
+                heir.kill();
+                old.kill();
+            }
+        }
+        try (TestDaemon heir = daemon(parent.resolve("heir")).start().awaitReady()) {
+            assertThat(load.awaitAll(heir)).isGreaterThanOrEqualTo(400);
         }
     }
 

@@ -244,9 +244,9 @@ class DataDirectoryTest {
         database.commit(List.of(), entries("many", 5000, 20));
         database.close();
         try (Connection connection = Format.connect(file, false)) {
-            assertThat(new Deletions(connection)
-                            .begin(List.of(new Storage.Range(Table.SPILLED_JOBS, "many", 0, 5000)), Map.of()))
-                    .isTrue();
+            Deletions deletions = new Deletions(connection);
+            deletions.begin(List.of(new Storage.Range(Table.SPILLED_JOBS, "many", 0, 5000)), Map.of());
+            assertThat(deletions.areLeft()).isTrue();
         }
 
         database = Database.open(dir, "shop");

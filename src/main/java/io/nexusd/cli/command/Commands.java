@@ -50,6 +50,7 @@ import picocli.CommandLine.ScopeType;
             JobQueries.class,
             Durables.class,
             Mqtt.class,
+            Retire.class,
             Explain.class,
             Debug.class,
             Help.class,

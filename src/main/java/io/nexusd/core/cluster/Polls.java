@@ -21,7 +21,7 @@ public final class Polls<A> {
         private final Set<NodeId> awaited = new TreeSet<>();
         private final BinaryOperator<A> merge;
         private final BiConsumer<A, List<String>> reply;
-        private final long untilNs = peers.clock().nowNs() + (open.size() < maxOpen ? timeoutNs : 0);
+        private long untilNs = peers.clock().nowNs() + (open.size() < maxOpen ? timeoutNs : 0);
         private A sum = none;
 
         Poll(BinaryOperator<A> merge, BiConsumer<A, List<String>> reply) {
@@ -67,6 +67,11 @@ public final class Polls<A> {
         poll.awaited.add(peers.self());
         open.put(id, poll);
         peers.waves().ask(members, question.apply(id), member -> open.containsKey(id));
+    }
+
+    /** Gives the nodes more time for an open poll. */
+    public void extend(long id, long extraNs) {
+        open.get(id).untilNs += extraNs;
     }
 
     /** Takes the first answer of a node that was asked. */

@@ -19,15 +19,23 @@ public final class Admissions {
     private final GroupTable groups;
     private final Backlog backlog;
     private final Room room;
+    private final DiskRoom diskRoom;
     private final JobEffects effects;
     private final JobDisk disk;
     private final Supplier<JobRules> rules;
 
     Admissions(
-            GroupTable groups, Backlog backlog, Room room, JobEffects effects, JobDisk disk, Supplier<JobRules> rules) {
+            GroupTable groups,
+            Backlog backlog,
+            Room room,
+            DiskRoom diskRoom,
+            JobEffects effects,
+            JobDisk disk,
+            Supplier<JobRules> rules) {
         this.groups = groups;
         this.backlog = backlog;
         this.room = room;
+        this.diskRoom = diskRoom;
         this.effects = effects;
         this.disk = disk;
         this.rules = rules;
@@ -95,7 +103,7 @@ public final class Admissions {
                 if (needed > allowed) {
                     return JobPlan.refused(effects.refusedForLimit(sender));
                 }
-                if (hasRoom(group, needed, isRequired)) {
+                if (diskRoom.reserve(group, bytes) && hasRoom(group, needed, isRequired)) {
                     takers.add(group.key);
                 } else if (isRequired
                         || room.policy(group) != BacklogPolicy.KEEP
@@ -113,7 +121,10 @@ public final class Admissions {
                 continue;
             }
             long needed = (long) bytes * (takers.size() + crowd.size());
-            if (!disk.isRefusing() && needed <= allowed && room.isFree(needed)) {
+            if (!disk.isRefusing()
+                    && needed <= allowed
+                    && room.isFree(needed)
+                    && crowd.stream().allMatch(group -> disk.refusal(group.key).isEmpty())) {
                 crowd.forEach(group -> takers.add(group.key));
             } else {
                 missed.add(crowd.get(0).key);
@@ -132,9 +143,6 @@ public final class Admissions {
     }
 
     private boolean hasRoom(Group group, long bytes, boolean isRequired) {
-        if (disk.refusal(group.key).isPresent()) {
-            return false;
-        }
         if (room.spills()) {
             return true;
         }

@@ -34,6 +34,7 @@ final class Adoption {
     private final NotePeers peers;
     private final GroupTable groups;
     private final Backlog backlog;
+    private final Room room;
     private final Grants grants;
     private final Attempts attempts;
     private final JobDisk disk;
@@ -43,13 +44,23 @@ final class Adoption {
     private final Set<NodeId> presumedDead = BoundedMap.newSet(1024);
 
     private boolean hasPassedOn;
+    /** The size of the jobs of retiring nodes that went to the disk alone. These nodes divide their jobs by it. */
+    private long spilledBytes;
 
-    Adoption(NotePeers peers, GroupTable groups, Backlog backlog, Grants grants, Attempts attempts, JobDisk disk) {
+    Adoption(
+            NotePeers peers,
+            GroupTable groups,
+            Backlog backlog,
+            Room room,
+            Grants grants,
+            Attempts attempts,
+            JobDisk disk) {
         this.attempts = attempts;
         this.disk = disk;
         this.peers = peers;
         this.groups = groups;
         this.backlog = backlog;
+        this.room = room;
         this.grants = grants;
     }
 
@@ -138,6 +149,7 @@ final class Adoption {
 
     /** Takes jobs of a draining owner if they fit into {@code roomBytes}, if need be in the place of second copies. */
     void onHanded(NodeId owner, Handed parcel, long roomBytes) {
+        boolean spills = parcel.isForDisk() && !parcel.mayRun() && room.spills();
         long bytes = parcel.jobs().stream()
                 .filter(job -> !copies.has(owner, job.id()) && backlog.get(job.id()) == null)
                 .mapToLong(job -> Job.bytes(job.message()))
@@ -145,12 +157,37 @@ final class Adoption {
         if (peers.isDraining(peers.self())
                 || disk.isRefusing()
                 || !peers.isMember(owner)
-                || !makeRoom(bytes, roomBytes, owner)) {
+                || (parcel.isForDisk() && !hasDiskFor(parcel))
+                || !(spills || makeRoom(bytes, roomBytes, owner))) {
             peers.send(owner, new TookOver(parcel.serial(), false, backlog.bytes()));
             return;
         }
-        adopt(parcel.jobs().stream().map(job -> copies.take(owner, job)).toList(), parcel.mayRun(), null);
+        List<JobCopy> jobs =
+                parcel.jobs().stream().map(job -> copies.take(owner, job)).toList();
+        if (spills) {
+            jobs.forEach(this::store);
+        } else {
+            adopt(jobs, parcel.mayRun(), null);
+        }
         confirm(owner, parcel.serial());
+    }
+
+    private boolean hasDiskFor(Handed parcel) {
+        return disk.isOn()
+                && parcel.jobs().stream()
+                        .allMatch(job -> disk.refusal(job.group()).isEmpty());
+    }
+
+    /** Takes a job like a new one: into the memory while that has room, and otherwise onto the disk alone. */
+    private void store(JobCopy job) {
+        GroupTable.Group group = groups.obtain(job.group(), peers.clock().next(), 0);
+        int bytes = Job.bytes(job.message());
+        if (backlog.get(job.id()) != null || (group != null && room.fitsInMemory(group, bytes))) {
+            adopt(List.of(job), false, null);
+        } else {
+            spilledBytes = bytes + (backlog.spill().isEmpty() ? 0 : spilledBytes);
+            backlog.spill().enter(job);
+        }
     }
 
     /** An owner that is in reach has its jobs without these copies, and looks for another standby. The fewest copies go first. */
@@ -187,7 +224,12 @@ final class Adoption {
         disk.whenCommitted(failure -> {
             // After a failure the owner keeps its rows, at the risk that the jobs run twice.
             backlog.replication()
-                    .whenCopied(held -> peers.send(owner, new TookOver(serial, failure.isEmpty(), backlog.bytes())));
+                    .whenCopied(held -> peers.send(
+                            owner,
+                            new TookOver(
+                                    serial,
+                                    failure.isEmpty(),
+                                    backlog.bytes() + (backlog.spill().isEmpty() ? 0 : spilledBytes))));
         });
     }
 

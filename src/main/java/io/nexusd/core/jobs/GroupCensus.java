@@ -31,10 +31,18 @@ public final class GroupCensus {
     private final GroupTable groups;
     private final Backlog backlog;
     private final Pauses pauses;
+    private final JobDisk disk;
     private final BooleanSupplier isDiskACopy;
     private final Polls<List<Figures>> polls;
 
-    GroupCensus(NotePeers peers, GroupTable groups, Backlog backlog, Pauses pauses, BooleanSupplier isDiskACopy) {
+    GroupCensus(
+            NotePeers peers,
+            GroupTable groups,
+            Backlog backlog,
+            Pauses pauses,
+            JobDisk disk,
+            BooleanSupplier isDiskACopy) {
+        this.disk = disk;
         this.isDiskACopy = isDiskACopy;
         this.peers = peers;
         this.groups = groups;
@@ -45,15 +53,19 @@ public final class GroupCensus {
 
     /** Asks every node. An empty name or filter stands for any. */
     public void take(String name, String filter, Action action, Consumer<GroupTotals> reply) {
+        // They are known even if this node counts as silent, because its disk fails.
+        List<Figures> own = new ArrayList<>();
         polls.ask(
                 peers.members(Capability.JOBS),
                 id -> {
                     Census census = new Census(id, name, filter, action);
-                    onCounted(peers.self(), answer(census));
+                    own.addAll(apply(census).groups());
+                    polls.extend(id, action != Action.NONE && disk.isOn() ? TIMEOUT_NS : 0);
+                    whenStored(census, () -> polls.onAnswer(peers.self(), id, List.of()));
                     return census;
                 },
                 GroupCensus::sum,
-                (figures, silent) -> reply.accept(new GroupTotals(figures, silent)));
+                (figures, silent) -> reply.accept(new GroupTotals(sum(own, figures), silent)));
     }
 
     private static List<Figures> sum(List<Figures> some, List<Figures> others) {
@@ -62,7 +74,25 @@ public final class GroupCensus {
         return List.copyOf(sums.values());
     }
 
-    Counted answer(Census census) {
+    void onCensus(NodeId from, Census census) {
+        Counted counted = apply(census);
+        whenStored(census, () -> peers.waves().answer(from, census, counted));
+    }
+
+    /** An order is answered after its commit, and not at all if that fails. */
+    private void whenStored(Census census, Runnable answer) {
+        if (census.action() == Action.NONE) {
+            answer.run();
+        } else {
+            disk.whenCommitted(failure -> {
+                if (failure.isEmpty()) {
+                    answer.run();
+                }
+            });
+        }
+    }
+
+    private Counted apply(Census census) {
         List<Group> named = groups.all().stream()
                 .filter(group -> census.name().isEmpty() || census.name().equals(group.shared.group()))
                 .filter(group -> census.filter().isEmpty() || census.filter().equals(group.shared.filter()))

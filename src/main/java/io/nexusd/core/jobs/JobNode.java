@@ -41,6 +41,7 @@ public final class JobNode {
     private final GroupTable groups;
     private final Backlog backlog;
     private final Room room;
+    private final DiskRoom diskRoom;
     private final Admissions admissions;
     private final Intake intake;
     private final Attempts attempts;
@@ -66,7 +67,8 @@ public final class JobNode {
         groups = new GroupTable(peers.clock(), disk);
         backlog = new Backlog(peers, effects, disk);
         room = new Room(peers, groups, backlog, effects, disk, () -> this.rules);
-        admissions = new Admissions(groups, backlog, room, effects, disk, () -> this.rules);
+        diskRoom = new DiskRoom(peers.clock(), groups, backlog, effects, disk);
+        admissions = new Admissions(groups, backlog, room, diskRoom, effects, disk, () -> this.rules);
         attempts = new Attempts(peers, groups, backlog, effects);
         retention = new JobRetention(peers.clock(), groups, backlog, effects);
         groups.onFull(retention::evictGroups);
@@ -99,9 +101,9 @@ public final class JobNode {
             }
         });
         grants = new Grants(peers, groups, members, backlog, attempts, pauses, effects, this::post);
-        adoption = new Adoption(peers, groups, backlog, grants, attempts, disk);
+        adoption = new Adoption(peers, groups, backlog, room, grants, attempts, disk);
         parcels = new JobParcels(peers, backlog, grants, effects);
-        census = new GroupCensus(peers, groups, backlog, pauses, () -> this.rules.isDiskACopy());
+        census = new GroupCensus(peers, groups, backlog, pauses, disk, () -> this.rules.isDiskACopy());
         restoration = new Restoration(peers, disk, groups, backlog, effects);
         setRules(rules);
     }
@@ -224,7 +226,7 @@ public final class JobNode {
         } else if (note instanceof JobNote.Control control) {
             operations.onNote(from, control.message());
         } else if (note instanceof Census asked) {
-            peers.waves().answer(from, asked, census.answer(asked));
+            census.onCensus(from, asked);
         } else if (note instanceof Counted counted) {
             census.onCounted(from, counted);
         }
@@ -258,6 +260,11 @@ public final class JobNode {
     /** Hands over the running jobs too. The others leave a draining node as soon as a member takes them. */
     public void handOver() {
         parcels.includeRunning();
+    }
+
+    /** The directory of this node will be deleted, so that its jobs go to the disks of the others. */
+    public void retire() {
+        parcels.retire();
     }
 
     /** Takes the jobs of owners that are out of reach, because this draining node will not be there when they count as dead. */
@@ -321,6 +328,7 @@ public final class JobNode {
         pauses.tick();
         retention.tick(rules);
         room.tick();
+        diskRoom.tick();
         grants.tick();
     }
 

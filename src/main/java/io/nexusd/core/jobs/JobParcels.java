@@ -41,6 +41,7 @@ final class JobParcels implements Transfer.Cargo<List<Job>> {
     private final Set<NodeId> full = new HashSet<>();
 
     private boolean isFinal;
+    private boolean isRetiring;
 
     JobParcels(NotePeers peers, Backlog backlog, Grants grants, JobEffects effects) {
         this.peers = peers;
@@ -48,6 +49,10 @@ final class JobParcels implements Transfer.Cargo<List<Job>> {
         this.grants = grants;
         this.effects = effects;
         transfer = new Transfer<>(peers, this);
+    }
+
+    void retire() {
+        isRetiring = true;
     }
 
     /** Hands over the running jobs too. */
@@ -132,7 +137,7 @@ final class JobParcels implements Transfer.Cargo<List<Job>> {
         if (mayRun) {
             heirsOfLeases.add(receiver);
         }
-        List<Note> notes = List.of(new Handed(id, jobs, mayRun));
+        List<Note> notes = List.of(new Handed(id, jobs, mayRun, isRetiring));
         if (!peers.has(receiver, Capability.TRANSFER)) {
             backlog.replication().leave(receiver);
             notes = List.of(new Copy(id, true, true, jobs, List.of(), 0), new TakeOver(id));

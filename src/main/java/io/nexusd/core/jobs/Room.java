@@ -231,7 +231,8 @@ final class Room {
 
     /**
      * Whether jobs of a group may return from the disk: while the memory is half empty, and whenever its workers are about to run out.
-     * Those that an earlier process had in memory return in any case, and get their second copy.
+     * Those that an earlier process had in memory return up to the limit, and get their second copy. This one may have less memory, and
+     * must keep some for the groups with workers.
      */
     boolean hasRoomForPage(Table table, String key) {
         if (!hasMemory(pageBytes()) && !backlog.isEmpty()) {
@@ -243,7 +244,7 @@ final class Room {
         }
         Group group = groups.get(key);
         GroupQueue queue = backlog.queue(key);
-        return table == Table.JOBS
+        return (table == Table.JOBS && (backlog.bytes() < limit() + margin() || (!spills() && hasMemory(2 * margin()))))
                 || isHalfEmpty
                 || (group != null
                         && group.workers > 0

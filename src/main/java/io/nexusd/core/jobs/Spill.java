@@ -113,6 +113,12 @@ final class Spill {
         takenThrough = Math.max(takenThrough, row);
     }
 
+    /** Adds a job that is not in the ledger yet. */
+    void enter(JobCopy job) {
+        effects.entered(1);
+        add(job);
+    }
+
     void add(JobCopy job) {
         Table table = job.status().isFailed() ? Table.FAILED_JOBS : Table.SPILLED_JOBS;
         Run run = runs.computeIfAbsent(new Key(table, job.group()), key -> new Run(key, rows.last()));

@@ -430,6 +430,11 @@ public final class RoamingNode {
         return isMoving || names.heldBytes() > 0;
     }
 
+    /** The number of sessions that this node holds or is passing on. */
+    public int sessions() {
+        return holdings.titles().size() + holdings.leaving();
+    }
+
     /** The number of sessions that have left the frontend and have reached no other node. */
     public int undelivered() {
         return holdings.leaving();

@@ -1,12 +1,15 @@
 package io.nexusd.core.routing;
 
+import io.nexusd.bus.Retirement;
 import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.disk.Disk;
+import io.nexusd.model.Capability;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.Meters.Unplaced;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +20,12 @@ import org.slf4j.LoggerFactory;
 final class Departure {
 
     private static final Logger LOG = LoggerFactory.getLogger(Departure.class);
+    /** Peers whose retained messages differ say so in each heartbeat, so these are equal after some quiet seconds. */
+    private static final long RETAINED_QUIET_NS = 5_000_000_000L;
+    /** They never are while they change all the time. A peer has fetched what it lacked within this time. */
+    private static final long RETAINED_LIMIT_NS = 30_000_000_000L;
+
+    private static final long RETIREMENT_CHECK_MS = 250;
 
     private final NoteExchange notes;
     private final NotePeers peers;
@@ -25,6 +34,10 @@ final class Departure {
     private final ReplayService replay;
     private final Disk disk;
     private final Meters meters;
+    private boolean isHandingOver;
+    private boolean isRetiring;
+    private boolean isRetired;
+    private long differedNs;
 
     Departure(
             NoteExchange notes,
@@ -50,9 +63,7 @@ final class Departure {
     Future<Void> handOver(Vertx vertx, int withinMs, boolean looksUpPeers) {
         long beganNs = peers.clock().nowNs();
         long limitNs = withinMs * 1_000_000L;
-        jobs.handOver();
-        roaming.handOver();
-        replay.handOver(vertx, withinMs);
+        begin(vertx, withinMs);
         return notes.when(() -> {
                     long passedNs = peers.clock().nowNs() - beganNs;
                     if (passedNs >= limitNs / 2) {
@@ -65,6 +76,56 @@ final class Departure {
                     report(disk.isOn() && committed.succeeded());
                     return Future.succeededFuture();
                 });
+    }
+
+    private void begin(Vertx vertx, int withinMs) {
+        if (!isHandingOver) {
+            isHandingOver = true;
+            jobs.handOver();
+            roaming.handOver();
+            replay.handOver(vertx, withinMs);
+        }
+    }
+
+    void onRetainedDiffer() {
+        differedNs = peers.clock().nowNs();
+    }
+
+    /** Hands everything over without a time limit, and returns what is left. */
+    Retirement.Progress retire(Vertx vertx, Retirement.Step step) {
+        if (!isRetiring) {
+            if (!disk.isOn()) {
+                return Retirement.Progress.refused(
+                        "this node has no data directory; stop it, which hands over what it has");
+            }
+            if (peers.standby(member -> peers.has(member, Capability.MERGE)).isEmpty()) {
+                return Retirement.Progress.refused(
+                        "no other node is in reach that can take the data of this one; start one of this release first");
+            }
+            isRetiring = true;
+            differedNs = peers.clock().nowNs();
+            jobs.node().retire();
+        }
+        if (step.areClientsGone() && !isHandingOver) {
+            begin(vertx, 0);
+            awaitRetirement(vertx, peers.clock().nowNs());
+        }
+        return new Retirement.Progress(
+                Optional.empty(), jobs.node().open(), roaming.remaining(), isRetired && isEmpty());
+    }
+
+    private boolean isEmpty() {
+        return !lasts(true) && roaming.remaining() == 0;
+    }
+
+    private void awaitRetirement(Vertx vertx, long beganNs) {
+        long nowNs = peers.clock().nowNs();
+        isRetired = isEmpty() && (nowNs - differedNs >= RETAINED_QUIET_NS || nowNs - beganNs >= RETAINED_LIMIT_NS);
+        if (isRetired) {
+            LOG.info("retired: the other nodes have everything; stop this node, and delete its data directory");
+        } else {
+            vertx.setTimer(RETIREMENT_CHECK_MS, timer -> awaitRetirement(vertx, beganNs));
+        }
     }
 
     private boolean lasts(boolean looksUpPeers) {
@@ -83,6 +144,11 @@ final class Departure {
             LOG.info(
                     "jobs stay in the data directory until this node starts again jobs={}",
                     jobs.node().open());
+        }
+        if (roaming.remaining() > roaming.undelivered()) {
+            LOG.info(
+                    "sessions stay in the data directory until this node starts again sessions={}",
+                    roaming.remaining());
         }
         report(Unplaced.SESSIONS, roaming.undelivered(), "these MQTT sessions and named subscriptions end");
         long messages = replay.node().unplacedMessages();

@@ -51,6 +51,12 @@ final class RoamingService implements NoteExchange.Protocol, RoamingNode.Fronten
                 (selection, reply) -> (selection.isOfNames()
                                 ? bus.request(Roaming.NAMES, selection)
                                 : bus.request(Roaming.CLIENTS, selection))
+                        // A deletion is reported after its commit.
+                        .compose(clients -> hasDisk && selection.ends()
+                                ? bus.request(Roaming.STORED)
+                                        .compose(v -> disk.committed())
+                                        .map(clients)
+                                : Future.succeededFuture(clients))
                         .onSuccess(clients -> {
                             reply.accept(clients);
                             notes.wake();
@@ -123,6 +129,11 @@ final class RoamingService implements NoteExchange.Protocol, RoamingNode.Fronten
     /** Whether sessions are on their way to other nodes or to the disk. */
     boolean isMoving() {
         return node.isMoving() || committing > 0;
+    }
+
+    /** The number of sessions that no other node has taken yet. */
+    int remaining() {
+        return node.sessions();
     }
 
     /** The number of sessions that would end with this process. */

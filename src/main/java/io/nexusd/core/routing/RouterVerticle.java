@@ -5,6 +5,7 @@ import io.nexusd.bus.Interests;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Retention;
+import io.nexusd.bus.Retirement;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.Confirmed;
 import io.nexusd.bus.Routing.NodeReceipt;
@@ -71,6 +72,7 @@ public final class RouterVerticle extends VerticleBase {
     private StoreMemory storeMemory;
     private JobService jobs;
     private PublishGate gate;
+    private Departure departure;
 
     private Confirmations confirmations;
     private GroupMessages groupMessages;
@@ -165,7 +167,8 @@ public final class RouterVerticle extends VerticleBase {
                 flush -> DrainWait.until(vertx, () -> forwarder.inFlight() + jobs.unhandable(), flush.withinMs())
                         .eventually(disk::committed)
                         .map(Lifecycle.Flushed::new));
-        Departure departure = new Departure(notes, jobs, roaming, replay, disk, meters);
+        departure = new Departure(notes, jobs, roaming, replay, disk, meters);
+        bus.answer(Retirement.PROCEED, step -> Future.succeededFuture(departure.retire(vertx, step)));
         bus.answer(
                 Lifecycle.HAND_OVER,
                 flush -> departure
@@ -220,6 +223,7 @@ public final class RouterVerticle extends VerticleBase {
         new PeerInterests(bus, meters, routes, startupReplay, forwarder, notes, replay.node(), jobs).listen();
         bus.on(Membership.PEER_DOWN, down -> retained.onPeerRemoved(down.id()));
         bus.on(Retention.PEER_RETAINED, peer -> {
+            departure.onRetainedDiffer();
             // Subscriptions learn first that they have missed messages, so that the newest does not overtake the
             // others.
             if (!notes.peers().isArriving(peer.id())) {

@@ -32,6 +32,7 @@ import io.nexusd.proto.admin.GetTopicsRequest;
 import io.nexusd.proto.admin.GetTrafficRequest;
 import io.nexusd.proto.admin.LogLevelRequest;
 import io.nexusd.proto.admin.PurgeGroupRequest;
+import io.nexusd.proto.admin.RetireRequest;
 import io.nexusd.proto.admin.SleepRequest;
 import io.nexusd.proto.admin.WatchRequest;
 import io.nexusd.security.Access;
@@ -112,6 +113,7 @@ public final class AdminCalls {
                 admin.unary("EndMqttClients", ADMINISTER, EndMqttClientsRequest.parser(), mqtt::end),
                 admin.unary("GetDurables", INSPECT, GetDurablesRequest.parser(), durables::list),
                 admin.unary("DeleteDurables", ADMINISTER, DeleteDurablesRequest.parser(), durables::delete),
+                admin.unary("Retire", ADMINISTER, RetireRequest.parser(), new RetireCall(bus, audit)::retire),
                 admin.unary("GetObject", INSPECT, GetObjectRequest.parser(), queries::getObject)));
         for (Operation<?> operation : new JobCalls(bus, audit).operations()) {
             methods.add(admin.unary(

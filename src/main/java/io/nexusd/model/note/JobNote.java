@@ -93,8 +93,9 @@ public sealed interface JobNote extends Note {
      * Asks the receiver to own these jobs, because the sender drains.
      *
      * @param mayRun whether workers may have some of them
+     * @param isForDisk whether the receiver takes them only onto a disk, and beyond its memory too
      */
-    record Handed(long serial, List<JobCopy> jobs, boolean mayRun) implements JobNote {}
+    record Handed(long serial, List<JobCopy> jobs, boolean mayRun, boolean isForDisk) implements JobNote {}
 
     /** The same between nodes of which one is of release 0.2, for the jobs that the receiver has got as copies. */
     record TakeOver(long serial) implements JobNote {}

@@ -3,6 +3,7 @@ package io.nexusd.k8s.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.nexusd.k8s.cluster.app.Backlogs;
 import io.nexusd.k8s.cluster.app.JobPublisher;
 import io.nexusd.k8s.cluster.app.JobWorker;
 import io.nexusd.testkit.Program;
@@ -10,11 +11,14 @@ import java.io.IOException;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
-/** Jobs survive the loss of all pods in the claims of {@code k8s/components/data}. */
+/** Jobs and names survive the loss of all pods, and scaling, in the claims of {@code k8s/components/data}. */
 class DataKubeIT {
     private static final int PODS = 2;
     private static final String RUN = "kubectl exec deployment/traffic -- java %s nexusd-lb:5672";
+    private static final String BACKLOGS = "kubectl exec deployment/traffic -- java " + Backlogs.class.getName();
+    private static final String TAKE_ORDER = "SUB orders --durable billing --count 1 --timeout 60000";
 
     /** Kubernetes does not apply fsGroup to a hostPath volume, so a container of root stands in for that. */
     private static final String OVERLAY = """
@@ -58,7 +62,7 @@ class DataKubeIT {
     void shouldFinishEveryJobAfterAllPodsAreDeletedByForce() throws IOException {
         try (Kube kube = new Kube(Workloads.SMALL)) {
             try {
-                provideVolumes(kube);
+                provideVolumes(kube, PODS);
                 Workloads.installMesh(kube, OVERLAY.formatted(PODS));
                 Workloads.install(kube, "traffic");
                 kube.run("kubectl rollout status --timeout=4m deployment traffic");
@@ -87,9 +91,69 @@ class DataKubeIT {
         }
     }
 
-    private void provideVolumes(Kube kube) {
+    @Test
+    @Timeout(1200)
+    void shouldLoseNothingFromThreePodsToNoneAndBackAndThenToTwo() throws IOException {
+        try (Kube kube = new Kube(Workloads.LARGE)) {
+            try {
+                provideVolumes(kube, 3);
+                Workloads.installMesh(kube, OVERLAY.formatted(3));
+                Workloads.install(kube, "traffic");
+                kube.run("kubectl rollout status --timeout=4m deployment traffic");
+                kube.awaitMesh("nexusd", 3);
+                cli(kube, 2, "PUB orders first --retain");
+                cli(kube, 2, TAKE_ORDER + " --retained");
+                cli(kube, 2, "PUB orders before-the-outage");
+                kube.run(BACKLOGS + " fill" + address(0) + address(1) + address(2));
+
+                for (int pods : new int[] {2, 1, 0}) {
+                    scaleDown(kube, pods);
+                }
+                for (int pods = 1; pods <= 3; pods++) {
+                    // The first pause outlasts the time for which a node waits for its former members.
+                    kube.run("sleep " + (pods == 2 ? 25 : 3) + "; kubectl scale statefulset nexusd --replicas=" + pods);
+                    kube.awaitMesh("nexusd", pods);
+                }
+
+                assertThat(cli(kube, 2, TAKE_ORDER)).contains("before-the-outage");
+                assertThat(kube.run(BACKLOGS + " work" + address(0) + " 3"))
+                        .contains(3 * Backlogs.JOBS_PER_POD + " jobs done");
+                kube.run(BACKLOGS + " fill" + address(2).repeat(4));
+                cli(kube, 2, "PUB orders before-the-retirement");
+
+                assertThat(cli(kube, 2, "RETIRE nexusd-2")).contains("its volume can be deleted");
+                kube.assertNoRestarts();
+                scaleDown(kube, 2);
+                kube.run("kubectl delete persistentvolumeclaim data-nexusd-2");
+
+                assertThat(cli(kube, 0, TAKE_ORDER)).contains("before-the-retirement");
+                assertThat(cli(kube, 1, "SUB orders --retained --count 1 --timeout 60000"))
+                        .contains("first");
+                assertThat(kube.run(BACKLOGS + " work" + address(0) + " 4"))
+                        .contains(4 * Backlogs.JOBS_PER_POD + " jobs done");
+                kube.assertNoRestarts();
+            } finally {
+                kube.run("kubectl delete persistentvolumes --wait=false -l test=" + volumes);
+            }
+        }
+    }
+
+    private static String address(int pod) {
+        return " $(kubectl get pod nexusd-" + pod + " -o jsonpath='{.status.podIP}'):5672";
+    }
+
+    private static String cli(Kube kube, int pod, String command) {
+        return kube.run("kubectl exec nexusd-" + pod + " -c nexusd -- /app/nexusd-cli " + command);
+    }
+
+    private static void scaleDown(Kube kube, int pods) {
+        kube.run("kubectl scale statefulset nexusd --replicas=" + pods
+                + "; kubectl wait --for=delete --timeout=4m pod/nexusd-" + pods + "; sleep 3");
+    }
+
+    private void provideVolumes(Kube kube, int pods) {
         if (!kube.run("kubectl get storageclasses").contains("(default)")) {
-            for (int i = 0; i < PODS; i++) {
+            for (int i = 0; i < pods; i++) {
                 kube.apply(VOLUME.formatted(volumes, i, kube.namespace()));
             }
         }

@@ -10,9 +10,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/** Measures the start of a pod whose data directory has a million jobs, after a kill. */
+/** Measures the start of a pod whose data directory is full, with 1 GiB of jobs, after a kill. */
 final class StoredStart {
-    private static final int JOBS = 1_000_000;
+    private static final int JOBS = 2_400_000;
     private static final int BURST = 5000;
     private static final int ROUNDS = 3;
 
@@ -23,8 +23,11 @@ final class StoredStart {
                 Map.of("NEXUSD_DATA_DIR", directory.toString(), "NEXUSD_JOBS_GROUPS", "workers/jobs");
         Table table = new Table("The start of a pod", "stored jobs", "MiB on disk", "ready s", "CPU s to ready");
         start(keys, directory, 0, table);
-        try (TestDaemon daemon =
-                PodDaemon.builder("stored", 512).environment(keys).start().awaitReady()) {
+        try (TestDaemon daemon = PodDaemon.builder("stored", 512)
+                .environment(keys)
+                .environment("NEXUSD_DATA_MAX_BYTES", "2G")
+                .start()
+                .awaitReady()) {
 
             for (int published = 0; published < JOBS; published += BURST) {
                 PodDaemon.publish(daemon, BURST, job -> Message.of("jobs", new byte[256]));

@@ -1,0 +1,79 @@
+package io.nexusd.cli.command;
+
+import io.nexusd.cli.CliException;
+import io.nexusd.cli.render.Text;
+import io.nexusd.proto.admin.RetireRequest;
+import io.nexusd.proto.admin.RetireResponse;
+import io.vertx.core.json.JsonObject;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** Retires a node, and shows the progress. */
+@Command(
+        name = "RETIRE",
+        description = "Moves all data of the connected node to the others, so that its volume can be deleted.")
+final class Retire extends Subcommand {
+    /** After so many seconds without progress, the user gets a hint. */
+    private static final int PATIENCE_S = 15;
+
+    private final CountDownLatch interrupted = new CountDownLatch(1);
+
+    @Parameters(paramLabel = "node", description = "The name of the connected node, as a confirmation.")
+    private String node;
+
+    @Override
+    void run() {
+        context().onInterrupt(interrupted::countDown);
+        try {
+            RetireResponse last = ask();
+            show(last);
+            for (int unchangedS = 0; !last.getDone(); ) {
+                pause();
+                RetireResponse next = ask();
+                unchangedS = next.equals(last) ? unchangedS + 1 : 0;
+                if (unchangedS == 0) {
+                    show(next);
+                } else if (unchangedS == PATIENCE_S && next.getJobs() + next.getSessions() > 0) {
+                    output().note(
+                                    "no node takes the rest so far; the others need a data directory with room (data.max-bytes), and free memory for sessions");
+                }
+                last = next;
+            }
+        } finally {
+            context().onInterrupt(null);
+        }
+    }
+
+    private RetireResponse ask() {
+        return daemon().admin("Retire", RetireRequest.newBuilder().setNode(node).build(), RetireResponse.parser());
+    }
+
+    private void show(RetireResponse progress) {
+        if (output().isJson()) {
+            output().object(new JsonObject()
+                    .put("jobs", progress.getJobs())
+                    .put("sessions", progress.getSessions())
+                    .put("done", progress.getDone()));
+        } else {
+            output().line(
+                            progress.getDone()
+                                    ? Text.safe(node) + " is retired. Stop it; its volume can be deleted."
+                                    : progress.getJobs() + " jobs and " + progress.getSessions() + " sessions left");
+        }
+        output().flush();
+    }
+
+    private void pause() {
+        try {
+            if (!interrupted.await(1, TimeUnit.SECONDS)) {
+                return;
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        throw new CliException(
+                CliException.FAILED, "interrupted; the node goes on, so run RETIRE again before you delete its volume");
+    }
+}
