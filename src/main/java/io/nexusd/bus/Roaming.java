@@ -104,10 +104,10 @@ public final class Roaming {
     private Roaming() {}
 
     /** The stored number of other nodes, and the latest reading of the clock of the mesh that the stored sessions may contain. */
-    public record Loaded(int members, long clock) {}
+    public record Loaded(Members members, long clock) {}
 
-    /** A number of other nodes that may have sessions. */
-    public record Members(int count) {}
+    /** A number of other nodes that may have sessions, and its highest value of the last day. */
+    public record Members(int count, int peak) {}
 
     /** Whether a session keeps other principals from its client id. If not, their claim ends it. */
     public record Protection(Title title, boolean isProtected) {}

@@ -21,7 +21,13 @@ public final class SessionRowCodec {
     public static final long FIRST_MESSAGE = 1L << 32;
 
     /** What all sessions of a node share. */
-    public record Node(Optional<Position> floor, int members, long writtenAtMs, long uptimeMs, long memoryLimitBytes) {}
+    public record Node(
+            Optional<Position> floor,
+            int members,
+            int peakMembers,
+            long writtenAtMs,
+            long uptimeMs,
+            long memoryLimitBytes) {}
 
     /** A session without its messages and parts. */
     public record Head(Title title, long writtenAtMs, long uptimeMs, boolean isConnected, Bytes state) {}
@@ -48,6 +54,7 @@ public final class SessionRowCodec {
         return bytes(SessionRows.NodeRow.newBuilder()
                 .setFloor(node.floor().map(Position::text).orElse(""))
                 .setMembers(node.members())
+                .setPeakMembers(node.peakMembers())
                 .setUptimeMs(node.uptimeMs())
                 .setMemoryLimitBytes(node.memoryLimitBytes())
                 .setWrittenAtMs(node.writtenAtMs()));
@@ -80,6 +87,7 @@ public final class SessionRowCodec {
         return new Node(
                 Optional.of(row.getFloor()).filter(text -> !text.isEmpty()).map(Position::parse),
                 row.getMembers(),
+                Math.max(row.getMembers(), row.getPeakMembers()),
                 row.getWrittenAtMs(),
                 row.getUptimeMs(),
                 row.getMemoryLimitBytes());

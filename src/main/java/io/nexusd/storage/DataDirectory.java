@@ -86,6 +86,7 @@ final class DataDirectory {
     }
 
     private Database openDatabase(String cluster) throws StorageException {
+        Ballast.releaseIfNeeded(path);
         NativeLibrary.load(path);
         try {
             if (Files.exists(path.resolve(RESTORED))) {

@@ -230,6 +230,7 @@ final class SqliteDatabase implements Database {
 
     @Override
     public void maintain(String presentCluster) throws StorageException {
+        Ballast.releaseIfNeeded(directory.file().getParent());
         if (deletions.arePending()) {
             delete(DELETION_NS);
             return;
@@ -240,6 +241,7 @@ final class SqliteDatabase implements Database {
             transact(this::noteAlive);
         }
         try {
+            Ballast.restore(directory.file().getParent());
             if (Format.number(connection, "PRAGMA freelist_count") > 2 * SPARE_PAGES) {
                 // Each page that moves passes through the log.
                 int step = fileSystem.getUsableSpace() > 3 * SPARE_PAGES * pageBytes ? SPARE_PAGES : VACUUM_STEP_PAGES;

@@ -13,6 +13,7 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.sim.load.Simulated;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,6 +96,36 @@ class OutageSimulationTest {
         assertThat(visits.ofName).isEqualTo(visits.ofDevice).isEqualTo(numbers(0, 10));
         assertThat(visits.stream().hasGap()).isFalse();
         assertNoLoss(sim);
+    }
+
+    @ParameterizedTest(name = "clients on node {0}")
+    @ValueSource(ints = {0, 2})
+    void shouldReportNoGapForOtherNodesThatWereStopped(int home) {
+        Simulation sim = Visits.mesh(10, 3).up();
+        Visits visits = new Visits(sim).come(home).leave();
+        sim.node(1).client().publishNumbers("t/a", 0, 10);
+        sim.run(ofSeconds(2));
+        sim.nodes().forEach(SimNode::stop);
+        sim.up();
+
+        assertThat(visits.come(0).leave().ofName).isEqualTo(visits.ofDevice).isEqualTo(numbers(0, 10));
+        assertThat(visits.stream().hasGap()).isFalse();
+        assertNoLoss(sim);
+    }
+
+    @ParameterizedTest(name = "{0} nodes")
+    @ValueSource(ints = {2, 3})
+    void shouldKeepWhatIsPublishedBeforeTheirNodeStarts(int size) {
+        Simulation sim = Visits.mesh(11, size);
+        Visits visits = stoppedInOrder(sim);
+        sim.up(IntStream.range(0, size - 1).toArray());
+        sim.node(size - 2).client().publishNumbers("t/a", 10, 20);
+        sim.run(ofMinutes(15));
+
+        sim.up(size - 1).run(ofSeconds(5));
+
+        assertThat(visits.come(0).leave().ofName).isEqualTo(visits.ofDevice).isEqualTo(numbers(0, 20));
+        assertThat(visits.stream().hasGap()).isFalse();
     }
 
     @ParameterizedTest(name = "clients stay connected: {0}")

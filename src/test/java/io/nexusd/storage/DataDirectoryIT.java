@@ -159,6 +159,35 @@ class DataDirectoryIT {
     }
 
     @Test
+    void shouldStartAndDeliverOnAVolumeThatOthersHaveFilled() throws Exception {
+        Needs.NETWORK_NAMESPACES.require();
+        Path first = parent.resolve("first");
+        try (TestDaemon daemon = daemon(first)
+                        .environment("NEXUSD_JOBS_GROUPS", "workers/job/#")
+                        .start()
+                        .awaitReady();
+                NexusdClient client = NexusdClient.connect("127.0.0.1:" + daemon.appPort())) {
+            client.publish("job/1", "before");
+            await().atMost(LoopbackMesh.LIMIT)
+                    .until(() -> first.resolve("reserve").toFile().length() > 4 << 20);
+        }
+        Path data = Files.createDirectory(parent.resolve("data"));
+        String mounts =
+                "mount -t tmpfs -o size=16m none %1$s && cp %2$s/* %1$s && ! cat /dev/zero >%1$s/filler 2>/dev/null && exec \"$@\""
+                        .formatted(data, first);
+
+        try (TestDaemon daemon = daemon(data)
+                .prefix(List.of("unshare", "--mount", "sh", "-c", mounts, "sh"))
+                .start()
+                .awaitReady()) {
+            load.receive("job", daemon);
+            await().atMost(LoopbackMesh.LIMIT)
+                    .untilAsserted(() -> assertThat(load.received("job")).containsExactly("before"));
+            daemon.awaitLogged("its reserve is in use");
+        }
+    }
+
+    @Test
     void shouldRefuseOnAFullDiskAndRecoverInAHardenedContainer() throws Exception {
         Needs.NETWORK_NAMESPACES.require();
         Path data = Files.createDirectory(parent.resolve("data"));

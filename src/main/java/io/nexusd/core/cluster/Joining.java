@@ -6,6 +6,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.note.News;
 import java.util.HashSet;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -23,6 +24,7 @@ public final class Joining {
 
     private Prospect prospect = Prospect.ALONE;
     private long dialedNs;
+    private OptionalLong incompleteNs = OptionalLong.empty();
     private long joinedAt = Long.MAX_VALUE;
     private boolean hasDialed;
     private boolean hasMet;
@@ -72,6 +74,16 @@ public final class Joining {
         if (greeting.isSparse() && !isSettled && !peers.isMember(id) && announced.size() < MAX_ANNOUNCED) {
             announced.add(id);
         }
+    }
+
+    /** This node has a disk, and fewer members than it had. The others may return with sessions on theirs. */
+    public void onIncomplete() {
+        incompleteNs = OptionalLong.of(peers.clock().nowNs());
+    }
+
+    /** Whether that was so within this time. */
+    public boolean wasIncomplete(long withinNs) {
+        return incompleteNs.isPresent() && peers.clock().nowNs() - incompleteNs.getAsLong() < withinNs;
     }
 
     /** Whether this node has ever had a member. */

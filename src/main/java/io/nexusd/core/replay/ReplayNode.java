@@ -400,7 +400,8 @@ public final class ReplayNode {
         }
         origins.own().isLate =
                 isAlone || (origins.own().isLate && joining.hasJoined() && trimmedNs - aloneNs < limits.logAgeNs());
-        logs.trim(limits, this::isAwaitedByMesh);
+        boolean awaitsSessions = joining.wasIncomplete(limits.logAgeNs());
+        logs.trim(limits, id -> isAwaitedByMesh(id) || (awaitsSessions && id.equals(origins.own().id)));
     }
 
     /** Whether subscribers may not yet have had their time to read a log, because its origin joined late. */

@@ -1,8 +1,10 @@
 package io.nexusd.core.roaming;
 
+import io.nexusd.bus.Roaming;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.Capability;
-import java.util.OptionalInt;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The number of members that a node with a disk had. After a restart of all nodes, those that are not back yet have sessions on their disks,
@@ -14,18 +16,24 @@ final class FormerMembers {
 
     /** A lower number counts after this time, because the members of a mesh that stops leave one by one. */
     private static final long LAG_NS = 60_000_000_000L;
+    /** The time for which the origin log is kept for the sessions of members that are down. */
+    private static final long PEAK_NS = TimeUnit.DAYS.toNanos(1);
 
     private final NotePeers peers;
     private final long startedNs;
     private int count;
+    private int peak;
+    private long peakNs;
     private long confirmedNs;
     private boolean areBack;
 
-    FormerMembers(NotePeers peers, int stored) {
+    FormerMembers(NotePeers peers, Roaming.Members stored) {
         this.peers = peers;
-        count = stored;
+        count = stored.count();
+        peak = stored.peak();
         startedNs = peers.clock().nowNs();
         confirmedNs = startedNs;
+        peakNs = startedNs;
     }
 
     /** Whether some are still expected. */
@@ -35,16 +43,21 @@ final class FormerMembers {
     }
 
     /** To be called about once a second. Returns the number to store, if it has changed. */
-    OptionalInt tick() {
+    Optional<Roaming.Members> tick() {
+        Roaming.Members before = new Roaming.Members(count, peak);
         int present = present();
         long nowNs = peers.clock().nowNs();
-        if (areMissing() || (present < count && nowNs - confirmedNs < LAG_NS)) {
-            return OptionalInt.empty();
+        if (!areMissing() && (present >= count || nowNs - confirmedNs >= LAG_NS)) {
+            count = present;
+            confirmedNs = nowNs;
         }
-        OptionalInt changed = present == count ? OptionalInt.empty() : OptionalInt.of(present);
-        count = present;
-        confirmedNs = nowNs;
-        return changed;
+        if (present >= peak || nowNs - peakNs >= PEAK_NS) {
+            peak = present;
+            peakNs = nowNs;
+        } else {
+            peers.joining().onIncomplete();
+        }
+        return Optional.of(new Roaming.Members(count, peak)).filter(now -> !now.equals(before));
     }
 
     private int present() {

@@ -1,5 +1,6 @@
 package io.nexusd.core.roaming;
 
+import io.nexusd.bus.Roaming;
 import io.nexusd.bus.Roaming.Cause;
 import io.nexusd.bus.Roaming.Claim;
 import io.nexusd.bus.Roaming.Decided;
@@ -87,7 +88,7 @@ public final class RoamingNode {
         default void onPlaced(Title title) {}
 
         /** The number of members to expect after a restart has changed. */
-        default void onMembers(int count) {}
+        default void onMembers(Roaming.Members members) {}
 
         /** Whether this node can keep a stored session of this size, which it may merge into one that it has. */
         default boolean hasRoom(long bytes, boolean isMerged) {

@@ -168,8 +168,8 @@ final class RoamingService implements NoteExchange.Protocol, RoamingNode.Fronten
     }
 
     @Override
-    public void onMembers(int count) {
-        bus.publish(Roaming.MEMBERS, new Roaming.Members(count));
+    public void onMembers(Roaming.Members members) {
+        bus.publish(Roaming.MEMBERS, members);
     }
 
     @Override

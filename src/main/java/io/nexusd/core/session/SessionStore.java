@@ -62,7 +62,7 @@ public final class SessionStore {
     /** By message id. The publishers that wait for their answers bound it. */
     private final Map<String, Runnable> companions = new HashMap<>();
 
-    private Node node = new Node(Optional.empty(), 0, 0, 0, 0);
+    private Node node = new Node(Optional.empty(), 0, 0, 0, 0, 0);
     /** When the first process of the directory would have started if none had ever stopped. */
     private long firstStartNs;
 
@@ -100,7 +100,7 @@ public final class SessionStore {
         bus.answer(Roaming.STORED, this::committed);
         bus.on(Roaming.PLACED, this::onGone);
         bus.on(Roaming.OUTDATED, parcel -> onGone(parcel.title()));
-        bus.on(Roaming.MEMBERS, members -> change(node.floor(), members.count()));
+        bus.on(Roaming.MEMBERS, members -> change(node.floor(), members));
         return disk.found()
                 .compose(found -> {
                     load = new Load(new LoadLimit(bus.memory(), found.jobBytes()));
@@ -117,17 +117,22 @@ public final class SessionStore {
                             passedBytes = journals.values().stream()
                                     .mapToLong(journal -> journal.passed().bytes())
                                     .sum();
-                            change(Optional.of(floor), node.members());
+                            change(Optional.of(floor), members());
                         }
                     });
                     return null;
                 });
     }
 
-    private void change(Optional<Position> floor, int members) {
+    private Roaming.Members members() {
+        return new Roaming.Members(node.members(), node.peakMembers());
+    }
+
+    private void change(Optional<Position> floor, Roaming.Members members) {
         node = new Node(
                 floor,
-                members,
+                members.count(),
+                members.peak(),
                 System.currentTimeMillis(),
                 uptimeMs(),
                 bus.memory().limit());
@@ -213,7 +218,7 @@ public final class SessionStore {
             return;
         }
         if (!journals.isEmpty() && node.memoryLimitBytes() != bus.memory().limit()) {
-            change(node.floor(), node.members());
+            change(node.floor(), members());
         }
         deleted.forEach(key -> disk.delete(Table.SESSIONS, key, 0, Long.MAX_VALUE));
         deleted.clear();
@@ -295,7 +300,7 @@ public final class SessionStore {
 
         void end() {
             openLast();
-            bus.publish(Roaming.LOADED, new Roaming.Loaded(node.members(), latestMs * 1_000_000));
+            bus.publish(Roaming.LOADED, new Roaming.Loaded(members(), latestMs * 1_000_000));
             if (sessions > 0) {
                 LOG.info("sessions loaded sessions={} messages={}", sessions, byNumber.size());
             }
