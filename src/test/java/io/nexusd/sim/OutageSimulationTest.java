@@ -246,6 +246,23 @@ class OutageSimulationTest {
     }
 
     @Test
+    void shouldKeepStoredMessagesBesideJobsLogsAndSlowSubscribers() {
+        Simulation sim = Visits.mesh(12, 1)
+                .memory(32 << 20)
+                .set("jobs.groups", "idle/idle")
+                .up();
+        fill(sim, 0, 120);
+        sim.grpc(sim.node(0)).subscribe("idle").pause();
+
+        numbers(0, 300).forEach(number -> sim.node(0).client().publish("idle", "x".repeat(100_000)));
+        sim.run(ofSeconds(3));
+
+        assertThat(sim.node(0).metric("nexusd_memory_pressure_total", "action", "dropped"))
+                .isPositive();
+        assertThat(sim.node(0).metric("nexusd_durable_backlog")).isEqualTo(120);
+    }
+
+    @Test
     void shouldDeliverAndAlertWhileADiskHangs() {
         Simulation sim = Visits.mesh(9, 2).up();
         Visits visits = new Visits(sim).come(1).leave();

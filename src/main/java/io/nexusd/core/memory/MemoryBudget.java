@@ -27,6 +27,7 @@ public final class MemoryBudget {
 
     private final Map<Holder, AtomicLong> held = new EnumMap<>(Holder.class);
     private volatile long limitBytes;
+    private volatile long storedBytes;
 
     public MemoryBudget(long limitBytes) {
         this.limitBytes = limitBytes;
@@ -114,16 +115,37 @@ public final class MemoryBudget {
      */
     public long allowance(Holder elastic) {
         long limit = limitBytes;
-        long shared = Math.max(percent(limit, MIN_ELASTIC_PERCENT), limit - firm() - held(Holder.REQUESTS));
+        long stored = protectedBytes();
+        long shared = elasticBytes() - stored;
         long left = shared - Math.min(percent(limit, HEADROOM_PERCENT), MAX_HEADROOM_BYTES);
         for (Holder other : HOLDERS) {
             if (other.compareTo(elastic) < 0) {
                 left -= Math.min(held(other), percent(shared, other.guaranteedPercent));
             } else if (other != elastic && other.isElastic()) {
-                left -= held(other);
+                left -= other == Holder.QUEUES ? Math.max(0, held(other) - stored) : held(other);
             }
         }
-        return Math.max(left, percent(shared, elastic.guaranteedPercent));
+        return Math.max(left, percent(shared, elastic.guaranteedPercent)) + (elastic == Holder.QUEUES ? stored : 0);
+    }
+
+    private long elasticBytes() {
+        long limit = limitBytes;
+        return Math.max(percent(limit, MIN_ELASTIC_PERCENT), limit - firm() - held(Holder.REQUESTS));
+    }
+
+    /** Sets the part of the queues that is in the data directory too. Their publishers were told that these messages are safe. */
+    public void setStored(long bytes) {
+        storedBytes = bytes;
+    }
+
+    /** The memory of stored messages to which all other elastic memory gives way: up to two thirds of that. */
+    public long protectedBytes() {
+        return storedBytes == 0 ? 0 : Math.min(storedBytes, elasticBytes() / 3 * 2);
+    }
+
+    /** Whether there are stored messages, and all are protected. */
+    public boolean protectsAllStored() {
+        return storedBytes > 0 && protectedBytes() == storedBytes;
     }
 
     /** The reason to refuse something for which a firm holder has no {@link #room}, with the remedy. */

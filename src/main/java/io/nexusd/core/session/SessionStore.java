@@ -225,6 +225,7 @@ public final class SessionStore {
         changed.forEach(journal -> journal.write(uptimeMs()));
         changed = new LinkedHashSet<>();
         messages.deleteUnheld();
+        bus.memory().setStored(messages.queuedBytes());
         if (isNodeChanged) {
             isNodeChanged = false;
             disk.put(Table.SESSIONS, StoredMessages.KEY, NODE_ROW, SessionRowCodec.encode(node), null);

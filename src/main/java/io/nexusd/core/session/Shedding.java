@@ -103,7 +103,7 @@ final class Shedding {
     }
 
     private void shed(long nowNs) {
-        long target = memory.allowance() - memory.allowance() / STEP_DIVISOR;
+        long target = memory.allowance() - (memory.allowance() - budget.protectedBytes()) / STEP_DIVISOR;
         List<Session> holders = new ArrayList<>();
         long largest = 0;
         for (Session session : sessions) {
@@ -117,6 +117,16 @@ final class Shedding {
             if (memory.bytes() > target && session.isStalled(nowNs)) {
                 dropped += session.mailbox().discard();
             }
+        }
+        if (budget.protectsAllStored()) {
+            dropped += level(
+                    holders.stream()
+                            .filter(session -> !session.mailbox().journal().isOn())
+                            .toList(),
+                    largest,
+                    target,
+                    false,
+                    nowNs);
         }
         dropped += level(holders, largest, target, false, nowNs);
         if (memory.bytes() > memory.allowance()) {

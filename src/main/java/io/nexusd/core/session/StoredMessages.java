@@ -2,6 +2,7 @@ package io.nexusd.core.session;
 
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.disk.Disk;
+import io.nexusd.core.memory.Heap;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import java.util.HashMap;
@@ -18,6 +19,8 @@ final class StoredMessages {
     private static final int MESSAGE_BYTES = 80;
 
     private static final int REFERENCE_BYTES = 8;
+    /** What a queue adds to a message. */
+    private static final int QUEUED_BYTES = 100;
 
     /** One message. */
     static final class Stored {
@@ -48,6 +51,7 @@ final class StoredMessages {
 
     private long lastNumber;
     private long references;
+    private long queuedBytes;
 
     StoredMessages(Disk disk) {
         this.disk = disk;
@@ -79,6 +83,7 @@ final class StoredMessages {
             held = new Stored(++lastNumber, message);
             byId.put(id(message), held);
         }
+        queuedBytes += held.holders == 0 ? queuedBytes(held.envelope) : 0;
         if (held.holders++ == 0 && held.hasRow) {
             unheld.remove(held);
         }
@@ -91,6 +96,7 @@ final class StoredMessages {
         if (--message.holders > 0) {
             return;
         }
+        queuedBytes -= queuedBytes(message.envelope);
         if (message.hasRow) {
             unheld.add(message);
         } else {
@@ -119,5 +125,14 @@ final class StoredMessages {
     /** The memory beside the messages themselves, which their sessions are charged for. */
     long bytes() {
         return (long) MESSAGE_BYTES * byId.size() + REFERENCE_BYTES * references;
+    }
+
+    private static long queuedBytes(Envelope message) {
+        return Heap.ofArray(message.memoryBytes()) + QUEUED_BYTES;
+    }
+
+    /** The memory that the messages take in the queues of their sessions. */
+    long queuedBytes() {
+        return queuedBytes + REFERENCE_BYTES * references;
     }
 }
