@@ -205,6 +205,47 @@ export interface JobGroup {
   bytes: number;
   single_copy: number;
   declared: boolean;
+  waiting: number;
+  delayed: number;
+  failed: number;
+  done: number;
+  paused_ms: number;
+  warnings: string[];
+}
+
+export type JobState = "waiting" | "delayed" | "running" | "failed";
+
+export interface JobView {
+  id: string;
+  topic: string;
+  state: JobState;
+  age_ms: number;
+  attempts: number;
+  due_in_ms: number;
+  node: string;
+  worker?: string;
+  error?: string;
+  redacted: boolean;
+  content?: { headers: Record<string, string>; content_type?: string; payload?: string; payload_base64?: string };
+}
+
+/** GET /jobs and /job. */
+export interface JobPage {
+  jobs: JobView[];
+  next_page_token?: string;
+  silent_nodes: string[];
+  older_nodes: string[];
+}
+
+/** The answer to an action on jobs or groups. */
+export interface ActionResult {
+  complete: boolean;
+  jobs: number;
+  skipped: number;
+  unknown_ids: string[];
+  silent_nodes: string[];
+  older_nodes: string[];
+  operation?: string;
 }
 
 /** GET /groups. */

@@ -1,11 +1,13 @@
 import type { JobGroup, JobGroups } from "../api/types";
 import { bytes, count, duration, NONE } from "../format";
+import { link, route } from "../route";
 import { groupsAnswer } from "../state/answers";
 import { useResource } from "../state/resources";
 import { Levels } from "../ui/levels";
 import { Mark } from "../ui/mark";
 import { Loaded } from "../ui/notes";
 import { type Column, Table } from "../ui/table";
+import { GroupPage, Warnings } from "./group";
 
 const COLUMNS: Column<JobGroup>[] = [
   {
@@ -14,7 +16,10 @@ const COLUMNS: Column<JobGroup>[] = [
     value: (row) => row.group,
     cell: (row) => (
       <>
-        <b>{row.group}</b> {row.declared && <span class="kind">declared</span>}
+        <a href={link("groups", { group: `${row.group}/${row.filter}` })}>
+          <b>{row.group}</b>
+        </a>{" "}
+        {row.declared && <span class="kind">declared</span>} {row.paused_ms > 0 && <span class="kind">paused</span>}
         <span class="below code">
           <Levels of={row.filter} />
         </span>
@@ -22,7 +27,8 @@ const COLUMNS: Column<JobGroup>[] = [
     ),
   },
   { id: "backlog", title: "Backlog", number: true, value: (row) => row.backlog, cell: (row) => count(row.backlog) },
-  { id: "oldest_age_ms", title: "Oldest", number: true, value: (row) => row.oldest_age_ms, cell: (row) => (row.backlog === 0 ? NONE : duration(row.oldest_age_ms)) },
+  { id: "failed", title: "Failed", number: true, value: (row) => row.failed, cell: (row) => count(row.failed) },
+  { id: "oldest_age_ms", title: "Oldest", number: true, minor: true, value: (row) => row.oldest_age_ms, cell: (row) => (row.backlog === 0 ? NONE : duration(row.oldest_age_ms)) },
   { id: "running", title: "Running", number: true, minor: true, value: (row) => row.running, cell: (row) => count(row.running) },
   { id: "workers", title: "Workers", number: true, value: (row) => row.workers, cell: (row) => count(row.workers) },
   { id: "redelivered", title: "Redelivered", number: true, minor: true, value: (row) => row.redelivered, cell: (row) => count(row.redelivered) },
@@ -34,6 +40,10 @@ const COLUMNS: Column<JobGroup>[] = [
 /** The acknowledged groups, each summed over the mesh. */
 export function Groups() {
   const groups = useResource<JobGroups>("groups", 5000);
+  const selected = route.value.parameters.get("group");
+  if (selected !== null) {
+    return <Loaded resource={groups.value}>{(data) => <GroupPage key={selected} group={selected} all={data} />}</Loaded>;
+  }
   return (
     <>
       <h1>Groups</h1>
@@ -50,6 +60,7 @@ function Figures({ data }: { data: JobGroups }) {
         <Mark level={answer.level} />
         {answer.text}
       </p>
+      <Warnings of={data.groups} />
       <p class="hint">Acknowledged groups, summed over all nodes. The backlog waits for a worker. A job with a single copy would be lost with its node.</p>
       <Table
         caption="Groups"

@@ -73,6 +73,10 @@ export function groupsAnswer({ groups: all, silent_nodes: silent }: JobGroups): 
   if (silent.length > 0) {
     return { level: "bad", text: `No answer from ${names(silent, 10)}: the jobs and workers there are not counted` };
   }
+  const failing = new Set(all.filter((one) => one.failed > 0).map((one) => one.group));
+  if (failing.size > 0) {
+    return { level: "watch", text: `Jobs have failed in ${names([...failing])}` };
+  }
   const unattended = new Set(all.filter((one) => one.backlog > 0 && one.workers === 0).map((one) => one.group));
   if (unattended.size > 0) {
     return { level: "watch", text: `Jobs wait without a worker in ${names([...unattended])}` };

@@ -1,7 +1,10 @@
 package io.nexusd.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.nexusd.client.NexusdClient;
+import io.nexusd.client.Subscribe;
 import io.nexusd.security.TokenFile;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LongRun;
@@ -58,6 +61,7 @@ class ConsoleIT {
                 daemon.client().subscribe("demo/#");
             }
             MeshState.awaitInterest(daemons.get(0), "demo/#", 2, LIMIT);
+            failJobs(daemons.get(1));
             project.run(
                     "browser",
                     Map.of(
@@ -74,6 +78,20 @@ class ConsoleIT {
                     "test:browser");
         } finally {
             daemons.forEach(TestDaemon::close);
+        }
+    }
+
+    /** For {@code jobs.test.ts}. */
+    private static void failJobs(TestDaemon daemon) {
+        try (NexusdClient client = NexusdClient.connect("127.0.0.1:" + daemon.appPort())) {
+            client.subscribe(
+                    Subscribe.to("orders/#").group("billing").acknowledged().giveUpAfter(1, "dead"), job -> {
+                        throw new IllegalStateException("<b>card</b> declined");
+                    });
+            IntStream.range(0, 3).forEach(i -> daemon.client().publish("orders/new", "<i>order</i>"));
+            await().atMost(LIMIT)
+                    .until(() ->
+                            daemon.body("/api/v1/groups/load?group=billing").contains("\"failed\":3"));
         }
     }
 

@@ -1,0 +1,115 @@
+import { useMemo, useRef } from "preact/hooks";
+import type { JobGroup, JobGroups, JobState } from "../api/types";
+import { count, duration, names, plural } from "../format";
+import { link, route } from "../route";
+import { forecast, type GroupSample, perSecond } from "../state/jobs";
+import { Chart } from "../ui/chart";
+import { Mark } from "../ui/mark";
+import { Empty, Failure, Tabs } from "../ui/notes";
+import { ActionStatus, useActions } from "./group-actions";
+import { Buttons, JobDetails, JobList } from "./group-jobs";
+
+const TITLES: Record<JobState, string> = { waiting: "Waiting", delayed: "Delayed", running: "Running", failed: "Failed" };
+const STATES = Object.keys(TITLES) as JobState[];
+
+/** Half an hour. */
+const MAX_SAMPLES = 360;
+
+const keyOf = (group: JobGroup) => `${group.group}/${group.filter}`;
+
+export function Warnings({ of }: { of: JobGroup[] }) {
+  return (
+    <>
+      {[...new Set(of.flatMap((group) => group.warnings))].map((warning) => (
+        <Failure key={warning}>{warning}</Failure>
+      ))}
+    </>
+  );
+}
+
+/** One filter of a group: its trend, its jobs by state, and the actions on them. */
+export function GroupPage({ group, all }: { group: string; all: JobGroups }) {
+  const figures = all.groups.find((one) => keyOf(one) === group);
+  return (
+    <>
+      <h1 class="breakable">Group {group}</h1>
+      {all.silent_nodes.length > 0 && <Failure>No answer from {names(all.silent_nodes, 10)}: the jobs there are not counted.</Failure>}
+      {figures === undefined ? <Empty>There is no such group.</Empty> : <Group figures={figures} others={all.groups.map(keyOf).filter((key) => key !== group)} />}
+    </>
+  );
+}
+
+function Group({ figures, others }: { figures: JobGroup; others: string[] }) {
+  const group = keyOf(figures);
+  const actions = useActions(group);
+  const history = useRef<GroupSample[]>([]);
+  const samples = useMemo(() => (history.current = [...history.current.slice(1 - MAX_SAMPLES), { atMs: Date.now(), group: figures }]), [figures]);
+  const firstState = useRef<JobState>(figures.failed > 0 ? "failed" : "waiting");
+  const parameters = route.value.parameters;
+  const state = STATES.find((one) => one === parameters.get("state")) ?? firstState.current;
+  const job = parameters.get("job");
+  const isPaused = figures.paused_ms > 0;
+  return (
+    <>
+      <p class="verdict">
+        <Mark level={isPaused || figures.failed > 0 || (figures.waiting > 0 && figures.workers === 0) ? "watch" : "good"} />
+        {isPaused ? `Paused for ${duration(figures.paused_ms)}` : forecast(samples)}; {plural(figures.failed, "failed job")}, {plural(figures.workers, "worker")}
+      </p>
+      <Warnings of={[figures]} />
+      <Trend samples={samples} />
+      <Tabs label="State" current={state} options={STATES.map((id) => ({ id, title: `${TITLES[id]} ${count(figures[id])}`, href: link("groups", { group, state: id }) }))} />
+      <div class="job-buttons">
+        <button type="button" onClick={() => actions.setPaused(!isPaused)}>
+          {isPaused ? "Resume group" : "Pause group"}
+        </button>
+        <Buttons actions={actions} selection={{ all: true, state }} suffix={` all ${state}`} retries={state !== "running"} />
+        {others.length > 0 && (
+          <select aria-label="Move all jobs to" value="" onChange={(event) => actions.change("move", { all: true, to: event.currentTarget.value })}>
+            <option value="">Move all jobs to…</option>
+            {others.map((other) => (
+              <option key={other}>{other}</option>
+            ))}
+          </select>
+        )}
+      </div>
+      <ActionStatus actions={actions} />
+      {job === null ? (
+        <JobList key={actions.revision} group={group} state={state} after={parameters.get("after") ?? undefined} actions={actions} />
+      ) : (
+        <JobDetails key={actions.revision} group={group} id={job} actions={actions} />
+      )}
+    </>
+  );
+}
+
+function Trend({ samples }: { samples: GroupSample[] }) {
+  const times = samples.map((sample) => sample.atMs / 1000);
+  const levels = (state: JobState) => samples.map((sample) => sample.group[state]);
+  return (
+    <div class="pair-of-charts">
+      <Chart
+        title="Backlog"
+        unit="jobs"
+        format={count}
+        height={140}
+        times={times}
+        lines={[
+          { title: "waiting", values: levels("waiting"), series: 1 },
+          { title: "delayed", values: levels("delayed"), series: 2 },
+          { title: "failed", values: levels("failed"), series: 3 },
+        ]}
+      />
+      <Chart
+        title="Rates"
+        unit="jobs/s"
+        height={140}
+        times={times}
+        lines={[
+          { title: "added", values: perSecond(samples, (one) => one.backlog + one.running + one.done + one.dead_letters), series: 1 },
+          { title: "done", values: perSecond(samples, (one) => one.done), series: 2 },
+          { title: "given up", values: perSecond(samples, (one) => one.dead_letters), series: 3 },
+        ]}
+      />
+    </div>
+  );
+}
