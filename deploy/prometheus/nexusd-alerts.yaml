@@ -86,6 +86,50 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is short of memory ({{ $labels.action }})"
           description: "The subscribers that hold the most lose messages or their streams, or new work is refused. See docs/memory.md."
+      - alert: NexusdJobsOld
+        expr: max by (job, group, filter) (nexusd_jobs_oldest_age_seconds and nexusd_jobs_waiting > 0) > 900 unless max by (job, group, filter) (nexusd_jobs_paused_seconds) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A job of {{ $labels.group }} has waited for {{ $value | humanizeDuration }}"
+          description: "Its workers are too few or stuck. nexusd-cli JOBS LIST {{ $labels.group }} --state running shows what they do."
+      - alert: NexusdJobsWithoutWorkers
+        expr: sum by (job, group, filter) (nexusd_jobs_waiting) > 0 unless sum by (job, group, filter) (nexusd_jobs_workers) > 0 unless max by (job, group, filter) (nexusd_jobs_paused_seconds) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} jobs of {{ $labels.group }} wait without a worker"
+          description: "Start its workers. If it was renamed, use nexusd-cli JOBS MOVE; if it is unused, GROUPS DELETE."
+      - alert: NexusdJobsFailed
+        expr: sum by (job, group, filter) (nexusd_jobs_failed) > 0 and (sum by (job, group, filter) (increase(nexusd_jobs_dead_letters_total[15m])) > 0 or (sum by (job, group, filter) (nexusd_jobs_failed) unless sum by (job, group, filter) (nexusd_jobs_failed offset 15m) > 0))
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.group }} has new failed jobs, {{ $value }} in all"
+          description: "nexusd-cli JOBS LIST {{ $labels.group }} --state failed shows their errors, and JOBS RETRY runs them again."
+      - alert: NexusdGroupPaused
+        expr: max by (job, group, filter) (nexusd_jobs_paused_seconds) > 3600
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.group }} has been paused for {{ $value | humanizeDuration }}"
+          description: "Its backlog grows until nexusd-cli GROUPS RESUME {{ $labels.group }}."
+      - alert: NexusdJobsLost
+        expr: increase(nexusd_jobs_lost_total[10m]) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has removed confirmed jobs: {{ $labels.cause }}"
+          description: "The log names the group and the remedy (jobs dropped)."
+      - alert: NexusdJobsMissed
+        expr: increase(nexusd_jobs_missed_total[10m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "A full group on {{ $labels.instance }} misses messages"
+          description: "The log names the group. Start its workers, or delete it if it is unused."
       - alert: NexusdJobBacklogHigh
         expr: nexusd_jobs_bytes / nexusd_jobs_limit_bytes > 0.5
         for: 1m

@@ -44,6 +44,10 @@ public final class Jobs {
     @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
     public static final Query<JobCommand, JobProgress> COMMAND = Query.patient("jobs.command");
 
+    /** Asks whether nodes that are no members may have jobs: this node has not joined its mesh, or has lately lost a member. */
+    @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
+    public static final Query<Void, Boolean> MAY_MISS_NODES = new Query<>("jobs.may-miss-nodes");
+
     private Jobs() {}
 
     /** Groups, each as its shared filter. */

@@ -61,6 +61,10 @@ public enum MeterId {
             "Time for which a group has been paused, or 0",
             "group",
             "filter"),
+    JOBS_QUEUE(
+            "nexusd.jobs.queue", Kind.TIMER, "Time from the publish of a job to its first delivery", "group", "filter"),
+    JOBS_HANDLER(
+            "nexusd.jobs.handler", Kind.TIMER, "Time from the start of a handler to its outcome", "group", "filter"),
     JOBS_RUNNING("nexusd.jobs.running", Kind.GAUGE, "Jobs of this node that a worker has", "group", "filter"),
     JOBS_OLDEST_AGE_SECONDS(
             "nexusd.jobs.oldest.age.seconds",

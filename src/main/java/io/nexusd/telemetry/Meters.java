@@ -137,6 +137,7 @@ public final class Meters {
     private static final String OTHER_PEERS = "(others)";
 
     private final MeterRegistry registry;
+    private final JobTimers jobTimers;
     private final Counter published;
     private final Map<Unplaced, Counter> unplaced;
     private final Counter targets;
@@ -172,6 +173,7 @@ public final class Meters {
     public Meters(MeterRegistry registry) {
         this.registry = registry;
         security = new SecurityMeters(registry);
+        jobTimers = new JobTimers(registry);
         published = MeterId.MESSAGES_PUBLISHED.counter(registry);
         targets = MeterId.MESSAGES_TARGETS.counter(registry);
         delivered = counters(MeterId.MESSAGES_DELIVERED, Delivered.class);
@@ -406,6 +408,10 @@ public final class Meters {
     /** The registry, for meters that their owner registers. */
     public MeterRegistry registry() {
         return registry;
+    }
+
+    public JobTimers jobTimers() {
+        return jobTimers;
     }
 
     /** A timer of exchanges between nodes, with buckets from a round trip on a LAN to noticeable delays. */

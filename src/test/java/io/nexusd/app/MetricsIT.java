@@ -214,6 +214,12 @@ class MetricsIT {
     }
 
     @Test
+    void shouldAlertOnJobsThatNeedAnOperator() {
+        assertThat(PrometheusServer.check("", "test", "rules", "src/test/resources/alerts/jobs.yaml"))
+                .isEmpty();
+    }
+
+    @Test
     void shouldAlertOnEverySplitOfTheMesh() {
         assertThat(PrometheusServer.check("", "test", "rules", "src/test/resources/alerts/mesh.yaml"))
                 .isEmpty();

@@ -15,9 +15,11 @@ import io.nexusd.proto.jobs.ResumeGroupRequest;
 import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.Message;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.sim.world.Network;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -226,5 +228,64 @@ class JobOperationsSimulationTest {
         a.work(JobDesk.worker("w", "j/#"), AckRequest.newBuilder());
 
         assertThat(a.list("w", JobState.STATE_FAILED)).map(JobView::getAttempts).containsExactly(3);
+    }
+
+    @Test
+    void shouldCountOnlyDueJobsAsWorkAndNeverReportNoneFromAPartOfTheMesh() {
+        start(mesh(10, 2, false));
+        a.put("j/a", 2);
+        b.fail("w", "j/#");
+        a.put("j/a", 3);
+        b.work(JobDesk.worker("w", "j/#"), AckRequest.newBuilder().setRedeliveryDelayMs(3_600_000));
+        a.put("j/a", 4);
+        String load = "/api/v1/groups/load?group=w";
+        assertThat(sim.node(1).view(load).getMap())
+                .containsAllEntriesOf(Map.of("work", 4, "delayed", 3, "failed", 2, "partial", false));
+        a.act("PauseGroup", PauseGroupRequest.newBuilder().setGroup("w"));
+        assertThat(sim.node(1).view(load).getInteger("work")).isZero();
+
+        sim.isolate(0);
+
+        assertThat(sim.node(1).view(load).getInteger("status")).isEqualTo(503);
+        sim.run(Duration.ofMinutes(1));
+        assertThat(sim.node(1).view(load).getInteger("status")).isEqualTo(503);
+    }
+
+    @Test
+    void shouldMeasureTheTimeInTheQueueAndInTheHandler() {
+        start(mesh(11, 1, false));
+        a.put("j/a", 1);
+        sim.run(ofSeconds(40));
+        GrpcSubscription worker =
+                a.client().subscribe(JobDesk.worker("w", "j/#")).awaitMessages(1);
+        sim.run(ofSeconds(3));
+        a.client()
+                .acknowledge(AckRequest.newBuilder()
+                        .setSubscriptionId(worker.id())
+                        .setUpTo(worker.messages().get(0).getDeliveryId()));
+
+        assertThat(HttpGet.of(sim, sim.node(0).ip(), Network.ADMIN_PORT, "/metrics")
+                        .body())
+                .contains(
+                        "nexusd_jobs_queue_seconds_sum{filter=\"j/#\",group=\"w\"} 40.",
+                        "nexusd_jobs_handler_seconds_sum{filter=\"j/#\",group=\"w\"} 3.");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldLimitTheWindowOfAnMqttWorkerOnlyBesideOthers(int members) {
+        start(mesh(12, 2, false).set("mqtt.port", SimNode.MQTT_PORT));
+        List<MqttDevice> devices =
+                IntStream.range(0, members).mapToObj(sim::mqtt).toList();
+        for (MqttDevice device : devices) {
+            device.connect("collector" + devices.indexOf(device));
+            device.subscribe("$share/w/j/#");
+            device.stopAcknowledging();
+        }
+
+        a.put("j/a", 200);
+        sim.run(ofSeconds(2));
+
+        assertThat(devices).allSatisfy(device -> assertThat(device.texts()).hasSize(members == 1 ? 200 : 32));
     }
 }

@@ -47,7 +47,7 @@ public class Orders {
     Confirmation place(@RequestBody Cart cart) {
         String cents = client.request(nexusd.message("prices/quote", cart), PRICE_TIMEOUT).text();
         Order order = new Order(UUID.randomUUID().toString(), cart.item(), cart.quantity(), Long.parseLong(cents));
-        Receipt receipt = nexusd.publish("orders/placed", order);
+        Receipt receipt = nexusd.publishJob("orders/placed", order);
         return new Confirmation(order, receipt.copies());
     }
 

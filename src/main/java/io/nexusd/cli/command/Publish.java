@@ -3,6 +3,7 @@ package io.nexusd.cli.command;
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.render.Cell;
 import io.nexusd.cli.render.Table;
+import io.nexusd.cli.render.Text;
 import io.nexusd.client.Message;
 import io.nexusd.client.Receipt;
 import java.io.IOException;
@@ -76,6 +77,11 @@ final class Publish extends Subcommand {
             description = "Wait until every subscriber has the message, up to 5 seconds, and show the nodes.")
     private boolean wait;
 
+    @Option(
+            names = "--require-job",
+            description = "Fail unless every group of workers for the topic takes it as a job.")
+    private boolean requireJob;
+
     private volatile boolean interrupted;
 
     @Override
@@ -111,6 +117,10 @@ final class Publish extends Subcommand {
     private void publish(Message message, boolean first) {
         Receipt receipt =
                 context().publish(message, wait ? WAIT_TIMEOUT_MS : context().timeoutMs());
+        if (!receipt.missedGroups().isEmpty()) {
+            output().note("warning: no room in the group " + Text.safe(Text.names(receipt.missedGroups()))
+                    + "; with --require-job such a publish fails");
+        }
         if (wait) {
             showNodes(receipt);
             return;
@@ -175,6 +185,9 @@ final class Publish extends Subcommand {
         Message message = Message.of(topic, payload()).contentType(contentType).headers(headers);
         if (retain) {
             message = message.retained();
+        }
+        if (requireJob) {
+            message = message.requireJob();
         }
         if (ttlMs != 0) {
             message = message.expiresAfter(Duration.ofMillis(ttlMs));

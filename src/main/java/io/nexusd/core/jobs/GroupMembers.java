@@ -5,6 +5,7 @@ import io.nexusd.core.cluster.Spread;
 import io.nexusd.core.jobs.GroupTable.Absence;
 import io.nexusd.core.jobs.GroupTable.Group;
 import io.nexusd.core.jobs.Workers.Worker;
+import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Capability;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
@@ -44,6 +45,9 @@ public final class GroupMembers {
     /** For this time, a node that has failed counts as cut off, and its groups keep their jobs. */
     private static final long ABSENCE_NS = TimeUnit.DAYS.toNanos(1);
 
+    /** For this time, figures without a lost member count as partial. */
+    private static final long MISSED_NS = TimeUnit.HOURS.toNanos(1);
+
     private final NotePeers peers;
     private final GroupTable groups;
     private final Workers workers;
@@ -52,6 +56,10 @@ public final class GroupMembers {
     private final Map<String, Integer> plainByGroup = new HashMap<>();
     private final Set<NodeId> greeted = new HashSet<>();
     private final Set<NodeId> askedToGreet = new HashSet<>();
+
+    /** By name, when the members were lost that have neither returned nor restarted. */
+    private final Map<String, Long> lostNs = new BoundedMap<>(1024);
+
     private final Rosters rosters;
     /** Each revision is relayed, because the next one builds on it. */
     private final Spread<Roster, Roster> spread;
@@ -79,7 +87,11 @@ public final class GroupMembers {
 
     /** While this worker stays, the jobs of this node are divided among the workers of all nodes. */
     public void spread(long handle) {
-        workers.find(handle).ifPresent(worker -> worker.spreads = true);
+        workers.find(handle).ifPresent(worker -> {
+            worker.spreads = true;
+            Group group = groups.get(worker.groups.get(0));
+            worker.isCapped = () -> group != null && group.workers > 1;
+        });
     }
 
     boolean isSpread(String key) {
@@ -241,7 +253,14 @@ public final class GroupMembers {
         group.since = state.since() == 0 ? group.since : Math.min(group.since, state.since());
     }
 
+    /** Whether nodes that are no members may have jobs. */
+    public boolean mayMissNodes() {
+        return peers.joining().isMissingItsMesh()
+                || lostNs.values().stream().anyMatch(lost -> peers.clock().nowNs() - lost < MISSED_NS);
+    }
+
     void onUp(NodeId peer) {
+        peers.identity(peer).ifPresent(node -> lostNs.remove(node.name()));
         Optional<Endpoint> endpoint = peers.identity(peer).map(NodeIdentity::mesh);
         for (Group group : groups.all()) {
             if (group.absent
@@ -265,6 +284,7 @@ public final class GroupMembers {
         askedToGreet.remove(peer);
         rosters.onDown(peer);
         Optional<NodeIdentity> failed = peers.identity(peer).filter(any -> reason == RemovalReason.DEAD);
+        failed.ifPresent(node -> lostNs.put(node.name(), peers.clock().nowNs()));
         for (Group group : groups.all()) {
             GroupState state = group.nodes.get(peer);
             boolean wanted = state != null && (state.workers() > 0 || state.isDeclared());

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -26,6 +27,9 @@ final class Workers {
     /** After this time, the credit of an unanswered pull is used for other owners. */
     private static final long PULL_NS = 500_000_000L;
 
+    /** An MQTT client states no concurrency, so more jobs would wait for it while other members are free. */
+    private static final int SHARED_WINDOW = 32;
+
     /** A member of groups that acknowledges messages. */
     static final class Worker {
         final long handle;
@@ -33,6 +37,10 @@ final class Workers {
         final Optional<BacklogPolicy> whenFull;
         final long joinedAt;
         boolean spreads;
+
+        /** Whether it takes at most {@link #SHARED_WINDOW} jobs, whatever its credit. */
+        BooleanSupplier isCapped = () -> false;
+
         int credit;
         int leases;
         long bytes;
@@ -46,7 +54,9 @@ final class Workers {
         }
 
         int free() {
-            return bytes >= WORKER_BYTES ? 0 : Math.max(0, credit - leases);
+            return bytes >= WORKER_BYTES
+                    ? 0
+                    : Math.max(0, (isCapped.getAsBoolean() ? Math.min(credit, SHARED_WINDOW) : credit) - leases);
         }
     }
 

@@ -26,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -109,6 +110,12 @@ final class JobOutlet implements JobEffects {
                 job.deliveries(),
                 fromPeer,
                 job.status().error()));
+        if (job.deliveries() == 0) {
+            meters.jobTimers()
+                    .of(job.group())
+                    .queue()
+                    .record(Math.max(0, peers.clock().next() - envelope.number()), TimeUnit.NANOSECONDS);
+        }
         if (fromPeer && !mayBeKnown) {
             listener.onRouted(envelope, true, 1, 0);
         }
@@ -188,6 +195,11 @@ final class JobOutlet implements JobEffects {
     @Override
     public String refusedForLimit(Sender sender) {
         return audit.jobLimitReached(sender);
+    }
+
+    /** The histograms of a declared group exist before its first job. */
+    void onDeclared(String group) {
+        meters.jobTimers().of(group);
     }
 
     void warn(String text) {

@@ -113,6 +113,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
         kept.forEach(group -> declared.put(group, new JobRules.Declaration(jobs.whenFull(), Optional.empty())));
         for (String entry : jobs.groups()) {
             SharedFilter group = SharedFilter.declared(entry).orElseThrow();
+            outlet.onDeclared(group.interest());
             declared.put(
                     group.interest(),
                     new JobRules.Declaration(jobs.whenFull(), Optional.ofNullable(retries.get(group.group()))));
@@ -157,6 +158,8 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
                 Jobs.FIGURES,
                 () -> Future.succeededFuture(new Jobs.GroupTotals(node.census().here(), List.of())));
         bus.answer(Jobs.COMMAND, command -> notes.ask(reply -> node.operations().submit(command, reply)));
+        bus.answer(
+                Jobs.MAY_MISS_NODES, () -> Future.succeededFuture(node.members().mayMissNodes()));
         bus.on(Lifecycle.STARTED, () -> {
             node.restoration().onStarted();
             notes.wake();

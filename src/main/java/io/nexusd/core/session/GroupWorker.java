@@ -2,6 +2,7 @@ package io.nexusd.core.session;
 
 import io.nexusd.bus.Jobs;
 import io.nexusd.bus.Routing.Redelivery;
+import io.nexusd.model.SharedFilter;
 import io.nexusd.model.note.JobNote.Result;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.Meters.Redelivered;
@@ -9,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The deliveries of a member of a group that acknowledges. It keeps nothing for itself: a job that it does not process returns to its owner,
@@ -28,6 +30,12 @@ final class GroupWorker extends AcknowledgedDeliveries {
 
     GroupWorker(Subscriber subscriber, Sources sources, Meters meters, SessionOutlet outlet) {
         super(subscriber, sources, meters, outlet);
+        String group = new SharedFilter(
+                        subscriber.options().group(),
+                        subscriber.options().filters().get(0))
+                .interest();
+        inFlight.onJobEnded(startedNs ->
+                meters.jobTimers().of(group).handler().record(outlet.nowNs() - startedNs, TimeUnit.NANOSECONDS));
     }
 
     void addJob(QueuedMessage job, String lastError) {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -27,6 +28,7 @@ final class InFlightMessages {
         private final QueuedMessage undelivered;
         private final QueuedMessage message;
         private boolean isStarted;
+        private long startedNs;
         private long deadlineNs;
 
         Delivery(QueuedMessage undelivered, long id) {
@@ -76,6 +78,7 @@ final class InFlightMessages {
     private final HandlerSlots slots;
     private final long timeoutNs;
     private Journal journal = Journal.NONE;
+    private LongConsumer onJobEnded = startedNs -> {};
     private int started;
     private int jobs;
     private int expiring;
@@ -104,6 +107,11 @@ final class InFlightMessages {
 
     void keepIn(Journal newJournal) {
         journal = newJournal;
+    }
+
+    /** Sets what gets the time at which a job was started, when its delivery ends. */
+    void onJobEnded(LongConsumer listener) {
+        onJobEnded = listener;
     }
 
     void continueIdsAfter(long deliveryId) {
@@ -147,6 +155,7 @@ final class InFlightMessages {
 
     private void start(Delivery delivery, long nowNs) {
         delivery.isStarted = true;
+        delivery.startedNs = nowNs;
         delivery.deadlineNs = nowNs + timeoutNs;
         started++;
     }
@@ -447,6 +456,9 @@ final class InFlightMessages {
         uncount(delivery.message());
         started -= delivery.isStarted ? 1 : 0;
         jobs -= delivery.message.lease() == 0 ? 0 : 1;
+        if (delivery.isStarted && delivery.message.lease() != 0) {
+            onJobEnded.accept(delivery.startedNs);
+        }
         return delivery.message();
     }
 }

@@ -185,6 +185,7 @@ final class AdminService {
                     case INVALID -> GrpcStatus.INVALID_ARGUMENT;
                     case NOT_FOUND -> GrpcStatus.NOT_FOUND;
                     case EXHAUSTED -> GrpcStatus.RESOURCE_EXHAUSTED;
+                    case UNAVAILABLE -> GrpcStatus.UNAVAILABLE;
                     case DENIED -> GrpcStatus.PERMISSION_DENIED;
                 };
         return new GrpcStatusException(status, refusal.getMessage());

@@ -141,7 +141,7 @@ final class HttpViews {
             return switch (refusal.reason()) {
                 case INVALID -> HttpAnswer.problem(400, refusal.getMessage());
                 case NOT_FOUND -> HttpAnswer.problem(404, refusal.getMessage());
-                case EXHAUSTED -> HttpAnswer.problem(503, refusal.getMessage());
+                case EXHAUSTED, UNAVAILABLE -> HttpAnswer.problem(503, refusal.getMessage());
                 case DENIED -> HttpAnswer.problem(403, refusal.getMessage());
             };
         }

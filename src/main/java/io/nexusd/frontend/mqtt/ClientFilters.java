@@ -21,8 +21,6 @@ import java.util.stream.Stream;
  * is away. Each shared one is a member of a group, for as long as the client is connected.
  */
 final class ClientFilters {
-    /** The jobs that a member of a group takes at most. More would wait for it while other members are free. */
-    private static final int SHARED_WINDOW = 32;
 
     private static final int MAX_UNSUBSCRIBED = 32;
 
@@ -249,9 +247,7 @@ final class ClientFilters {
     private void join(Filter filter) {
         FilterSet single = new FilterSet();
         single.put(filter);
-        int window = filter.qos() == 0
-                ? 0
-                : Math.min(SHARED_WINDOW, session.connection().window());
+        int window = filter.qos() == 0 ? 0 : session.connection().window();
         members.put(
                 filter.text(),
                 new Feed(

@@ -5,6 +5,7 @@ import io.nexusd.codec.Utf8StringCache.Utf8String;
 import io.nexusd.fuzz.ProtobufTarget;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobHeaders;
 import io.nexusd.proto.sidecar.PublishRequest;
 import java.util.List;
 
@@ -23,7 +24,7 @@ class PublishRequestFuzzTest extends ProtobufTarget<PublishRequest> {
                 message.getRetain(),
                 message.getCorrelationId(),
                 message.getTtlMs(),
-                message.getHeadersMap(),
+                JobHeaders.requiringJob(message.getHeadersMap(), message.getRequireJob()),
                 message.getWaitForValue(),
                 message.getWaitTimeoutMs());
     }

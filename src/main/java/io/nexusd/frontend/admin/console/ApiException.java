@@ -37,7 +37,7 @@ final class ApiException extends RuntimeException {
             return switch (refusal.reason()) {
                 case INVALID -> invalid(refusal.getMessage());
                 case NOT_FOUND -> new ApiException(404, refusal.getMessage());
-                case EXHAUSTED -> new ApiException(503, refusal.getMessage());
+                case EXHAUSTED, UNAVAILABLE -> new ApiException(503, refusal.getMessage());
                 case DENIED -> new ApiException(403, refusal.getMessage());
             };
         }

@@ -12,6 +12,8 @@ public final class InspectionException extends RuntimeException {
         NOT_FOUND,
         /** A limit of the node is reached. */
         EXHAUSTED,
+        /** Other nodes are missing for an answer. */
+        UNAVAILABLE,
         /** The access rules hide it from the caller. */
         DENIED
     }

@@ -12,7 +12,9 @@ import io.nexusd.model.SharedFilter;
 import io.nexusd.model.note.JobNote;
 import io.nexusd.proto.jobs.ActionResult;
 import io.nexusd.proto.jobs.ChangeJobsRequest;
+import io.nexusd.proto.jobs.GetGroupLoadRequest;
 import io.nexusd.proto.jobs.GetJobRequest;
+import io.nexusd.proto.jobs.GroupLoad;
 import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.JobCommand.Verb;
 import io.nexusd.proto.jobs.JobPage;
@@ -26,6 +28,7 @@ import io.nexusd.proto.jobs.ResumeGroupRequest;
 import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
 import io.nexusd.security.Caller;
+import io.nexusd.security.Requirement;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
 import java.util.LinkedHashSet;
@@ -39,7 +42,11 @@ import java.util.stream.Stream;
 /** The operations on jobs. Other nodes do not know the rights of a caller, so a command names exactly the groups that it may see. */
 public final class JobCalls {
     /** The groups of a request that a caller sees, and whether those are all of them. */
-    private record Seen(List<String> keys, boolean isAll) {}
+    private record Seen(Jobs.GroupTotals totals, boolean isAll) {
+        List<String> keys() {
+            return totals.groups().stream().map(JobNote.Figures::group).toList();
+        }
+    }
 
     private final Bus bus;
     private final Audit audit;
@@ -51,6 +58,12 @@ public final class JobCalls {
 
     public List<Operation<?>> operations() {
         return List.of(
+                new Operation<>(
+                        "GetGroupLoad",
+                        "/groups/load",
+                        Requirement.VIEW,
+                        GetGroupLoadRequest.getDefaultInstance(),
+                        this::load),
                 new Operation<>("ListJobs", "/jobs", INSPECT, ListJobsRequest.getDefaultInstance(), this::list),
                 new Operation<>("GetJob", "/job", INSPECT, GetJobRequest.getDefaultInstance(), this::show),
                 changing("RetryJobs", "/jobs/retry", Verb.RETRY),
@@ -78,6 +91,37 @@ public final class JobCalls {
                 ADMINISTER,
                 ChangeJobsRequest.getDefaultInstance(),
                 (caller, access, request) -> change(verb, caller, access, request));
+    }
+
+    /** An autoscaler would stop all workers for a work of 0, but keeps them after an error. */
+    private Future<GroupLoad> load(Caller caller, Access access, GetGroupLoadRequest request) {
+        return find(caller, access, request.getGroup())
+                .map(Seen::totals)
+                .compose(totals -> bus.request(Jobs.MAY_MISS_NODES).map(mayMiss -> {
+                    JobNote.Figures sum = totals.groups().stream()
+                            .reduce(JobNote.Figures::plus)
+                            .orElseThrow();
+                    long work = totals.groups().stream()
+                            .mapToLong(one -> one.running() + (one.pausedMs() > 0 ? 0 : one.waiting()))
+                            .sum();
+                    boolean isPartial = mayMiss || !totals.silent().isEmpty();
+                    if (isPartial && work == 0) {
+                        throw new InspectionException(
+                                Reason.UNAVAILABLE,
+                                "no work was found for '" + request.getGroup() + "', but nodes are missing"
+                                        + without(totals.silent()) + "; ask again later");
+                    }
+                    return GroupLoad.newBuilder()
+                            .setWork(work)
+                            .setWaiting(sum.waiting())
+                            .setDelayed(sum.delayed())
+                            .setRunning(sum.running())
+                            .setFailed(sum.failed())
+                            .setWorkers(sum.workers())
+                            .setPaused(sum.pausedMs() > 0)
+                            .setPartial(isPartial)
+                            .build();
+                }));
     }
 
     private Future<JobPage> list(Caller caller, Access access, ListJobsRequest request) {
@@ -186,7 +230,7 @@ public final class JobCalls {
         return verb != Verb.RETRY || access.rights(caller).isEmpty()
                 ? Future.succeededFuture(List.of())
                 : bus.request(Jobs.FIGURES)
-                        .map(all -> Stream.concat(sources.keys().stream(), visible(caller, access, all).stream())
+                        .map(all -> Stream.concat(sources.keys().stream(), visible(caller, access, all).keys().stream())
                                 .toList());
     }
 
@@ -229,21 +273,20 @@ public final class JobCalls {
         SharedFilter group = JobRequests.group(stated);
         return bus.request(Jobs.CENSUS, new Jobs.CountGroups(group.group(), group.filter(), JobNote.Action.NONE))
                 .map(all -> {
-                    List<String> keys = visible(caller, access, all);
-                    if (keys.isEmpty()) {
+                    Seen seen = visible(caller, access, all);
+                    if (seen.keys().isEmpty()) {
                         throw new InspectionException(
                                 Reason.NOT_FOUND,
                                 "there is no acknowledged group '" + stated + "'" + without(all.silent())
                                         + "; GROUPS lists the names and filters");
                     }
-                    return new Seen(keys, keys.size() == all.groups().size());
+                    return seen;
                 });
     }
 
-    private static List<String> visible(Caller caller, Access access, Jobs.GroupTotals all) {
-        return VisibleTopics.to(caller, access).ofGroups(all).groups().stream()
-                .map(JobNote.Figures::group)
-                .toList();
+    private static Seen visible(Caller caller, Access access, Jobs.GroupTotals all) {
+        Jobs.GroupTotals visible = VisibleTopics.to(caller, access).ofGroups(all);
+        return new Seen(visible, visible.groups().size() == all.groups().size());
     }
 
     /** The id is random, so only the caller can ask for the progress. */

@@ -1,0 +1,87 @@
+package io.nexusd.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.nexusd.client.Message;
+import io.nexusd.client.NexusdClient;
+import io.nexusd.client.Subscribe;
+import io.nexusd.testkit.CliRun;
+import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.Release;
+import io.nexusd.testkit.ShowLogs;
+import io.nexusd.testkit.TestDaemon;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Failed and delayed jobs in a mesh of two current nodes and one of release 0.3.0. */
+@ExtendWith(ShowLogs.class)
+@LongRun
+class MixedJobsIT {
+    private static NexusdClient connect(TestDaemon node) {
+        return NexusdClient.connect("127.0.0.1:" + node.appPort());
+    }
+
+    private static Subscribe worker(String group) {
+        return Subscribe.to(group).group(group).acknowledged().awaitInterest(Duration.ofMinutes(1));
+    }
+
+    private static void awaitJobs(TestDaemon node, String group, String state, int count) {
+        await().atMost(MixedMesh.LIMIT)
+                .untilAsserted(
+                        () -> assertThat(new JsonObject(node.body("/api/v1/jobs?group=" + group + "&state=" + state))
+                                        .getJsonArray("jobs"))
+                                .hasSize(count));
+    }
+
+    @Test
+    void shouldKeepAndRetryJobsWhoseWorkerOrOwnerIsOlder() {
+        AtomicBoolean isBroken = new AtomicBoolean(true);
+        List<String> done = new CopyOnWriteArrayList<>();
+        try (MixedMesh mesh = new MixedMesh(TestDaemon.jar(), TestDaemon.jar(), Release.V0_3.jar());
+                NexusdClient current = connect(mesh.node(0));
+                NexusdClient leaving = connect(mesh.node(1));
+                NexusdClient older = connect(mesh.node(2))) {
+            mesh.awaitFull();
+            Map.of("older-worker", older, "older-owner", current)
+                    .forEach((group, client) -> client.subscribe(worker(group).giveUpAfter(1, "dead"), job -> {
+                        if (isBroken.get()) {
+                            throw new IllegalStateException("down");
+                        }
+                        done.add(job.text());
+                    }));
+            older.subscribe(worker("later").manual(), job -> job.reject(Duration.ofHours(1)));
+            older.subscribe(worker("away"), job -> {}).close();
+            leaving.publish(Message.of("older-worker", "a").requireJob());
+            older.publish(Message.of("older-owner", "b").requireJob());
+            leaving.publish("later", "c");
+            leaving.publish("away", "d");
+            older.subscribe(
+                    Subscribe.to("away").group("away").awaitInterest(Duration.ofMinutes(1)),
+                    look -> done.add(look.text()));
+            TestDaemon stays = mesh.node(0);
+            awaitJobs(stays, "older-worker", "failed", 1);
+            awaitJobs(stays, "older-owner", "failed", 1);
+            awaitJobs(stays, "later", "delayed", 1);
+
+            mesh.replace(1, TestDaemon.jar());
+            isBroken.set(false);
+            for (String group : List.of("older-worker", "older-owner")) {
+                assertThat(CliRun.start("127.0.0.1", stays.appPort(), "", "JOBS", "RETRY", group, "--all")
+                                .ends(5)
+                                .err())
+                        .contains("too old");
+            }
+
+            await().atMost(MixedMesh.LIMIT).untilAsserted(() -> assertThat(done).containsExactlyInAnyOrder("a", "b"));
+            awaitJobs(stays, "away", "waiting", 1);
+            assertThat(stays.body("/api/v1/jobs?group=later&state=delayed")).contains("\"attempts\":1,");
+        }
+    }
+}
