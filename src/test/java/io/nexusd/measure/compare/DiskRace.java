@@ -14,13 +14,14 @@ public final class DiskRace implements Callable<Integer> {
     private enum Part {
         JOBS,
         RETAINED,
-        START
+        START,
+        OPERATIONS
     }
 
     @Option(names = "--disk", hidden = true)
     boolean isSelected;
 
-    @Parameters(description = "Of ${COMPLETION-CANDIDATES}; all by default. START needs root.")
+    @Parameters(description = "Of ${COMPLETION-CANDIDATES}; all by default. The last two need root.")
     private List<Part> parts = List.of(Part.values());
 
     @Override
@@ -34,6 +35,9 @@ public final class DiskRace implements Callable<Integer> {
         }
         if (parts.contains(Part.START)) {
             StoredStart.run(Launch.directory("data"));
+        }
+        if (parts.contains(Part.OPERATIONS)) {
+            StoredOperations.run(Launch.directory("data"));
         }
         return 0;
     }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /** One server or two linked ones, each started when the one before is ready. Closing it ends them. */
@@ -83,11 +84,15 @@ final class Servers implements AutoCloseable {
      * @param tls from {@link #certificates}, to encrypt all connections
      */
     Servers(Setup setup, int count, Optional<TestCertificates> tls, Map<String, String> environment) {
+        this(setup, count, tls, index -> environment);
+    }
+
+    Servers(Setup setup, int count, Optional<TestCertificates> tls, IntFunction<Map<String, String>> environment) {
         this.setup = setup;
         this.tls = tls;
         try {
             for (int i = 0; i < count; i++) {
-                start(next(count > 1).environment(environment));
+                start(next(count > 1).environment(environment.apply(i)));
             }
         } catch (RuntimeException e) {
             close();
@@ -175,6 +180,10 @@ final class Servers implements AutoCloseable {
 
     boolean isNats() {
         return setup.kind().isNats();
+    }
+
+    List<TestDaemon> all() {
+        return fleet.processes();
     }
 
     TestDaemon first() {
