@@ -70,6 +70,7 @@ class MixedJobsIT {
             awaitJobs(stays, "older-owner", "failed", 1);
             awaitJobs(stays, "later", "delayed", 1);
 
+            mesh.node(1).terminate();
             mesh.replace(1, TestDaemon.jar());
             isBroken.set(false);
             for (String group : List.of("older-worker", "older-owner")) {

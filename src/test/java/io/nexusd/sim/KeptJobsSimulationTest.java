@@ -242,4 +242,16 @@ class KeptJobsSimulationTest {
                 .startsWith("WARN")
                 .contains("'w'");
     }
+
+    @Test
+    void shouldKeepAJobAsFailedWhenTheGroupForItsDeadLetterIsFull() {
+        start(JobDesk.mesh(11, 1, false).set("jobs.backlog-bytes", 20_000).declare("repair", "dead"));
+        List<String> jobs = a.put("j/a", 3);
+        a.publish(GrpcClient.message("dead", "x"), 100);
+
+        a.fail("w", "j/#");
+
+        assertThat(a.list("w", JobState.STATE_FAILED)).map(JobView::getId).containsExactlyInAnyOrderElementsOf(jobs);
+        a.awaitBalance();
+    }
 }

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  */
 final class JobTask implements Spill.Visitor {
     private static final int STEP_BYTES = 512 * 1024;
+    private static final int FIRST_PAGE_BYTES = 48 * 1024;
 
     /** The clocks of a mesh agree within this time. */
     private static final long CLOCK_SLACK_NS = 1_000_000_000L;
@@ -90,12 +91,20 @@ final class JobTask implements Spill.Visitor {
         }
         for (State state :
                 List.of(State.LEASED, State.FAILED, State.DELAYED, State.UNCERTAIN, State.HELD, State.WAITING)) {
+            if ((state == State.WAITING && !wants(JobState.STATE_WAITING))
+                    || (state == State.FAILED && !wants(JobState.STATE_FAILED))) {
+                continue;
+            }
             // The waiting jobs are in order, so a page needs only the first of them.
             queue.jobs(state).stream()
                     .filter(job -> JobListing.follows(job.id, command.getAfter()) && matches(job.copy(), state(job)))
                     .limit(isQuery() && state == State.WAITING ? command.getLimit() : Long.MAX_VALUE)
                     .forEach(selected::add);
         }
+    }
+
+    private boolean wants(JobState state) {
+        return command.getState() == JobState.STATE_ANY || command.getState() == state;
     }
 
     private boolean mayMatch(Table table, String group) {
@@ -117,7 +126,7 @@ final class JobTask implements Spill.Visitor {
     }
 
     private boolean matches(JobCopy job, JobState state) {
-        if ((command.getState() != JobState.STATE_ANY && command.getState() != state)
+        if (!wants(state)
                 || (!isQuery() && job.message().number() > lastNumber)
                 || (!command.getTopic().isEmpty()
                         && !Topic.matches(command.getTopic(), job.message().topic()))) {
@@ -161,6 +170,14 @@ final class JobTask implements Spill.Visitor {
         }
         if (!ids.isEmpty() && found.size() == ids.size() && command.getGroupsCount() == 1) {
             onDisk.clear();
+        }
+        while (!isWaiting
+                && inMemory.isEmpty()
+                && !onDisk.isEmpty()
+                && backlog.spill()
+                                .jobs(onDisk.element().table(), onDisk.element().group())
+                        == 0) {
+            onPage(0);
         }
         if (!isWaiting && inMemory.isEmpty() && !onDisk.isEmpty()) {
             isWaiting = true;
@@ -228,6 +245,12 @@ final class JobTask implements Spill.Visitor {
                             .setRow(itsRow));
         }
         return !isQuery() && change(job, state, true);
+    }
+
+    /** Most lists need only the first rows. */
+    @Override
+    public int pageBytes(int maxBytes) {
+        return command.getVerb() == Verb.LIST && row == 0 ? Math.min(maxBytes, FIRST_PAGE_BYTES) : maxBytes;
     }
 
     private String keyOfRows() {

@@ -133,7 +133,7 @@ final class Room {
     /** Whether a group that drops none of its own jobs has room for more, if need be at the cost of those that yield. */
     boolean reserve(Group group, long bytes) {
         while (!hasMemory(bytes) || !fits(bytes, base(group))) {
-            if (dropOfLarger(group)) {
+            if (!fits(bytes, base(group)) && dropOfLarger(group)) {
                 continue;
             }
             if (hasMemory(bytes) && fitsInMargin(group, bytes)) {

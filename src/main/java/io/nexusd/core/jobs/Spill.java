@@ -29,6 +29,11 @@ final class Spill {
 
         /** A page has ended with this row; 0 if no job follows, -1 if the disk has failed. */
         void onPage(long lastRow);
+
+        /** The size of its next page, given the largest one. */
+        default int pageBytes(int maxBytes) {
+            return maxBytes;
+        }
     }
 
     private record Key(Table table, String group) {}
@@ -269,13 +274,15 @@ final class Spill {
         Run run = runs.get(visit.key());
         long afterRow = Math.max(Math.max(visit.afterRow(), run.cursor), run.isFound() ? takenThrough : 0);
         isReading = true;
-        disk.whenCommitted(earlier -> disk.read(run.key.table(), run.key.group(), afterRow, pageBytes, page -> {
-            long lastRow = offer(run, page.orElse(List.of()), visit.visitor());
-            disk.whenCommitted(failure -> {
-                isReading = false;
-                visit.visitor().onPage(earlier.isPresent() || page.isEmpty() || failure.isPresent() ? -1 : lastRow);
-            });
-        }));
+        disk.whenCommitted(earlier -> disk.read(
+                run.key.table(), run.key.group(), afterRow, visit.visitor().pageBytes(pageBytes), page -> {
+                    long lastRow = offer(run, page.orElse(List.of()), visit.visitor());
+                    disk.whenCommitted(failure -> {
+                        isReading = false;
+                        visit.visitor()
+                                .onPage(earlier.isPresent() || page.isEmpty() || failure.isPresent() ? -1 : lastRow);
+                    });
+                }));
     }
 
     private long offer(Run run, List<Row> page, Visitor visitor) {

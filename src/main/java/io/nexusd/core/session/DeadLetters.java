@@ -127,7 +127,7 @@ final class DeadLetters {
                         envelope -> bus.request(Routing.PUBLISH, new Routing.Publish(List.of(envelope))))
                 .map(published -> published.refused().isEmpty()
                         ? onPublished(message, topic, published)
-                        : onRefused(message, topic, published.refused().get(0).reason()))
+                        : onRefused(message, topic, published.refused().get(0)))
                 .otherwise(e -> onRefused(message, topic, "the node is stopping"));
     }
 
@@ -142,6 +142,15 @@ final class DeadLetters {
         }
         // The job has left the ledger as a dead letter, and enters it again as failed.
         meters.targets(1);
+        return Result.FAILED;
+    }
+
+    /** A full group may stay so for days, during which the job would block its own group and could not be repaired. */
+    private Result onRefused(QueuedMessage message, String topic, Routing.Refused refusal) {
+        if (refusal.cause() == Routing.Refused.Cause.UNAVAILABLE) {
+            return onRefused(message, topic, refusal.reason());
+        }
+        onLost(message, topic, refusal.reason());
         return Result.FAILED;
     }
 

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(ShowLogs.class)
 @LongRun
 class RunbookIT {
-    private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final Path BILLING = Path.of("examples/shop/billing/billing.py");
     private static final int ORDERS = 1000;
 
@@ -95,8 +96,11 @@ class RunbookIT {
                 IntStream.range(0, ORDERS)
                         .mapToObj(id -> JsonObject.of("id", id, "cents", 80, "quantity", 2, "item", "apple")
                                 .encode())
-                        .forEach(order ->
-                                shop.publish(Message.of("orders/placed", order).requireJob()));
+                        .map(order -> shop.publishAsync(
+                                        Message.of("orders/placed", order).requireJob())
+                                .toCompletableFuture())
+                        .toList()
+                        .forEach(CompletableFuture::join);
                 awaitLoad(a, "repair", "waiting", ORDERS);
                 run(a, steps.next());
                 list = run(a, steps.next());

@@ -155,14 +155,17 @@ class MqttStatementsIT {
 
     @ParameterizedTest
     @CsvSource({"big/0, 0", "big/1, 1", "$share/g/big/2, 0", "$share/g/big/3, 1"})
-    void shouldCountAMessageAboveTheMaximumPacketSizeAsDropped(String filter, int qos) throws IOException {
+    void shouldCountAMessageAboveTheMaximumPacketSizeAsDroppedOrFailed(String filter, int qos) throws IOException {
         double before = undeliverable();
         String topic = filter.replace("$share/g/", "");
+        boolean isJob = qos > 0 && !topic.equals(filter);
         try (RawClient small = subscribed(connected(mesh.port(0), resume5(topic, "27000000c8")), filter, qos)) {
             publish(0x32, topic, "", "78".repeat(500));
             publish(0x32, topic, "", "31");
             assertThat(small.read()).hasSizeLessThan(50).endsWith("31");
-            await().atMost(LoopbackMesh.LIMIT).until(() -> undeliverable() == before + 1);
+            await().atMost(LoopbackMesh.LIMIT)
+                    .until(() -> undeliverable() == before + (isJob ? 0 : 1)
+                            && (!isJob || mesh.nodes.node(0).metric("nexusd_jobs_failed", topic) == 1));
         }
     }
 
