@@ -106,6 +106,33 @@ class HostTest(unittest.TestCase):
             self.assertEqual(job._lease.reports._acknowledged, [])  # type: ignore[union-attr]
         self.assertRaisesRegex(TypeError, "wait", job.ack, wait=1)
 
+    def test_keeps_the_acknowledgements_of_a_burst_although_no_other_thread_runs_again(self) -> None:
+        output = self.run_program("""
+            import ctypes, os, sys, nexusd
+            libc = ctypes.PyDLL(None)
+            client = nexusd.Client()
+            jobs = client.subscribe(sys.argv[1], group="workers", acknowledge=True)
+            for number in range(5000):
+                client.enqueue(sys.argv[1], str(number), require_job=True)
+            client.flush()
+            for done in range(1, 5000):
+                job = jobs.receive(60)
+                job.ack()
+                # These have left only from this thread.
+                if len(job._lease.reports._repeated) >= 20:
+                    line = b"%d" % done
+                    libc.write(1, line, len(line))
+                    libc.sleep(3)
+                    libc._exit(0)
+        """)
+        rest = self.client.subscribe(self.topic, group="workers", acknowledge=True)
+        numbers = []
+        for _ in range(int(output), 5000):
+            job = rest.receive(LIMIT_S)
+            numbers.append(int(job.text()))
+            job.ack()
+        self.assertEqual(min(numbers), int(output))
+
     def test_writes_an_acknowledgement_without_a_wait_before_the_program_ends(self) -> None:
         self.run_program("""
             import sys, nexusd

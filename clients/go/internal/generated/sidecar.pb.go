@@ -597,6 +597,7 @@ type PublishResponse struct {
 	// A job with fewer than jobs.min-copies is refused with UNAVAILABLE and a text that names this key.
 	Copies int32 `protobuf:"varint,10,opt,name=copies,proto3" json:"copies,omitempty"`
 	// Extension: the groups, as name/filter, that did not get the message because their backlogs are full. Other receivers have it.
+	// At most 16 are named.
 	MissedGroups  []string `protobuf:"bytes,11,rep,name=missed_groups,json=missedGroups,proto3" json:"missed_groups,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1709,9 +1710,11 @@ type AckRequest struct {
 	Prefetch *int32 `protobuf:"varint,10,opt,name=prefetch,proto3,oneof" json:"prefetch,omitempty"`
 	// The rejected messages can never be processed: they are treated as after their last delivery.
 	GiveUp bool `protobuf:"varint,11,opt,name=give_up,json=giveUp,proto3" json:"give_up,omitempty"`
-	// Why the rejected deliveries have failed. A job keeps its last error, and a dead letter has it in the header nexusd-error. The daemon
-	// cuts it to 1024 bytes.
-	Error         string `protobuf:"bytes,12,opt,name=error,proto3" json:"error,omitempty"`
+	// Why the rejected deliveries have failed. A job keeps its last error, and a dead letter has it in the header nexusd-dead-letter-error.
+	// The daemon cuts it to 1024 bytes.
+	Error string `protobuf:"bytes,12,opt,name=error,proto3" json:"error,omitempty"`
+	// On AcknowledgeStream only: the requests after this one get no responses.
+	StopResponses bool `protobuf:"varint,13,opt,name=stop_responses,json=stopResponses,proto3" json:"stop_responses,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1830,13 +1833,22 @@ func (x *AckRequest) GetError() string {
 	return ""
 }
 
+func (x *AckRequest) GetStopResponses() bool {
+	if x != nil {
+		return x.StopResponses
+	}
+	return false
+}
+
 // Extension.
 type AckResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The number of deliveries that the request has acknowledged or rejected.
 	Accepted int32 `protobuf:"varint,1,opt,name=accepted,proto3" json:"accepted,omitempty"`
 	// The number of ids in the request that were not outstanding, for example because their ack_timeout_ms had expired.
-	Unknown       int32 `protobuf:"varint,2,opt,name=unknown,proto3" json:"unknown,omitempty"`
+	Unknown int32 `protobuf:"varint,2,opt,name=unknown,proto3" json:"unknown,omitempty"`
+	// The daemon has followed stop_responses, so this is the last response of the stream.
+	Last          bool `protobuf:"varint,3,opt,name=last,proto3" json:"last,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1883,6 +1895,13 @@ func (x *AckResponse) GetUnknown() int32 {
 		return x.Unknown
 	}
 	return 0
+}
+
+func (x *AckResponse) GetLast() bool {
+	if x != nil {
+		return x.Last
+	}
+	return false
 }
 
 // Extension: messages in order. At most 10,000.
@@ -2850,7 +2869,7 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\x0esource_node_id\x18\x02 \x01(\tR\fsourceNodeId\x12\x1d\n" +
 	"\n" +
 	"message_id\x18\x03 \x01(\tR\tmessageId\x12\x18\n" +
-	"\acleared\x18\x04 \x01(\bR\acleared\"\xa8\x03\n" +
+	"\acleared\x18\x04 \x01(\bR\acleared\"\xcf\x03\n" +
 	"\n" +
 	"AckRequest\x12'\n" +
 	"\x0fsubscription_id\x18\x01 \x01(\tR\x0esubscriptionId\x12!\n" +
@@ -2865,12 +2884,14 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\bprefetch\x18\n" +
 	" \x01(\x05H\x01R\bprefetch\x88\x01\x01\x12\x17\n" +
 	"\agive_up\x18\v \x01(\bR\x06giveUp\x12\x14\n" +
-	"\x05error\x18\f \x01(\tR\x05errorB\x0e\n" +
+	"\x05error\x18\f \x01(\tR\x05error\x12%\n" +
+	"\x0estop_responses\x18\r \x01(\bR\rstopResponsesB\x0e\n" +
 	"\f_concurrencyB\v\n" +
-	"\t_prefetch\"C\n" +
+	"\t_prefetch\"W\n" +
 	"\vAckResponse\x12\x1a\n" +
 	"\baccepted\x18\x01 \x01(\x05R\baccepted\x12\x18\n" +
-	"\aunknown\x18\x02 \x01(\x05R\aunknown\"I\n" +
+	"\aunknown\x18\x02 \x01(\x05R\aunknown\x12\x12\n" +
+	"\x04last\x18\x03 \x01(\bR\x04last\"I\n" +
 	"\fPublishBatch\x129\n" +
 	"\brequests\x18\x01 \x03(\v2\x1d.nexusd.client.PublishRequestR\brequests\"T\n" +
 	"\x14PublishBatchResponse\x12<\n" +

@@ -355,6 +355,7 @@ export namespace nexusd {
             prefetch?: (number|null);
             giveUp?: (boolean|null);
             error?: (string|null);
+            stopResponses?: (boolean|null);
         }
 
         class AckRequest implements IAckRequest {
@@ -371,6 +372,7 @@ export namespace nexusd {
             public prefetch?: (number|null);
             public giveUp: boolean;
             public error: string;
+            public stopResponses: boolean;
             public static encode(message: nexusd.sidecar.IAckRequest, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.AckRequest;
         }
@@ -378,12 +380,14 @@ export namespace nexusd {
         interface IAckResponse {
             accepted?: (number|null);
             unknown?: (number|null);
+            last?: (boolean|null);
         }
 
         class AckResponse implements IAckResponse {
             constructor(properties?: nexusd.sidecar.IAckResponse);
             public accepted: number;
             public unknown: number;
+            public last: boolean;
             public static encode(message: nexusd.sidecar.IAckResponse, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.AckResponse;
         }

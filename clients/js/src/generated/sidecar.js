@@ -1683,6 +1683,7 @@ $root.nexusd = (function() {
             AckRequest.prototype.prefetch = null;
             AckRequest.prototype.giveUp = false;
             AckRequest.prototype.error = "";
+            AckRequest.prototype.stopResponses = false;
 
             var $oneOfFields;
 
@@ -1745,6 +1746,8 @@ $root.nexusd = (function() {
                     writer.uint32(88).bool(message.giveUp);
                 if (message.error != null && Object.hasOwnProperty.call(message, "error"))
                     writer.uint32(98).string(message.error);
+                if (message.stopResponses != null && Object.hasOwnProperty.call(message, "stopResponses"))
+                    writer.uint32(104).bool(message.stopResponses);
                 return writer;
             };
 
@@ -1871,6 +1874,10 @@ $root.nexusd = (function() {
                             message.error = reader.string();
                             break;
                         }
+                    case 13: {
+                            message.stopResponses = reader.bool();
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -1898,6 +1905,7 @@ $root.nexusd = (function() {
 
             AckResponse.prototype.accepted = 0;
             AckResponse.prototype.unknown = 0;
+            AckResponse.prototype.last = false;
 
             AckResponse.encode = function encode(message, writer, q) {
                 if (!writer)
@@ -1910,6 +1918,8 @@ $root.nexusd = (function() {
                     writer.uint32(8).int32(message.accepted);
                 if (message.unknown != null && Object.hasOwnProperty.call(message, "unknown"))
                     writer.uint32(16).int32(message.unknown);
+                if (message.last != null && Object.hasOwnProperty.call(message, "last"))
+                    writer.uint32(24).bool(message.last);
                 return writer;
             };
 
@@ -1942,6 +1952,10 @@ $root.nexusd = (function() {
                         }
                     case 2: {
                             message.unknown = reader.int32();
+                            break;
+                        }
+                    case 3: {
+                            message.last = reader.bool();
                             break;
                         }
                     default:

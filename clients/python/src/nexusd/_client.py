@@ -162,8 +162,10 @@ class Subscription:
     def receive(self, timeout: float | None = None) -> Message:
         """Returns the next message, or raises TimeoutError. A delivery needs `ack` or `reject`."""
         self._consumer.check_readable()
-        checks.options({"timeout": timeout}, {"timeout": checks.limit})
-        message = run(self._consumer.inbox.take(math.inf if timeout is None else monotonic() + timeout))
+        if timeout is not None:
+            checks.limit("timeout", timeout)
+        inbox = self._consumer.inbox
+        message = inbox.poll() or run(inbox.take(math.inf if timeout is None else monotonic() + timeout))
         if message is None:
             raise TimeoutError(f"no message for {self._consumer.inbox.name} within {timeout} s")
         return self._consumer.taken(message)

@@ -24,6 +24,8 @@ _STALE_S = 0.1
 _MAX_UNWRITTEN_S = 0.0005
 
 _REMEMBERED_IDS = 16_384
+# The number of waiting deliveries from which a second call for acknowledgements pays.
+_BURST_DELIVERIES = 4
 
 _DEFAULT_ACK_TIMEOUT_S = 30.0
 _EXTENSIONS_PER_TIMEOUT = 3
@@ -51,6 +53,8 @@ class Delivery:
         self.is_held = False
 
     def settle(self, outcome: Outcome, delay_s: float | None, waits: bool = True, error: str = "") -> None:
+        if waits and outcome == "acknowledged" and self._owner.acknowledge_in_burst(self):
+            return
         self._owner.report(self, outcome, delay_s, error)
         if waits:
             self.reports.await_written()
@@ -84,6 +88,8 @@ class Deliveries(Inbox):
         self._open_reports: list[Reports] = []
         self._has_leases = False
         self._stated = 0
+        # The part of the prefetch that the daemon is not to fill yet.
+        self._withheld = 0
         self._unwritten_s = 0.0
         self._is_stopped = False
         self._arrived = Signal(self.lock)
@@ -165,6 +171,33 @@ class Deliveries(Inbox):
     def acknowledge(self, message: Message) -> None:
         self.report(_delivery(message), "acknowledged", None)
 
+    def acknowledge_in_burst(self, delivery: Delivery) -> bool:
+        """Writes an acknowledgement on this thread. Returns False, without an effect, if that is not possible now."""
+        reports = delivery.reports
+        with self.lock:
+            if delivery.is_reported or reports is not self._reports or not self._has_leases or reports.burst is None:
+                return False
+            if (call := reports.burst.call) is None:
+                if len(self._items) >= _BURST_DELIVERIES:
+                    reports.burst.want()
+                return False
+            delivery.is_reported = True
+            delivery.outcome = "acknowledged"
+            reports.acknowledge_later(delivery.raw.delivery_id)
+            self._remember(delivery.raw)
+            if not delivery.is_held:
+                self._on_finished(delivery)
+            # Otherwise the daemon would send the next messages one by one, which costs far more than batches.
+            self._withheld = (self._withheld + 1) % (self._prefetch.messages // 2 + 1)
+            prefetch = self._prefetch.messages - self._withheld
+        reports.write_directly(call, delivery.raw.delivery_id, prefetch)
+        return True
+
+    def _remember(self, raw: pb.Message) -> None:
+        self._acknowledged[raw.message_id] = None
+        if len(self._acknowledged) > _REMEMBERED_IDS:
+            self._acknowledged.popitem(last=False)
+
     def await_written(self) -> None:
         for reports in self._open_reports:
             reports.await_written()
@@ -178,9 +211,7 @@ class Deliveries(Inbox):
             raw = delivery.raw
             if outcome == "acknowledged" or self.is_implicit:
                 delivery.reports.acknowledge(raw.delivery_id)
-                self._acknowledged[raw.message_id] = None
-                if len(self._acknowledged) > _REMEMBERED_IDS:
-                    self._acknowledged.popitem(last=False)
+                self._remember(raw)
             else:
                 delay_s = retry_delay_s(raw.delivery_count) if retry_after_s is None else retry_after_s
                 request = pb.AckRequest(
@@ -293,6 +324,7 @@ class Deliveries(Inbox):
     def _state(self, slots: int, released: Sequence[int] = ()) -> None:
         """States the limits with the released deliveries in one request, so that these do not come back."""
         self._stated = 0 if self._is_stopped else slots
+        self._withheld = 0
         if self._reports is not None and self._has_leases:
             prefetch = self._prefetch.messages
             self._reports.send(pb.AckRequest(concurrency=self._stated, prefetch=prefetch, released=released))

@@ -78,6 +78,10 @@ def prepare() -> None:
         importlib.import_module("grpc.experimental.gevent").init_gevent()
 
 
+def has_gevent() -> bool:
+    return _has_gevent
+
+
 def grpc_version() -> tuple[int, ...]:
     return tuple(int(part) for part in importlib.import_module("grpc").__version__.split(".")[:2])
 

@@ -10,6 +10,7 @@ from grpc import StatusCode
 
 from . import _host
 from ._credentials import Credentials, Metadata
+from ._direct import DirectCall
 from ._errors import DeniedError, NexusdError, RefusedError, UnavailableError
 from ._renewal import Renewal
 
@@ -171,6 +172,9 @@ class Link:
         """Begins a call whose requests a thread of gRPC takes from the iterator."""
         begin: grpc.StreamStreamMultiCallable[bytes, bytes] = self._channel.stream_stream(_SERVICE + method)
         return self._renewal.open(lambda named: _without_polling(begin(requests, metadata=named)), metadata)
+
+    def direct(self, method: str) -> DirectCall:
+        return DirectCall(self._channel, _SERVICE + method, self._credentials.of_call())
 
     def acquire(self) -> "Link":
         with self._lock:

@@ -307,12 +307,16 @@ def _to_bytes(payload: object) -> bytes:
 
 def _head(field: int, size: int) -> bytes:
     """Returns the tag of a field with a length, followed by that as a varint."""
-    head = bytearray([field << 3 | 2])
-    while size >= 0x80:
-        head.append(size & 0x7F | 0x80)
-        size >>= 7
-    head.append(size)
-    return bytes(head)
+    return bytes([field << 3 | 2]) + varint(size)
+
+
+def varint(number: int) -> bytes:
+    encoded = bytearray()
+    while number >= 0x80:
+        encoded.append(number & 0x7F | 0x80)
+        number >>= 7
+    encoded.append(number)
+    return bytes(encoded)
 
 
 # Field 1 is the topic of a request, and a request of a batch. Field 2 is the payload. Their heads add up to 6 bytes.

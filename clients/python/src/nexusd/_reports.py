@@ -4,13 +4,18 @@ import threading
 from collections.abc import Callable, Iterator
 from time import monotonic
 
+from ._burst import CALL_S, Burst
+from ._direct import DirectCall
 from ._link import CALL_ERRORS, OK, Link, Status
+from ._message import varint
 from ._waiting import Signal, start_thread
 from .generated import sidecar_pb2 as pb
 
 # The wait for a write has parts, so that another thread that keeps the interpreter's lock uses up only one of them.
 _WRITE_WAITS = 10
 _WRITE_WAIT_S = 0.1
+_MAX_REPEATED = 1000
+_DELIVERY_ID_TAG = bytes([pb.AckRequest.DELIVERY_IDS_FIELD_NUMBER << 3])
 
 
 class Reports:
@@ -27,6 +32,10 @@ class Reports:
         self._written = Signal(lock)
         self._writes = 0
         self._acknowledged: list[int] = []
+        # Those of a burst. They get no answers there, so they are sent here too, and the daemon ignores one.
+        self._repeated: list[int] = []
+        self._heads: dict[int, bytes] = {}
+        self.burst: Burst | None = None
         self._requests: list[pb.AckRequest] = []
         self._is_writing = False
         self._unanswered = 0
@@ -38,6 +47,7 @@ class Reports:
     def start(self, link: Link, on_broken: Callable[[Status], None]) -> None:
         """Opens the call at once, since a draining daemon takes no new one when the first report is due."""
         link.acquire()
+        self.burst = Burst(link, self._subscription_id, self._repeat)
         start_thread("reports", lambda: self._run(link, on_broken))
 
     def acknowledge(self, delivery_id: int) -> None:
@@ -45,13 +55,42 @@ class Reports:
             self._acknowledged.append(delivery_id)
             self._changed.wake_all()
 
+    def acknowledge_later(self, delivery_id: int) -> None:
+        """Notes an acknowledgement for `write_directly`."""
+        self._repeated.append(delivery_id)
+        if len(self._repeated) >= _MAX_REPEATED:
+            self._repeat()
+
+    def write_directly(self, call: DirectCall, delivery_id: int, prefetch: int) -> None:
+        """Like `await_written`, for an acknowledgement that this thread writes."""
+        # Joined encodings are one request.
+        if (head := self._heads.get(prefetch)) is None:
+            request = pb.AckRequest(subscription_id=self._subscription_id, prefetch=prefetch)
+            head = self._heads[prefetch] = request.SerializeToString()
+        start = monotonic()
+        if not call.write(head + _DELIVERY_ID_TAG + varint(delivery_id)):
+            self._repeat()
+        if not self.is_written and monotonic() - start < CALL_S:
+            self.await_written()
+
+    def _repeat(self) -> None:
+        with self._lock:
+            if self._repeated and not self.is_closed:
+                self._acknowledged += self._repeated
+                self._repeated = []
+                self._changed.wake_all()
+
     def send(self, request: pb.AckRequest) -> None:
         if not self.is_closed:
+            self._repeat()
             self._requests.append(request)
             self._changed.wake_all()
 
     def close(self) -> None:
         """Ends the call after the reports so far."""
+        self._repeat()
+        if self.burst is not None:
+            self.burst.close()
         self.is_closed = True
         self._changed.wake_all()
         self._written.wake_all()

@@ -22,7 +22,7 @@ WAIT_ACCEPTED: WaitFor
 WAIT_DELIVERED: WaitFor
 
 class AckRequest(_message.Message):
-    __slots__ = ["concurrency", "delivery_ids", "error", "extended", "extension_ms", "give_up", "prefetch", "redelivery_delay_ms", "rejected", "released", "subscription_id", "up_to"]
+    __slots__ = ["concurrency", "delivery_ids", "error", "extended", "extension_ms", "give_up", "prefetch", "redelivery_delay_ms", "rejected", "released", "stop_responses", "subscription_id", "up_to"]
     CONCURRENCY_FIELD_NUMBER: _ClassVar[int]
     DELIVERY_IDS_FIELD_NUMBER: _ClassVar[int]
     ERROR_FIELD_NUMBER: _ClassVar[int]
@@ -33,6 +33,7 @@ class AckRequest(_message.Message):
     REDELIVERY_DELAY_MS_FIELD_NUMBER: _ClassVar[int]
     REJECTED_FIELD_NUMBER: _ClassVar[int]
     RELEASED_FIELD_NUMBER: _ClassVar[int]
+    STOP_RESPONSES_FIELD_NUMBER: _ClassVar[int]
     SUBSCRIPTION_ID_FIELD_NUMBER: _ClassVar[int]
     UP_TO_FIELD_NUMBER: _ClassVar[int]
     concurrency: int
@@ -45,17 +46,20 @@ class AckRequest(_message.Message):
     redelivery_delay_ms: int
     rejected: _containers.RepeatedScalarFieldContainer[int]
     released: _containers.RepeatedScalarFieldContainer[int]
+    stop_responses: bool
     subscription_id: str
     up_to: int
-    def __init__(self, subscription_id: _Optional[str] = ..., delivery_ids: _Optional[_Iterable[int]] = ..., up_to: _Optional[int] = ..., rejected: _Optional[_Iterable[int]] = ..., redelivery_delay_ms: _Optional[int] = ..., released: _Optional[_Iterable[int]] = ..., extended: _Optional[_Iterable[int]] = ..., extension_ms: _Optional[int] = ..., concurrency: _Optional[int] = ..., prefetch: _Optional[int] = ..., give_up: bool = ..., error: _Optional[str] = ...) -> None: ...
+    def __init__(self, subscription_id: _Optional[str] = ..., delivery_ids: _Optional[_Iterable[int]] = ..., up_to: _Optional[int] = ..., rejected: _Optional[_Iterable[int]] = ..., redelivery_delay_ms: _Optional[int] = ..., released: _Optional[_Iterable[int]] = ..., extended: _Optional[_Iterable[int]] = ..., extension_ms: _Optional[int] = ..., concurrency: _Optional[int] = ..., prefetch: _Optional[int] = ..., give_up: bool = ..., error: _Optional[str] = ..., stop_responses: bool = ...) -> None: ...
 
 class AckResponse(_message.Message):
-    __slots__ = ["accepted", "unknown"]
+    __slots__ = ["accepted", "last", "unknown"]
     ACCEPTED_FIELD_NUMBER: _ClassVar[int]
+    LAST_FIELD_NUMBER: _ClassVar[int]
     UNKNOWN_FIELD_NUMBER: _ClassVar[int]
     accepted: int
+    last: bool
     unknown: int
-    def __init__(self, accepted: _Optional[int] = ..., unknown: _Optional[int] = ...) -> None: ...
+    def __init__(self, accepted: _Optional[int] = ..., unknown: _Optional[int] = ..., last: bool = ...) -> None: ...
 
 class BackpressureWarning(_message.Message):
     __slots__ = ["messages_dropped", "messages_expired", "oldest_message_age_ms", "queue_depth", "queue_limit", "reason"]

@@ -26,6 +26,7 @@ final class AcknowledgeStream {
     private final NamedCalls.Binding binding = new NamedCalls.Binding();
     private boolean isForwarding;
     private boolean isHalfClosed;
+    private boolean isAnswering = true;
 
     AcknowledgeStream(NamedCalls calls, Caller caller, ServerCall call) {
         this.calls = calls;
@@ -55,9 +56,10 @@ final class AcknowledgeStream {
                     !waiting.isEmpty() && forwarded.size() < MAX_FORWARDED && bytes < MAX_FORWARDED_BYTES; ) {
                 AckRequest request = waiting.remove().parsed(AckRequest.parser());
                 if (forwarded.isEmpty() && calls.isLocal(caller, request.getSubscriptionId(), binding)) {
-                    responses.appendBuffer(GrpcFrames.frame(calls.acknowledgeHere(caller, request)));
+                    append(marked(calls.acknowledgeHere(caller, request), request), responses);
                 } else {
-                    forwarded.add(calls.acknowledge(caller, request, binding));
+                    forwarded.add(
+                            calls.acknowledge(caller, request, binding).map(response -> marked(response, request)));
                     bytes += request.getSerializedSize();
                 }
             }
@@ -92,12 +94,26 @@ final class AcknowledgeStream {
                         String.valueOf(response.cause().getMessage()));
                 return;
             }
-            call.write(GrpcFrames.frame(response.result()));
+            if (isAnswering) {
+                call.write(append(response.result(), Buffer.buffer()));
+            }
         }
         isForwarding = false;
         advance();
         if (!isForwarding) {
             call.resume();
         }
+    }
+
+    private static AckResponse marked(AckResponse response, AckRequest request) {
+        return request.getStopResponses() ? response.toBuilder().setLast(true).build() : response;
+    }
+
+    private Buffer append(AckResponse response, Buffer frames) {
+        if (isAnswering) {
+            isAnswering = !response.getLast();
+            frames.appendBuffer(GrpcFrames.frame(response));
+        }
+        return frames;
     }
 }
