@@ -52,6 +52,10 @@ public final class RetainedMessages implements RetainedPublishes {
     /** Minimum pause between two computations of the hash, as a multiple of their duration: at most 5% of the time. */
     private static final long PAUSE_FACTOR = 20;
 
+    /** This part of the memory limit is granted whatever other holders use. */
+    private static final int GUARANTEED_MEMORY_DIVISOR = 50;
+
+    private static final int MAX_TOO_LARGE = 256;
     private static final int RECENT_IDS = 65_536;
 
     /** The entries of a message in the indexes of the store. */
@@ -69,6 +73,13 @@ public final class RetainedMessages implements RetainedPublishes {
     private final Bus bus;
     private final Account memory;
     private long maxStoreBytes;
+
+    /** The limit of the store when it last lost a message; {@link Long#MAX_VALUE} if it was compared with the peers since. */
+    private long lostAtBytes = Long.MAX_VALUE;
+
+    /** The messages that alone exceeded the limit. Their tombstones keep them from being fetched. */
+    private final Set<Retention.Version> tooLarge = BoundedMap.newSet(MAX_TOO_LARGE);
+
     private final RouteTable routes;
     private final RetainedStore store;
     private final RetainedSync sync;
@@ -250,9 +261,29 @@ public final class RetainedMessages implements RetainedPublishes {
 
     private void limitStore() {
         MemoryBudget budget = bus.memory();
-        long affordable =
-                Math.min(Shares.retained(budget.limit()), store.bytes() + Math.max(0, budget.room(Holder.RETAINED)));
-        store.setMaxBytes(Math.min(maxStoreBytes, affordable));
+        long affordable = Math.max(
+                budget.limit() / GUARANTEED_MEMORY_DIVISOR, store.bytes() + Math.max(0, budget.room(Holder.RETAINED)));
+        store.setMaxBytes(Math.min(mostBytes(), affordable));
+    }
+
+    private long mostBytes() {
+        return Math.min(maxStoreBytes, Shares.retained(bus.memory().limit()));
+    }
+
+    /** Lets the peers supply what was lost for lack of room, once the limit has doubled or is whole again. */
+    private void recover() {
+        if (lostAtBytes >= mostBytes()) {
+            return;
+        }
+        limitStore();
+        if (store.maxBytes() >= Math.min(mostBytes(), 2 * lostAtBytes)) {
+            lostAtBytes = Long.MAX_VALUE;
+            tooLarge.stream()
+                    .filter(version -> version.equals(store.tombstones().get(version.topic())))
+                    .forEach(version -> store.tombstones().remove(version.topic()));
+            tooLarge.clear();
+            sync.clearIgnored();
+        }
     }
 
     private void charge() {
@@ -264,7 +295,14 @@ public final class RetainedMessages implements RetainedPublishes {
 
     private RetainedStore.OfferResult offer(Envelope envelope) {
         limitStore();
+        long evictedBefore = store.evicted();
         RetainedStore.OfferResult offered = store.offer(envelope, System.nanoTime());
+        if (store.evicted() > evictedBefore || offered == RetainedStore.OfferResult.NO_ROOM) {
+            lostAtBytes = store.maxBytes();
+            if (envelope.memoryBytes() > lostAtBytes) {
+                tooLarge.add(RetainedStore.version(envelope));
+            }
+        }
         charge();
         if (offered == RetainedStore.OfferResult.FIRST || offered == RetainedStore.OfferResult.NEWER) {
             relay.onStored(envelope);
@@ -313,8 +351,9 @@ public final class RetainedMessages implements RetainedPublishes {
         return List.copyOf(found.values());
     }
 
-    /** Removes expired messages. */
+    /** Removes expired messages, and notices room that has come back. */
     public void reap(long nowNs) {
+        recover();
         if (store.reap(nowNs)) {
             changed();
         } else {
