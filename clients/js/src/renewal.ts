@@ -12,7 +12,7 @@ const MAX_STREAMS = 1000;
 export class Renewal {
   /** The header `authorization` of each stream, by its id. */
   readonly #streams = new Map<string, string>();
-  #timer: NodeJS.Timeout | undefined;
+  #isScheduled = false;
   #attempts = { token: '', failures: 0, checksToSkip: 0, nextPause: 0 };
 
   constructor(
@@ -30,8 +30,9 @@ export class Renewal {
   }
 
   #schedule(): void {
-    if (this.#streams.size > 0) {
-      this.#timer ??= setTimeout(() => void this.#check(), CHECK_MS).unref();
+    if (this.#streams.size > 0 && !this.#isScheduled) {
+      this.#isScheduled = true;
+      setTimeout(() => void this.#check(), CHECK_MS).unref();
     }
   }
 
@@ -43,7 +44,7 @@ export class Renewal {
       const reason = ended.code === status.UNIMPLEMENTED ? 'the daemon does not renew tokens; upgrade it' : textOf(error);
       this.#onFailure(reason, typeof ended.code === 'number' && !isPassing(ended));
     }
-    this.#timer = undefined;
+    this.#isScheduled = false;
     this.#schedule();
   }
 

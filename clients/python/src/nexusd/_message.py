@@ -193,7 +193,7 @@ class Message:
         try:
             return json.loads(self._raw.payload)
         except (json.JSONDecodeError, UnicodeDecodeError) as error:
-            error._nexusd_unreadable = self.id  # type: ignore[attr-defined]
+            error._nexusd_unreadable = self.id  # type: ignore[union-attr]
             raise
 
     @property

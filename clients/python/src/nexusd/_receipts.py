@@ -5,7 +5,15 @@ from time import monotonic
 from grpc import StatusCode
 
 from ._connector import Connector
-from ._errors import ClosedError, NexusdError, RefusedError, TemporaryRefusalError, UnavailableError, UnconfirmedError, fresh
+from ._errors import (
+    ClosedError,
+    NexusdError,
+    RefusedError,
+    TemporaryRefusalError,
+    UnavailableError,
+    UnconfirmedError,
+    fresh,
+)
 from ._jobs import NO_JOB
 from ._link import CALL_ERRORS, Status
 from ._message import Receipt, receipt_of

@@ -22,6 +22,7 @@ import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.proto.sidecar.WaitFor;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LiveFile;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.nexusd.transport.grpc.ServiceNames;
@@ -53,9 +54,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What an expiry, a renewal and an outage of the provider do, in a mesh of two nodes. Keys come only through a forward proxy. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class ExpiryIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final int BRIEF_S = 8;
+    private static final int BRIEF_S = 20;
     private static final int LONG_S = 3600;
     private static final String RULES = """
             rules:

@@ -300,7 +300,7 @@ public final class RetainedMessages implements RetainedPublishes {
         if (store.evicted() > evictedBefore || offered == RetainedStore.OfferResult.NO_ROOM) {
             lostAtBytes = store.maxBytes();
             if (envelope.memoryBytes() > lostAtBytes) {
-                tooLarge.add(RetainedStore.version(envelope));
+                tooLarge.add(store.versionAfter(envelope));
             }
         }
         charge();

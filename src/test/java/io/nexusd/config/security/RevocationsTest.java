@@ -203,6 +203,30 @@ class RevocationsTest {
         assertThat(security).isEqualTo(inForce.security());
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "'name: k, audience: [b, c]', 1",
+        "'name: k, audience: c', 0",
+        "'name: other, audience: b', 0",
+        "'nmae: k', 1"
+    })
+    void shouldRevokeTheKeysOfAFurtherIssuerThatAValidListNoLongerHas(String entry, int keys) throws IOException {
+        write(
+                "jwks",
+                "{\"keys\":[{\"kty\":\"OKP\",\"crv\":\"Ed25519\",\"x\":\"11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo\"}]}");
+        start("auth.jwt.issuers: [{keys: @jwks, issuer: a, name: k, audience: b}]");
+        reject("auth.jwt.issuers: [{keys: @jwks, issuer: a, " + entry + "}]", false);
+        assertThat(security.access()
+                        .credentials()
+                        .jwt()
+                        .orElseThrow()
+                        .verifiers()
+                        .get(0)
+                        .keys()
+                        .size())
+                .isEqualTo(keys);
+    }
+
     private void start(String config) throws IOException {
         configure(config);
         LoadResult result = ConfigLoader.parse(
