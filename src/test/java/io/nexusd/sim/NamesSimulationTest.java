@@ -12,6 +12,7 @@ import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -269,7 +270,7 @@ class NamesSimulationTest {
         GrpcClient publisher = client(sim, 0);
         halfDone(sim, 0, publisher).kill();
 
-        sim.run(ofSeconds(600));
+        sim.run(Duration.ofMinutes(10));
 
         assertThat(sim.node(0)
                         .view("/api/v1/durables")

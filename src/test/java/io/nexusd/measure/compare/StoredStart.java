@@ -10,9 +10,10 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/** Measures the start of a pod whose data directory is full, with 1 GiB of jobs, after a kill. */
+/** Measures the start of a pod whose data directory has a million jobs, and then 1 GiB of them, after a kill. */
 final class StoredStart {
-    private static final int JOBS = 2_400_000;
+    private static final int JOBS = 1_000_000;
+    private static final int JOBS_OF_A_GIB = 2_400_000;
     private static final int BURST = 5000;
     private static final int ROUNDS = 3;
 
@@ -23,20 +24,26 @@ final class StoredStart {
                 Map.of("NEXUSD_DATA_DIR", directory.toString(), "NEXUSD_JOBS_GROUPS", "workers/jobs");
         Table table = new Table("The start of a pod", "stored jobs", "MiB on disk", "ready s", "CPU s to ready");
         start(keys, directory, 0, table);
+        fillAndStart(keys, directory, 0, JOBS, table);
+        fillAndStart(keys, directory, JOBS, JOBS_OF_A_GIB, table);
+        table.print();
+    }
+
+    private static void fillAndStart(Map<String, String> keys, Path directory, int present, int jobs, Table table)
+            throws IOException {
         try (TestDaemon daemon = PodDaemon.builder("stored", 512)
                 .environment(keys)
                 .environment("NEXUSD_DATA_MAX_BYTES", "2G")
                 .start()
                 .awaitReady()) {
 
-            for (int published = 0; published < JOBS; published += BURST) {
+            for (int published = present; published < jobs; published += BURST) {
                 PodDaemon.publish(daemon, BURST, job -> Message.of("jobs", new byte[256]));
             }
         }
         for (int round = 0; round < ROUNDS; round++) {
-            start(keys, directory, JOBS, table);
+            start(keys, directory, jobs, table);
         }
-        table.print();
     }
 
     private static void start(Map<String, String> keys, Path directory, int jobs, Table table) throws IOException {
