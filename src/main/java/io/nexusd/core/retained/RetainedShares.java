@@ -5,6 +5,7 @@ import io.nexusd.model.Envelope;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -27,11 +28,11 @@ final class RetainedShares {
     }
 
     private final Map<String, Share> byPrincipal = new HashMap<>();
-    private final TreeSet<Share> byBytes = largestFirst(share -> share.bytes);
-    private final TreeSet<Share> byCount = largestFirst(share -> share.byAge.size());
+    private final NavigableSet<Share> byBytes = largestFirst(share -> share.bytes);
+    private final NavigableSet<Share> byCount = largestFirst(share -> share.byAge.size());
     private long senderBytes;
 
-    private static TreeSet<Share> largestFirst(ToLongFunction<Share> size) {
+    private static NavigableSet<Share> largestFirst(ToLongFunction<Share> size) {
         return new TreeSet<>(Comparator.comparingLong(size)
                 .reversed()
                 .thenComparing(share -> share.byAge.first(), VersionOrder.OLDEST_FIRST));
