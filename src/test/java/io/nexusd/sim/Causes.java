@@ -10,10 +10,15 @@ import io.nexusd.sim.Timeline.Kind;
 import io.nexusd.sim.Timeline.Period;
 import io.nexusd.sim.Timeline.Span;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
-/** The limits of the promises in docs/delivery.md and docs/mqtt.md, as questions to the timeline. */
+/** The limits of the promises in docs/delivery.md and docs/mqtt.md, judged by the daemons that held a message and by the faults between them. */
 final class Causes {
     private static final long LINGER_NS = 30 * SECOND;
 
@@ -21,8 +26,11 @@ final class Causes {
     private final Timeline timeline;
     private final Collection<Daemon> daemons;
     private final Reach reach;
+    private final Excuses excuses;
+    private final Map<Daemon, Contents> contents = new HashMap<>();
 
-    Causes(Simulation sim, Reach reach) {
+    Causes(Simulation sim, Reach reach, Excuses excuses) {
+        this.excuses = excuses;
         this.sim = sim;
         this.reach = reach;
         timeline = sim.timeline;
@@ -31,13 +39,48 @@ final class Causes {
 
     /** The log with the message was lost before the subscriber could read it, the subscriber was away too long, or the log was full. */
     boolean explainLoss(Receiver subscriber, Publication message) {
-        return lossesOfLog(message.origin).stream()
-                        .anyMatch(lost -> lost.endNs - message.answeredNs < IN_TRANSIT_NS
-                                || reach.isSamePeriod(message.answeredNs, lost.endNs))
-                || longSilences(subscriber, message.origin).stream()
-                        .anyMatch(away -> away.overlaps(message.sentNs, message.answeredNs + IN_TRANSIT_NS)
-                                || reach.isSamePeriod(message.answeredNs, away.fromNs()))
-                || mayOverflowLog(message.origin);
+        List<Period> hindered = timeline.periods(onPath(subscriber, message.origin), Checker.SETTLE.toNanos());
+        LongPredicate isHinderedUntil = untilNs ->
+                hindered.stream().anyMatch(period -> period.contains(message.answeredNs) && period.contains(untilNs));
+        return excuses.apply(
+                        "lost message: the last holder of its log ended",
+                        lossesOfLog(message.origin).stream()
+                                .filter(lost -> lost.heldAlone.logs().contains(message.origin))
+                                .anyMatch(lost -> lost.endNs - message.answeredNs < IN_TRANSIT_NS
+                                        || isHinderedUntil.test(lost.endNs)))
+                || excuses.apply(
+                        "lost message: its log was out of reach for 30 s",
+                        longSilences(subscriber, message.origin).stream()
+                                .anyMatch(away -> away.overlaps(message.sentNs, message.answeredNs + IN_TRANSIT_NS)
+                                        || isHinderedUntil.test(away.fromNs())))
+                || excuses.apply("lost message: its log was full", hasOverflowed(message));
+    }
+
+    /** The last daemon with a retained message on this topic ended before another one could fetch it. */
+    boolean explainForgotten(Publication message) {
+        return excuses.apply(
+                "lost retained message: its last holder ended",
+                daemons.stream()
+                        .filter(last -> !reach.hasLeftItsDisk(last))
+                        .anyMatch(last -> last.heldAlone.messages().stream()
+                                .filter(held -> held.topic.equals(message.topic))
+                                .anyMatch(held -> last.endNs - held.sentNs < IN_TRANSIT_NS
+                                        || !reach.hasHadCompany(
+                                                last, last.endNs - Checker.SETTLE.toNanos(), last.endNs))));
+    }
+
+    /** The faults of a subscriber, of its nodes, and of the daemons that have held the log of an origin. In a sparse mesh, others relay for them. */
+    private Predicate<Span> onPath(Receiver subscriber, Daemon origin) {
+        Set<String> machines = new HashSet<>(subscriber.machines);
+        daemons.stream()
+                .filter(daemon -> sim.isSparse()
+                        || (daemon.end == null
+                                        ? contents.computeIfAbsent(daemon, running -> Contents.of(sim, running))
+                                        : daemon.held)
+                                .logs()
+                                .contains(origin))
+                .forEach(holder -> machines.add(holder.ip));
+        return span -> machines.stream().anyMatch(span::touches);
     }
 
     /** Whether a gap tells the subscriber of this loss. */
@@ -50,7 +93,7 @@ final class Causes {
                 && (gap.source().isEmpty() || reach.mayNotKnow(gap.reporter(), message.origin));
     }
 
-    /** A node announces a topic with its first message there. If it ends before it can do so to a subscription, that knows of no loss. */
+    /** The origin ended behind a partition, without a word to the subscription since its first matching message. */
     boolean explainSilence(Subscriber subscriber, Publication message) {
         Daemon origin = message.origin;
         long firstNs = sim.ledger
@@ -59,11 +102,13 @@ final class Causes {
                 .mapToLong(any -> any.answeredNs)
                 .min()
                 .orElseThrow();
+        long sinceNs = Math.max(firstNs, subscriber.sinceNs);
+        boolean hasWitness = subscriber.sinceNs < firstNs
+                && daemons.stream().anyMatch(other -> reach.isWitness(other, origin, firstNs));
         return origin.end != null
-                && (origin.endNs - firstNs < IN_TRANSIT_NS
-                        || subscriber.machines.stream()
-                                .anyMatch(machine -> reach.isApart(
-                                        origin.ip, machine, Math.max(firstNs, subscriber.sinceNs), origin.endNs)));
+                && !hasWitness
+                && subscriber.machines.stream()
+                        .anyMatch(machine -> reach.isApart(origin.ip, machine, sinceNs, origin.endNs));
     }
 
     /** Nobody can know what a node has published last if it was killed or is silent. */
@@ -149,13 +194,13 @@ final class Causes {
                 && (precedesLink || timeline.any(delays, late.sentNs - Checker.SETTLE.toNanos(), arrivalNs));
     }
 
-    /** The ends by which the log of an origin may have been lost: its own, or after its drain that of any possible heir. */
+    /** The ends by which the log of an origin may have been lost: those of its holders. */
     private List<Daemon> lossesOfLog(Daemon origin) {
         if (origin.end == null) {
             return List.of();
         }
         return daemons.stream()
-                .filter(daemon -> daemon == origin || (!origin.wasKilled() && daemon.endNs >= origin.stopNs))
+                .filter(daemon -> daemon.held.logs().contains(origin))
                 .filter(daemon -> daemon.wasKilled() || (daemon.end != null && reach.hasDrainedAlone(daemon)))
                 .toList();
     }
@@ -171,15 +216,19 @@ final class Causes {
 
     /** The times in which a subscriber may not have reached an origin for {@code history.linger-ms}. */
     private List<Period> longSilences(Receiver subscriber, Daemon origin) {
-        Predicate<Span> concerns = span -> origin.end != null
-                || span.touches(origin.ip)
-                || subscriber.machines.stream().anyMatch(span::touches);
+        Predicate<Span> concerns = onPath(subscriber, origin);
         return timeline.periods(span -> span.silences() && concerns.test(span), REDIAL_NS).stream()
                 .filter(period -> period.toNs() - period.fromNs() >= LINGER_NS)
                 .toList();
     }
 
-    private boolean mayOverflowLog(Daemon origin) {
-        return sim.ledger.from(origin).mapToLong(message -> message.bytes + 90L).sum() > origin.logBytes();
+    /** Whether the origin has published more than its log holds, within the age of the log around a message. */
+    private boolean hasOverflowed(Publication message) {
+        return sim.ledger
+                        .from(message.origin)
+                        .filter(any -> Math.abs(any.sentNs - message.sentNs) <= 2 * LINGER_NS)
+                        .mapToLong(any -> any.bytes + 90L)
+                        .sum()
+                > message.origin.logBytes();
     }
 }

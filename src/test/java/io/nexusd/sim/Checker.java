@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.event.Level;
 
@@ -25,15 +26,17 @@ final class Checker {
     static final Duration LAST_GAP = Duration.ofSeconds(90);
 
     private final Simulation sim;
+    private final Excuses excuses;
     private final Causes causes;
     private final JobCauses jobCauses;
     private final List<String> violations = new ArrayList<>();
 
-    Checker(Simulation sim) {
+    Checker(Simulation sim, Excuses excuses) {
+        this.excuses = excuses;
         this.sim = sim;
         Reach reach = new Reach(sim);
-        causes = new Causes(sim, reach);
-        jobCauses = new JobCauses(sim, reach);
+        causes = new Causes(sim, reach, excuses);
+        jobCauses = new JobCauses(sim, reach, excuses);
     }
 
     /** Whether nothing is missing that has yet to arrive or to be reported. */
@@ -46,6 +49,7 @@ final class Checker {
     private void checkAbsences() {
         sim.ledger.subscribers.forEach(this::checkLosses);
         sim.ledger.devices.forEach(this::checkLosses);
+        checkRetained();
         for (Ledger.Group group : sim.ledger.groups.values()) {
             report(
                     "jobs lost for " + group.name,
@@ -64,7 +68,9 @@ final class Checker {
             report("duplicates on one connection of " + device.name(), device.repeated.stream());
             report(
                     "sessions lost without a cause for " + device.name(),
-                    device.losses.stream().filter(loss -> !causes.explainEnd(loss)));
+                    device.losses.stream()
+                            .filter(loss -> !excuses.apply(
+                                    "new MQTT session: its node ended or was out of reach", causes.explainEnd(loss))));
         }
         sim.ledger.groups.values().forEach(this::checkRepetitions);
         report(
@@ -90,8 +96,12 @@ final class Checker {
                 Publication last = latest.merge(
                         List.of(message.publisher, message.topic), message, (a, b) -> a.number > b.number ? a : b);
                 if (last != message
-                        && !subscriber.hasStartedOver(message.sentNs, arrival.atNs())
-                        && !causes.explainOvertaking(subscriber, message, arrival.atNs(), last)) {
+                        && !excuses.apply(
+                                "disorder: a new MQTT session",
+                                subscriber.hasStartedOver(message.sentNs, arrival.atNs()))
+                        && !excuses.apply(
+                                "disorder: the publisher left a delayed path",
+                                causes.explainOvertaking(subscriber, message, arrival.atNs(), last))) {
                     overtaken.add(message + " after " + last);
                 }
             }
@@ -107,7 +117,9 @@ final class Checker {
                 "messages lost without a gap for " + subscriber.name(),
                 lost.stream()
                         .filter(message -> subscriber.reported.stream().noneMatch(gap -> causes.covers(gap, message)))
-                        .filter(message -> !causes.explainSilence(subscriber, message)));
+                        .filter(message -> !excuses.apply(
+                                "no gap: the origin ended behind a partition",
+                                causes.explainSilence(subscriber, message))));
         report(
                 "messages lost without a cause for " + subscriber.name(),
                 lost.stream().filter(message -> !causes.explainLoss(subscriber, message)));
@@ -124,6 +136,33 @@ final class Checker {
                                 && !causes.explainLoss(device, message)));
     }
 
+    /** All nodes have the same retained messages, and one for each topic on which one was confirmed. */
+    private void checkRetained() {
+        List<Publication> confirmed = sim.ledger
+                .all()
+                .filter(message -> message.isRetained && message.isConfirmed())
+                .toList();
+        if (confirmed.isEmpty()) {
+            return;
+        }
+        List<Set<Publication>> states = sim.nodes().stream()
+                .filter(SimNode::isUp)
+                .map(node -> Contents.of(sim, node.daemon()).messages().stream()
+                        .filter(message -> message.isRetained)
+                        .collect(Collectors.toSet()))
+                .distinct()
+                .toList();
+        report("further states of the retained messages", states.stream().skip(1));
+        Set<String> topics = states.stream()
+                .flatMap(Set::stream)
+                .map(message -> message.topic)
+                .collect(Collectors.toSet());
+        report(
+                "retained messages lost",
+                confirmed.stream()
+                        .filter(message -> !topics.contains(message.topic) && !causes.explainForgotten(message)));
+    }
+
     private void checkEvents(Subscriber subscriber) {
         List<Publication> absent =
                 sim.ledger.absent(subscriber).filter(Publication::isConfirmed).toList();
@@ -133,7 +172,9 @@ final class Checker {
                         .filter(gap -> absent.stream()
                                         .noneMatch(
                                                 message -> message.sentNs <= gap.atNs() && causes.covers(gap, message))
-                                && !causes.explainGap(subscriber, gap)));
+                                && !excuses.apply(
+                                        "gap without a loss: the end of a log was unknown",
+                                        causes.explainGap(subscriber, gap))));
         report(
                 "ends of " + subscriber.name(),
                 subscriber.events().stream()
@@ -146,8 +187,11 @@ final class Checker {
                 "jobs done twice without a failure for " + group.name,
                 group.done.entrySet().stream()
                         .filter(runs -> runs.getValue().size() > 1
-                                && !jobCauses.explainRepetition(
-                                        runs.getValue().get(0), runs.getValue().get(1))));
+                                && !excuses.apply(
+                                        "repeated job: a fault during its runs",
+                                        jobCauses.explainRepetition(
+                                                runs.getValue().get(0),
+                                                runs.getValue().get(1)))));
     }
 
     private boolean isUnexpected(Journal.Line line) {
@@ -156,7 +200,8 @@ final class Checker {
                 && line.thrown() == null
                 && line.atNs() >= daemon.stopNs
                 && jobCauses.explainLeftovers(daemon);
-        return line.level() == Level.ERROR && !reportsLeftovers;
+        return line.level() == Level.ERROR
+                && !excuses.apply("logged error: a drain had no heir with room", reportsLeftovers);
     }
 
     private void checkAccounts(SimNode node) {

@@ -46,9 +46,18 @@ final class Daemon {
     /** Null unless it has held more than its budget. */
     String overdraft;
 
+    /** What it held when its drain began, and at its end. */
+    Contents held = Contents.NONE;
+
+    /** The part of that which no other running daemon held at its end. */
+    Contents heldAlone = Contents.NONE;
+
+    final boolean hasDisk;
+
     Daemon(Simulation sim, String name, String ip, Map<String, String> settings) {
         this.sim = sim;
         this.ip = ip;
+        hasDisk = settings.containsKey("data.dir");
         startNs = sim.world.nowNs();
         host = new Host(sim.world, name, ip, sim.memoryBytes);
         sim.timeline.mark(Kind.START, ip);
@@ -103,6 +112,7 @@ final class Daemon {
     void drain() {
         if (draining == null && end == null) {
             stopNs = sim.world.nowNs();
+            held = Contents.of(sim, this);
             draining = sim.timeline.begin(Kind.DRAIN, ip);
             started.onSuccess(node -> host.execute(() -> node.stop().onComplete(stopped -> exit(Kind.DRAIN))));
         }
@@ -115,6 +125,11 @@ final class Daemon {
         end = how;
         endNs = sim.world.nowNs();
         stopNs = Math.min(stopNs, endNs);
+        held = held.with(Contents.of(sim, this));
+        heldAlone = sim.daemons.values().stream()
+                .filter(other -> other.end == null)
+                .map(other -> Contents.of(sim, other))
+                .reduce(held, Contents::without);
         if (draining != null) {
             draining.end(endNs);
         }
@@ -134,9 +149,9 @@ final class Daemon {
         return Math.min(node().settings().jobs().backlogBytes(), sim.memoryBytes / 3);
     }
 
-    /** What its log holds however short memory is. */
+    /** What its log holds however short memory is; less at an heir. */
     long logBytes() {
-        return Math.min(node().settings().history().logBytes(), sim.memoryBytes / 10);
+        return Math.min(node().settings().history().logBytes(), sim.memoryBytes * (draining == null ? 4 : 1) / 10);
     }
 
     boolean wasKilled() {

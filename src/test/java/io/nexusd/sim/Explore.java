@@ -5,8 +5,11 @@ import io.nexusd.sim.load.InSimLoader;
 import io.nexusd.sim.world.World;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -15,6 +18,7 @@ import picocli.CommandLine.Option;
 /** Runs random simulations, and prints those that break a promise. */
 @Command(
         name = "nexusd-simulate",
+        subcommands = Planting.class,
         mixinStandardHelpOptions = true,
         description = "Runs random simulations of whole nodes.")
 public final class Explore implements Callable<Integer> {
@@ -33,6 +37,9 @@ public final class Explore implements Callable<Integer> {
             description = "The faults to draw from; by default all: ${COMPLETION-CANDIDATES}.")
     private Set<Step> steps = EnumSet.allOf(Step.class);
 
+    @Option(names = "--fail-fast", description = "Ends at the first seed that fails.")
+    private boolean failsFast;
+
     public static void main(String[] arguments) {
         System.exit(new CommandLine(new Explore())
                 .setCaseInsensitiveEnumValuesAllowed(true)
@@ -45,14 +52,14 @@ public final class Explore implements Callable<Integer> {
         int most = seeds > 0 ? seeds : seconds > 0 ? Integer.MAX_VALUE : 1;
         int runs = 0;
         int failures = 0;
-        for (; runs < most && (seconds == 0 || System.nanoTime() - startNs < seconds * 1_000_000_000L); runs++) {
+        Map<String, LongSummaryStatistics> excuses = new TreeMap<>();
+        for (;
+                runs < most
+                        && !(failsFast && failures > 0)
+                        && (seconds == 0 || System.nanoTime() - startNs < seconds * 1_000_000_000L);
+                runs++) {
             try {
-                Object fingerprint = InSimLoader.call(
-                        Seed.class,
-                        "run",
-                        seed + runs,
-                        steps.stream().map(Step::name).toList(),
-                        most == 1);
+                Object fingerprint = run(seed + runs, steps, most == 1, excuses);
                 if (most == 1) {
                     System.out.println("fingerprint " + fingerprint);
                 }
@@ -61,18 +68,30 @@ public final class Explore implements Callable<Integer> {
                 System.out.println("FAILED seed " + (seed + runs) + ": " + failure.getMessage() + "\n");
             }
         }
+        excuses.forEach((excuse, counts) ->
+                System.out.printf("excused %6d times in %4d seeds: %s%n", counts.getSum(), counts.getCount(), excuse));
         System.out.printf(
                 "%d of %d seeds from %d failed, in %d s%n",
                 failures, runs, seed, (System.nanoTime() - startNs) / 1_000_000_000);
         return failures == 0 ? 0 : 1;
     }
 
+    /** Runs a seed, adds to the counts of excuses, and returns its fingerprint. Throws if it breaks a promise. */
+    static Object run(long seed, Set<Step> steps, boolean keepsEvents, Map<String, LongSummaryStatistics> excuses)
+            throws Throwable {
+        return InSimLoader.call(
+                Seed.class, "run", seed, steps.stream().map(Step::name).toList(), keepsEvents, excuses);
+    }
+
     /** The part that runs in the loader of the simulation. */
     static final class Seed {
-        long run(long seed, List<String> steps, boolean keepsEvents) {
+        long run(long seed, List<String> steps, boolean keepsEvents, Map<String, LongSummaryStatistics> excuses) {
             RandomRun run = new RandomRun(
                     seed, Set.copyOf(steps.stream().map(Step::valueOf).toList()));
             List<String> violations = run.run();
+            run.sim.excuses.counts.forEach(
+                    (excuse, count) -> excuses.computeIfAbsent(excuse, first -> new LongSummaryStatistics())
+                            .accept(count));
             if (!violations.isEmpty()) {
                 throw new AssertionError(String.join("\n", violations));
             }

@@ -6,15 +6,18 @@ import static io.nexusd.sim.Reach.SECOND;
 import io.nexusd.sim.Timeline.Kind;
 import io.nexusd.sim.Timeline.Period;
 import java.util.Collection;
+import java.util.List;
 
-/** The limits of the promises in docs/jobs.md, as questions to the timeline. */
+/** The limits of the promises in docs/jobs.md, judged by the daemons that held a message and by the faults between them. */
 final class JobCauses {
     private final Simulation sim;
     private final Timeline timeline;
     private final Collection<Daemon> daemons;
     private final Reach reach;
+    private final Excuses excuses;
 
-    JobCauses(Simulation sim, Reach reach) {
+    JobCauses(Simulation sim, Reach reach, Excuses excuses) {
+        this.excuses = excuses;
         this.sim = sim;
         this.reach = reach;
         timeline = sim.timeline;
@@ -23,23 +26,32 @@ final class JobCauses {
 
     /** Both holders of a job ended before another copy could be made, or a drain had nowhere to put it. */
     boolean explainUndone(Publication job) {
-        long ends = daemons.stream()
+        List<Daemon> ended = daemons.stream()
+                .filter(daemon -> daemon.held.messages().contains(job))
+                .toList();
+        return ended.stream()
+                .filter(last -> last.heldAlone.messages().contains(job) && !reach.hasLeftItsDisk(last))
+                .anyMatch(last -> last.wasKilled()
+                        ? excuses.apply(
+                                        "lost job: its holders ended before another copy was possible",
+                                        ended.size() >= job.receipt.copies() && couldNotCopy(last))
+                                || excuses.apply(
+                                        "lost job: the mesh had no room for its copy",
+                                        endsSince(job) >= job.receipt.copies() && lacksRoomForCopies(last))
+                        : excuses.apply("lost job: its last holder drained alone", reach.hasDrainedAlone(last))
+                                || excuses.apply("lost job: no heir had room", lacksRoom(last)));
+    }
+
+    private boolean couldNotCopy(Daemon last) {
+        return !reach.hasHadCompany(last, last.endNs - Checker.SETTLE.toNanos(), last.endNs)
+                || hasLostAnotherBefore(last);
+    }
+
+    /** The jobs of any daemon that ends can take the room of a copy. */
+    private long endsSince(Publication job) {
+        return daemons.stream()
                 .filter(daemon -> daemon.end != null && daemon.endNs >= job.sentNs)
                 .count();
-        for (Daemon last : daemons) {
-            if (last.end == null || last.endNs < job.sentNs || (last != job.origin && job.origin.stopNs > last.endNs)) {
-                continue;
-            }
-            boolean hadNoCopy = !reach.hasHadCompany(last, last.endNs - Checker.SETTLE.toNanos(), last.endNs)
-                    || hasLostAnotherBefore(last)
-                    || lacksRoomForCopies(last);
-            if (last.wasKilled()
-                    ? hadNoCopy && ends >= job.receipt.copies()
-                    : reach.hasDrainedAlone(last) || lacksRoom(last)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /** Without failures, a job is done exactly once. */

@@ -2,20 +2,19 @@ package io.nexusd.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.sim.load.InSimLoader;
 import io.nexusd.testkit.Program;
-import java.util.List;
-import java.util.stream.Stream;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** A seed that fails in CI must fail in the same way from a shell or an IDE. */
 class LaunchersTest {
     @Test
     void shouldRepeatASeedInAJvmWithOtherOptions() throws Throwable {
-        List<String> steps =
-                Stream.of(RandomRun.Step.values()).map(RandomRun.Step::name).toList();
-        InSimLoader.call(Explore.Seed.class, "run", 4L, steps, false);
-        Object here = InSimLoader.call(Explore.Seed.class, "run", 3L, steps, false);
+        Set<RandomRun.Step> steps = EnumSet.allOf(RandomRun.Step.class);
+        Explore.run(4L, steps, false, new TreeMap<>());
+        Object here = Explore.run(3L, steps, false, new TreeMap<>());
 
         try (Program other = new Program(Program.java(
                 "-da",

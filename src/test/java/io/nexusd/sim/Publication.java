@@ -15,6 +15,7 @@ public final class Publication {
     /** The daemon that has answered, or from which the publisher had heard last when it gave up; null if there is none. */
     Daemon origin;
 
+    boolean isRetained;
     Receipt receipt;
     Throwable failure;
 

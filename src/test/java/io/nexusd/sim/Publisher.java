@@ -35,13 +35,22 @@ public final class Publisher {
         return this;
     }
 
+    /** Publishes a retained message, and returns at once. */
+    Publisher retain(String topic) {
+        Publication publication = new Publication(this, publications.size(), topic, SMALL_BYTES, sim.world.nowNs());
+        publication.isRetained = true;
+        send(publication);
+        return this;
+    }
+
     private void send(Publication publication) {
         publications.add(publication);
         sim.ledger.add(publication);
         byte[] text = publication.text().getBytes(StandardCharsets.US_ASCII);
         byte[] payload = Arrays.copyOf(text, Math.max(text.length, publication.bytes));
         Arrays.fill(payload, text.length, payload.length, (byte) ' ');
-        application.call(client -> client.publishAsync(Message.of(publication.topic, payload))
+        Message message = Message.of(publication.topic, payload);
+        application.call(client -> client.publishAsync(publication.isRetained ? message.retained() : message)
                 .whenComplete((receipt, failure) -> {
                     answered++;
                     publication.answeredNs = sim.world.nowNs();

@@ -13,9 +13,11 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/** A mesh, its applications and a sequence of faults, all drawn from a seed. Each fault is drawn without regard to the others. */
+/** A mesh, its applications and a sequence of faults, all drawn from a seed. */
 final class RandomRun {
     enum Step {
         START,
@@ -31,13 +33,21 @@ final class RandomRun {
         RESET,
         REPLACE_WORKER,
         SUBSCRIBE,
-        MOVE_DEVICE
+        MOVE_DEVICE,
+        /** Begins a run with {@link AimedFaults}. As a step, it drains a node and kills another one during the handover. */
+        AIMED
     }
 
     /** Just below and above the times for a suspicion, a death, a drain, the linger, the log and a group without workers. */
     private static final int[] FAULT_MS = {
         300, 1500, 2500, 4000, 4000, 6000, 6000, 9000, 12_000, 20_000, 27_000, 40_000, 70_000
     };
+
+    /** The topic of a group whose first worker comes after the last fault. */
+    static final String UNATTENDED = "backlog";
+
+    /** The prefix of retained topics. */
+    static final String STATE = "state/";
 
     private static final int LARGE_JOB_BYTES = 64 * 1024;
 
@@ -47,6 +57,7 @@ final class RandomRun {
     private final List<Publisher> publishers = new ArrayList<>();
     private final List<Application> receivers = new ArrayList<>();
     private final int backlogPercent;
+    private final int minCopies;
     private Worker worker;
     private MqttSubscriber device;
     private Duration lastChange = Duration.ZERO;
@@ -58,7 +69,7 @@ final class RandomRun {
         steps = allowed.stream().sorted().toList();
         boolean isSparse = random.nextInt(8) == 0;
         sim = new Simulation(seed, isSparse ? 7 + random.nextInt(3) : 2 + random.nextInt(4));
-        sim.set("mqtt.port", SimNode.MQTT_PORT).declare("workers", "jobs/#").declare("later", "backlog");
+        sim.set("mqtt.port", SimNode.MQTT_PORT).declare("workers", "jobs/#").declare("later", UNATTENDED);
         backlogPercent = !isSparse && random.nextInt(4) == 0 ? random.nextInt(1, 110) : 0;
         if (isSparse) {
             sim.set("mesh.full-mesh-limit", 2);
@@ -67,8 +78,14 @@ final class RandomRun {
             // The smallest machine, whose backlogs fill quickly.
             sim.memory(Heap.MIN_LIMIT_BYTES);
         }
+        if (random.nextInt(3) == 0) {
+            sim.set("data.dir", "data");
+            sim.nodes().forEach(node -> node.disk().setLatency(ofMillis(random.nextInt(1, 30))));
+        }
+        minCopies = random.nextInt(5) == 0 ? 2 : 1;
+        sim.set("jobs.min-copies", minCopies);
         sim.note(sim.nodes().size() + " nodes, " + (isSparse ? "sparse" : "full") + ", backlogs at " + backlogPercent
-                + "%");
+                + "%, " + (sim.hasDisks() ? "disks, " : "") + "jobs.min-copies " + minCopies);
     }
 
     /** Runs all steps, and returns the broken promises. */
@@ -84,19 +101,54 @@ final class RandomRun {
         sim.run(lastEnd.minus(sim.now()).plusSeconds(1));
         publishes = false;
         sim.await("the end of the drains", () -> sim.nodes().stream().noneMatch(SimNode::isDraining));
-        if (sim.nodes().stream().noneMatch(SimNode::isUp)) {
-            sim.node(0).start();
+        for (SimNode node : sim.nodes()) {
+            if (!node.isUp()
+                    && (sim.hasDisks()
+                            || sim.nodes().stream().filter(SimNode::isUp).count() < minCopies)) {
+                node.start();
+            }
         }
-        if (backlogPercent > 0) {
-            sim.worker("later", "backlog", anyOrder());
-        }
-        return sim.violations();
+        sim.worker("later", UNATTENDED, anyOrder());
+        sim.excuses.counts.clear();
+        List<String> violations = sim.violations();
+        return violations.isEmpty() ? standstills() : violations;
+    }
+
+    /** After the recovery, each node confirms publishes, and the old subscribers and workers get them. Nothing excuses a failure. */
+    private List<String> standstills() {
+        List<Publisher> all = new ArrayList<>(publishers.subList(0, 2));
+        IntStream.range(0, sim.nodes().size()).filter(i -> sim.node(i).isUp()).forEach(i -> all.add(sim.publisher(i)));
+        long sinceNs = sim.world.nowNs();
+        all.forEach(
+                publisher -> publisher.publish("news/0", 1).publish("jobs/0", 1).publish(UNATTENDED, 1));
+        Supplier<Stream<Publication>> open = () -> Stream.of(
+                        sim.ledger.all().filter(message -> !message.isConfirmed()),
+                        sim.ledger.missing(),
+                        sim.ledger.absent(device))
+                .flatMap(messages -> messages)
+                .filter(message -> message.sentNs >= sinceNs);
+        sim.runUntil(() -> open.get().findAny().isEmpty(), Checker.SETTLE);
+        return open.get()
+                .limit(1)
+                .map(message -> "no progress for " + message + ", failure: " + message.failure)
+                .toList();
     }
 
     private void begin() {
         int size = sim.nodes().size();
         int late = steps.contains(Step.START) && random.nextBoolean() ? 1 : 0;
         sim.up(IntStream.range(0, size - late).toArray());
+        if (steps.contains(Step.AIMED) && size - late >= 3) {
+            sim.run(Duration.ofNanos(Reach.REDIAL_NS));
+            new AimedFaults(sim, random.nextLong()).run(sim.isSparse() ? 1 : 3);
+            // Later faults must not excuse what these have lost.
+            Worker temporary = sim.worker("later", UNATTENDED, anyOrder());
+            List<String> violations = sim.violations();
+            if (!violations.isEmpty()) {
+                throw new AssertionError(String.join("\n", violations));
+            }
+            temporary.application().close();
+        }
         for (int i = 0; i < 2; i++) {
             receivers.add(
                     sim.subscriber(i == 0 ? "news/#" : "news/0", anyOrder()).application());
@@ -107,7 +159,7 @@ final class RandomRun {
         for (int i = 0; backlogPercent > 0 && i < size - late; i++) {
             long jobs = sim.node(i).daemon().backlogBytes() * backlogPercent / 100 / (LARGE_JOB_BYTES + 300);
             sim.publisher(i)
-                    .publish("backlog", (int) jobs, LARGE_JOB_BYTES)
+                    .publish(UNATTENDED, (int) jobs, LARGE_JOB_BYTES)
                     .awaitAnswers()
                     .application()
                     .close();
@@ -139,6 +191,10 @@ final class RandomRun {
 
     private void burst() {
         publish(random.nextInt(20));
+        publishers
+                .get(random.nextInt(publishers.size()))
+                .retain(STATE + random.nextInt(4))
+                .publish(UNATTENDED, 1);
         sim.run(Duration.ofNanos(random.nextInt(3_000_000)));
     }
 
@@ -177,6 +233,11 @@ final class RandomRun {
                     worker.application().kill();
                     startWorker();
                 });
+            case AIMED -> {
+                take(Step.DRAIN);
+                sim.run(Duration.ofNanos(random.nextLong(1L << random.nextInt(20, 30))));
+                take(Step.KILL);
+            }
             case MOVE_DEVICE -> device.move();
             case SUBSCRIBE ->
                 whenServed(

@@ -11,8 +11,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The first seeds of {@code scripts/nexusd-simulate}. */
 @Simulated
 class RandomSimulationTest {
+    static final int SEEDS = 12;
+
     static LongStream seeds() {
-        return Seeds.of(12);
+        return Seeds.of(SEEDS);
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -82,9 +82,24 @@ final class Reach {
                                 && other.stopNs > toNs)
                 && !timeline.any(
                         span -> (span.silences() || span.kind == Kind.SLOW)
-                                && (span.kind == Kind.PAUSE || span.touches(daemon.ip)),
+                                && (span.kind == Kind.PAUSE
+                                        ? daemons.stream().anyMatch(any -> span.touches(any.ip))
+                                        : span.touches(daemon.ip)),
                         fromNs,
                         toNs);
+    }
+
+    /** Whether a daemon has heard what an origin said at some time, and has stayed in reach of all to pass it on after the end of the origin. */
+    boolean isWitness(Daemon witness, Daemon origin, long atNs) {
+        long untilNs = origin.endNs + Checker.SETTLE.toNanos();
+        return Math.max(witness.startNs, origin.startNs) < atNs - REDIAL_NS
+                && witness.stopNs > untilNs
+                && !timeline.any(span -> span.silences() && span.touches(witness.ip), atNs - REDIAL_NS, untilNs);
+    }
+
+    /** Whether a daemon that runs now has the data directory of this one. */
+    boolean hasLeftItsDisk(Daemon daemon) {
+        return daemon.hasDisk && daemons.stream().anyMatch(later -> later.ip.equals(daemon.ip) && later.end == null);
     }
 
     /** Whether no daemon that stayed was in reach for long enough during the time that a drain may take. */

@@ -35,6 +35,7 @@ public final class Simulation {
     final Ledger ledger = new Ledger();
     final Map<String, String> settings = new TreeMap<>();
     final Map<String, Daemon> daemons = new LinkedHashMap<>();
+    final Excuses excuses = new Excuses();
     long memoryBytes = Host.POD_BYTES;
     private final List<SimNode> nodes = new ArrayList<>();
     private final List<Fault> faults = new ArrayList<>();
@@ -73,6 +74,10 @@ public final class Simulation {
     boolean isSparse() {
         String key = "mesh.full-mesh-limit";
         return nodes.size() > Integer.parseInt(settings.getOrDefault(key, KeyValues.defaultText(key)));
+    }
+
+    boolean hasDisks() {
+        return settings.containsKey("data.dir");
     }
 
     public SimNode node(int index) {
@@ -295,7 +300,7 @@ public final class Simulation {
 
     /** Heals all faults, stops the publishers, waits for what is on its way, and returns the broken promises. */
     public List<String> violations() {
-        return violations(() -> new Checker(this).isSettled());
+        return violations(() -> new Checker(this, new Excuses()).isSettled());
     }
 
     private List<String> violations(BooleanSupplier isSettled) {
@@ -308,7 +313,7 @@ public final class Simulation {
         runUntil(isSettled, Checker.LAST_GAP, Duration.ofSeconds(1));
         // Duplicates and false gaps can come after everything else.
         run(timeline.hasSilentEnd() ? Checker.LAST_NOTICE : Checker.SETTLE);
-        return new Checker(this).violations();
+        return new Checker(this, excuses).violations();
     }
 
     /** Fails if there are {@link #violations}. */

@@ -25,6 +25,7 @@ import static org.objectweb.asm.Opcodes.RETURN;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.Handle;
@@ -106,6 +107,10 @@ final class Rewriter {
     private static final Set<String> HASHED_BY_IDENTITY =
             Set.of("java/lang/Object", "java/util/concurrent/CompletableFuture");
 
+    /** The classes whose instances the checker reads. */
+    private static final Pattern STORES =
+            Pattern.compile("io/nexusd/core/(jobs/Backlog|jobs/StandbyCopies|replay/LogStore|retained/RetainedStore)");
+
     private final ClassNode type = new ClassNode();
 
     private Rewriter() {}
@@ -142,6 +147,12 @@ final class Rewriter {
             } else if (step instanceof FrameNode frame) {
                 plainRandom(frame.local);
                 plainRandom(frame.stack);
+            } else if (step.getOpcode() == RETURN
+                    && method.name.equals("<init>")
+                    && STORES.matcher(type.name).matches()) {
+                method.instructions.insertBefore(step, new VarInsnNode(ALOAD, 0));
+                method.instructions.insertBefore(
+                        step, new MethodInsnNode(INVOKESTATIC, WORLD + "Stores", "register", "(Ljava/lang/Object;)V"));
             } else if (isInitializer && step.getOpcode() == RETURN) {
                 method.instructions.insertBefore(step, hook("leaveInitializer", "()V"));
             }

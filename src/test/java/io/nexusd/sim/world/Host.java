@@ -30,6 +30,7 @@ public final class Host implements Executor {
     final List<Loop> loops = new ArrayList<>();
     final Set<Socket> sockets = new LinkedHashSet<>();
     final Map<Integer, ListenerChannel> listeners = new HashMap<>();
+    final Map<String, Object> stores = new HashMap<>();
     private final String name;
     private final Loop main;
     long wallOffsetNs;

@@ -1,0 +1,216 @@
+package io.nexusd.sim;
+
+import static java.time.Duration.ofMillis;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Sequences of faults at the nodes that hold a message, at the moment of its confirmation and during its handovers. Faults without an aim hardly
+ * ever meet these. Each sequence begins and ends with a whole mesh of at least three nodes.
+ */
+final class AimedFaults {
+    private final Simulation sim;
+    private final Random random;
+    private final List<SimNode> nodes;
+
+    AimedFaults(Simulation sim, long seed) {
+        this.sim = sim;
+        random = Seeds.random(seed);
+        nodes = new ArrayList<>(sim.nodes().stream().filter(SimNode::isUp).toList());
+    }
+
+    /** Runs different sequences. */
+    void run(int count) {
+        List<Runnable> sequences = new ArrayList<>(List.of(
+                this::endHoldersOfJobs,
+                this::endOwnerAtConfirmation,
+                this::drainHoldersOfLog,
+                this::cutOffSubscriber,
+                this::killOrigin,
+                this::replaceName,
+                this::endNodeAfterAction));
+        Collections.shuffle(sequences, random);
+        if (sim.hasDisks()) {
+            sequences.add(random.nextInt(count), this::losePower);
+        }
+        for (Runnable sequence : sequences.subList(0, count)) {
+            Collections.shuffle(nodes, random);
+            sequence.run();
+            sim.heal();
+            restart();
+            sim.awaitMesh().run(Checker.SETTLE.plusSeconds(1));
+        }
+    }
+
+    /** Each holder ends when the mesh has had the time to replace the previous one. */
+    private void endHoldersOfJobs() {
+        List<Publication> jobs = publish(nodes.get(0), RandomRun.UNATTENDED);
+        for (int left = 2; left > 0 && !jobs.isEmpty(); left--) {
+            Collections.shuffle(nodes, random);
+            holder(contents -> contents.messages().contains(jobs.get(0))).ifPresent(this::end);
+            sim.run(Checker.SETTLE.plus(between(1000, 3000)));
+        }
+    }
+
+    /** On slow links, a copy or an announcement that the confirmation has not awaited is still on its way. */
+    private void endOwnerAtConfirmation() {
+        SimNode owner = nodes.get(0);
+        publish(owner, RandomRun.UNATTENDED);
+        sim.slow(List.of(owner), others(owner), between(20, 300));
+        publish(owner, RandomRun.UNATTENDED);
+        owner.vanish();
+    }
+
+    /** The messages are only in a log, which moves twice before their subscriber can read it. */
+    private void drainHoldersOfLog() {
+        String topic = subscribe(nodes.get(0));
+        Daemon origin = nodes.get(1).daemon();
+        sim.isolate(index(nodes.get(0)));
+        publish(nodes.get(1), topic);
+        // Until then the links would deliver them after the cut.
+        sim.run(between(5500, 6500));
+        nodes.get(1).stop().start();
+        sim.run(between(1000, 2000));
+        holder(contents -> contents.logs().contains(origin)).ifPresent(SimNode::stop);
+    }
+
+    private void cutOffSubscriber() {
+        String topic = subscribe(nodes.get(0));
+        sim.isolate(index(nodes.get(0)));
+        sim.run(between(0, 7000));
+        publish(nodes.get(1), topic);
+        sim.publisher(index(nodes.get(1))).retain(RandomRun.STATE + topic);
+        sim.run(between(16_000, 17_000));
+    }
+
+    /** The first messages of a topic are lost before anybody suspects their origin. */
+    private void killOrigin() {
+        String topic = subscribe(nodes.get(0));
+        SimNode origin = nodes.get(1);
+        if (random.nextBoolean()) {
+            sim.cut(List.of(origin), List.of(nodes.get(0)));
+        } else {
+            sim.slow(List.of(origin), others(origin), between(20, 300));
+        }
+        publish(origin, topic);
+        others(origin).forEach(other -> sim.resetConnections(origin, other));
+        origin.kill();
+    }
+
+    /** The origin stays, so no loss has an excuse. */
+    private void replaceName() {
+        NamedSubscriber name = absentName(nodes.get(0));
+        List<Publication> messages = new ArrayList<>(publish(nodes.get(1), NamedSubscriber.TOPIC));
+        if (random.nextInt(4) > 0) {
+            end(nodes.get(0));
+        }
+        sim.run(between(0, 12_000));
+        messages.addAll(publish(nodes.get(1), NamedSubscriber.TOPIC));
+        name.start(index(nodes.get(1 + random.nextInt(2))));
+        name.await(messages);
+        name.application().close();
+    }
+
+    private void endNodeAfterAction() {
+        OperatedJobs jobs = new OperatedJobs(sim, random);
+        jobs.operate();
+        jobs.operate();
+        if (sim.hasDisks() && random.nextBoolean()) {
+            nodes.forEach(SimNode::vanish);
+        } else {
+            end(nodes.get(0));
+        }
+        sim.run(between(0, 8000));
+        restart();
+        sim.awaitMesh().run(Checker.SETTLE);
+        jobs.check();
+    }
+
+    private void losePower() {
+        SimNode node = nodes.get(0);
+        NamedSubscriber name = absentName(node);
+        List<Publication> messages = new ArrayList<>();
+        List<Runnable> writes = new ArrayList<>(List.of(
+                () -> messages.addAll(publish(node, NamedSubscriber.TOPIC)),
+                () -> publish(node, RandomRun.UNATTENDED),
+                () -> confirmed(sim.publisher(index(node)).retain(RandomRun.STATE + "power"))));
+        Collections.shuffle(writes, random);
+        writes.forEach(Runnable::run);
+
+        nodes.forEach(SimNode::vanish);
+        Collections.shuffle(nodes, random);
+        for (SimNode next : nodes) {
+            sim.run(between(0, 2000));
+            next.start();
+        }
+        sim.awaitMesh();
+        name.start(index(nodes.get(0)));
+        name.await(messages);
+        name.application().close();
+    }
+
+    private NamedSubscriber absentName(SimNode node) {
+        NamedSubscriber name = new NamedSubscriber(sim);
+        name.start(index(node));
+        sim.run(between(1000, 2000));
+        name.application().kill();
+        return name;
+    }
+
+    /** Returns a new topic, which has a subscriber that prefers this node. */
+    private String subscribe(SimNode node) {
+        String topic = "aimed/" + sim.ledger.subscribers.size();
+        sim.subscriber(
+                topic,
+                Stream.concat(Stream.of(node), others(node).stream())
+                        .mapToInt(this::index)
+                        .toArray());
+        return topic;
+    }
+
+    private List<Publication> publish(SimNode node, String topic) {
+        return confirmed(sim.publisher(index(node)).publish(topic, 1 + random.nextInt(5)));
+    }
+
+    /** Returns at the moment of the last answer. */
+    private List<Publication> confirmed(Publisher publisher) {
+        sim.awaitClosely("the answers for " + publisher.name(), publisher::isAnswered);
+        publisher.application().host.exit();
+        return publisher.confirmed();
+    }
+
+    private void end(SimNode node) {
+        List.<Runnable>of(node::kill, node::vanish, node::stop)
+                .get(random.nextInt(3))
+                .run();
+    }
+
+    private void restart() {
+        nodes.stream().filter(node -> !node.isUp()).forEach(SimNode::start);
+    }
+
+    private Optional<SimNode> holder(Predicate<Contents> holds) {
+        return nodes.stream()
+                .filter(node -> node.isUp() && holds.test(Contents.of(sim, node.daemon())))
+                .findFirst();
+    }
+
+    private List<SimNode> others(SimNode node) {
+        return sim.nodes().stream().filter(other -> other != node).toList();
+    }
+
+    private int index(SimNode node) {
+        return sim.nodes().indexOf(node);
+    }
+
+    private Duration between(int fromMs, int toMs) {
+        return ofMillis(random.nextInt(fromMs, toMs));
+    }
+}

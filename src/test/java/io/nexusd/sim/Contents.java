@@ -1,0 +1,73 @@
+package io.nexusd.sim;
+
+import static io.nexusd.sim.world.Stores.field;
+
+import io.nexusd.model.Envelope;
+import io.nexusd.model.Packed;
+import io.nexusd.sim.world.Stores;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What is in the memory of a daemon at one moment. It is read from its objects, not from what the daemon reports.
+ *
+ * @param messages its jobs, its copies of jobs, and its retained messages
+ * @param logs the origins whose logs it has
+ */
+record Contents(Set<Publication> messages, Set<Daemon> logs) {
+    static final Contents NONE = new Contents(Set.of(), Set.of());
+
+    private static final int TEXT_BYTES = 32;
+
+    static Contents of(Simulation sim, Daemon daemon) {
+        Stream<?> copies =
+                values(daemon, "StandbyCopies", "byOwner").flatMap(kept -> map(kept, "jobs").values().stream());
+        Stream<Envelope> jobs = Stream.concat(values(daemon, "Backlog", "jobs"), copies)
+                .map(job -> ((Packed) field(job, "message")).unpack());
+        Set<?> inherited = Stores.of(daemon.host, "LogStore")
+                .map(store -> map(store, "inherited").keySet())
+                .orElse(Set.of());
+        return new Contents(
+                Stream.concat(jobs, values(daemon, "RetainedStore", "held").map(Envelope.class::cast))
+                        .map(Envelope::payload)
+                        .map(bytes -> new String(
+                                bytes.array(),
+                                bytes.offset(),
+                                Math.min(TEXT_BYTES, bytes.size()),
+                                StandardCharsets.US_ASCII))
+                        .map(sim.ledger::find)
+                        .filter(Objects::nonNull)
+                        .collect(Collectors.toSet()),
+                sim.daemons.values().stream()
+                        .filter(origin ->
+                                origin == daemon || inherited.stream().anyMatch(id -> origin.hasId((String) id)))
+                        .collect(Collectors.toSet()));
+    }
+
+    Contents with(Contents other) {
+        Contents union = new Contents(new HashSet<>(messages), new HashSet<>(logs));
+        union.messages.addAll(other.messages);
+        union.logs.addAll(other.logs);
+        return union;
+    }
+
+    Contents without(Contents other) {
+        Contents rest = with(NONE);
+        rest.messages.removeAll(other.messages);
+        rest.logs.removeAll(other.logs);
+        return rest;
+    }
+
+    private static Stream<?> values(Daemon daemon, String store, String name) {
+        return Stores.of(daemon.host, store).stream().flatMap(found -> map(found, name).values().stream());
+    }
+
+    private static Map<?, ?> map(Object owner, String name) {
+        return (Map<?, ?>) field(owner, name);
+    }
+}

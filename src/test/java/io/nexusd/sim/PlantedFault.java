@@ -1,0 +1,89 @@
+package io.nexusd.sim;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import javax.tools.ToolProvider;
+
+/** Faults that the random runs must find. Each replaces one piece of the source of a class. */
+enum PlantedFault {
+    STANDBY_NEVER_TAKES_OVER("core/jobs/Adoption", "adoptCopies(owner);", "copies.take(owner);"),
+    NEW_STANDBY_GETS_NO_OLD_JOBS("core/jobs/Replication", "unsent.addAll(jobs);", ""),
+    JOB_IS_CONFIRMED_BEFORE_ITS_COPY("core/jobs/Replication", " && waiters.peek().through() <= confirmed", ""),
+    STANDBY_IS_NEVER_REPLACED(
+            "core/jobs/Replication",
+            "standby == null && isEnabled && isUsed &&",
+            "serial == 0 && isEnabled && isUsed &&"),
+    HEIR_DROPS_HANDED_JOBS("core/jobs/Adoption", "copies.take(owner, job))", "copies.take(owner, job)).skip(1)"),
+    LEASES_OF_A_DEAD_NODE_STAY("core/jobs/JobNode", "grants.onDown(peer);", ""),
+
+    NODE_LOST_IS_NOT_REPORTED(
+            "core/session/CatchUp", "!(isLost && cursor.isReported(origin, found.lostSince()))", "!isLost"),
+    DRAIN_DROPS_INHERITED_LOGS("core/replay/Estates", "unsent.add(new Parcel(List.of(), List.of(log)))", "{}"),
+    LOGS_LAST_15_SECONDS("core/replay/LogStore", "limits.logAgeNs()", "15_000_000_000L"),
+    DRAIN_DROPS_ITS_OWN_LOG("core/replay/Estates", "unsent.add(own);", ""),
+    TOPIC_HAS_NO_WITNESS("core/replay/OriginNews", "witnesses.onAnnounced();", ""),
+    RECOVERY_REPEATS_MESSAGES("core/replay/Cursor", "return isNew;", "return true;"),
+    RECOVERY_REVERSES_MESSAGES("core/session/CatchUp", "all.sort(BY_NUMBER);", "all.sort(BY_NUMBER.reversed());"),
+
+    NAME_HAS_NO_STANDBY("core/roaming/InheritedNames", "copies.apply(holder, note);", ""),
+    STANDBY_DROPS_NAMES(
+            "core/roaming/InheritedNames", "copies.take(holder).stream()", "copies.take(holder).stream().skip(1)"),
+    SESSION_MOVES_WITHOUT_MESSAGES("core/roaming/Parcels", "content.state(), messages,", "content.state(), List.of(),"),
+    DRAIN_DROPS_SESSIONS("core/routing/Departure", "roaming.handOver();", ""),
+
+    JOB_IS_CONFIRMED_BEFORE_ITS_COMMIT(
+            "core/jobs/Intake",
+            "disk.whenCommitted(failure -> backlog",
+            "Optional.of(Optional.<String>empty()).ifPresent(failure -> backlog"),
+    JOBS_ARE_NOT_STORED("core/jobs/JobRows", "job.row = ++last;", ""),
+    RETAINED_IS_CONFIRMED_BEFORE_ITS_COMMIT(
+            "core/retained/RetainedMessages", ": disk.committed();", ": Future.succeededFuture();"),
+    SESSIONS_ARE_NOT_STORED("core/session/Journal", "put(HEAD, SessionRowCodec.encode(head));", ""),
+
+    DEAD_MEMBER_STAYS(
+            "mesh/gossip/FailureDetector",
+            "Math.max(table.peerTimeoutMs(), DEAD_INTERVALS",
+            "Math.max(86_400_000, DEAD_INTERVALS"),
+    RETURNING_MEMBER_IS_NOT_ASKED(
+            "core/replay/OriginMerge", "isInterrupted = isGreeting && isOfSender;", "isInterrupted = false;"),
+    RETAINED_IS_NOT_REPAIRED(
+            "core/retained/RetainedMessages", "sync.onPeerDiffers(peer, hash, System.nanoTime());", "");
+
+    private final String type;
+    private final String original;
+    private final String faulty;
+
+    PlantedFault(String type, String original, String faulty) {
+        this.type = type;
+        this.original = original;
+        this.faulty = faulty;
+    }
+
+    /** Compiles the faulty class, and returns its directory, which has to come first in a class path. */
+    Path compile() throws IOException {
+        Path file = Path.of("src/main/java/io/nexusd", type + ".java");
+        String[] around = Files.readString(file).split(Pattern.quote(original), -1);
+        if (around.length != 2) {
+            throw new IOException(file + " must contain '" + original + "' once; adapt the fault");
+        }
+        Path directory = Files.createTempDirectory(Files.createDirectories(Path.of("target", "planted")), name());
+        Path source = Files.writeString(directory.resolve(file.getFileName()), String.join(faulty, around));
+        if (ToolProvider.getSystemJavaCompiler()
+                        .run(
+                                null,
+                                null,
+                                null,
+                                "-proc:none",
+                                "-encoding",
+                                "UTF-8",
+                                "-d",
+                                directory.toString(),
+                                source.toString())
+                != 0) {
+            throw new IOException(source + " does not compile; adapt the fault");
+        }
+        return directory;
+    }
+}
