@@ -26,8 +26,8 @@ final class AimedFaults {
         nodes = new ArrayList<>(sim.nodes().stream().filter(SimNode::isUp).toList());
     }
 
-    /** Runs different sequences. */
-    void run(int count) {
+    /** Runs all sequences in a random order; only one in a sparse mesh, which costs more. */
+    void run() {
         List<Runnable> sequences = new ArrayList<>(List.of(
                 this::endHoldersOfJobs,
                 this::endOwnerAtConfirmation,
@@ -36,11 +36,11 @@ final class AimedFaults {
                 this::killOrigin,
                 this::replaceName,
                 this::endNodeAfterAction));
-        Collections.shuffle(sequences, random);
         if (sim.hasDisks()) {
-            sequences.add(random.nextInt(count), this::losePower);
+            sequences.add(this::losePower);
         }
-        for (Runnable sequence : sequences.subList(0, count)) {
+        Collections.shuffle(sequences, random);
+        for (Runnable sequence : sim.isSparse() ? sequences.subList(0, 1) : sequences) {
             Collections.shuffle(nodes, random);
             sequence.run();
             sim.heal();

@@ -140,7 +140,7 @@ final class RandomRun {
         sim.up(IntStream.range(0, size - late).toArray());
         if (steps.contains(Step.AIMED) && size - late >= 3) {
             sim.run(Duration.ofNanos(Reach.REDIAL_NS));
-            new AimedFaults(sim, random.nextLong()).run(sim.isSparse() ? 1 : 3);
+            new AimedFaults(sim, random.nextLong()).run();
             // Later faults must not excuse what these have lost.
             Worker temporary = sim.worker("later", UNATTENDED, anyOrder());
             List<String> violations = sim.violations();
