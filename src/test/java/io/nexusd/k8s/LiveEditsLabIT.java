@@ -107,6 +107,8 @@ class LiveEditsLabIT {
                 .getData()
                 .get(YAML);
         ConfigMaps.settings(yaml).forEach(file::set);
+        // Unless it is set, it follows another key.
+        file.set("history.durable-subscription-ttl-ms", KeyValues.defaultText("history.durable-subscription-ttl-ms"));
         editAndAwaitReading(old -> ConfigMaps.withFiles(old, yaml(file)));
         load.awaitFlow();
         load.assertNothingLost("at the beginning");
