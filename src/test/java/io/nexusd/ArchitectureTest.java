@@ -280,6 +280,7 @@ class ArchitectureTest {
                     "io.nexusd.security..",
                     "io.nexusd.transport..",
                     "io.nexusd.proto.sidecar..",
+                    "com.fasterxml.jackson.core..",
                     "com.fasterxml.jackson.databind..",
                     "tools.jackson.databind..",
                     "io.opentelemetry.api..",

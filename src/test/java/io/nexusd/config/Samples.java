@@ -78,6 +78,7 @@ final class Samples {
             Map.entry("discovery.verify", new String[] {"off", "warn"}),
             Map.entry("jobs.standby", new String[] {"false", "false"}),
             Map.entry("jobs.groups", new String[] {"workers/jobs/#,mailers/mail/+", "workers/jobs/1"}),
+            Map.entry("jobs.retries", new String[] {"workers attempts=3", "workers backoff-ms=500"}),
             Map.entry("jobs.when-full", new String[] {"block", "drop-newest"}),
             Map.entry("tracing.enabled", new String[] {"true", "true"}),
             Map.entry("tracing.endpoint", new String[] {"http://127.0.0.1:9/v1/traces", "https://collector:4318/x"}),
@@ -86,12 +87,20 @@ final class Samples {
 
     /** Keys whose samples are valid only with values of other keys. */
     private static final Map<String, List<String>> NEEDED = Map.of(
-            "mesh.tls.mode", List.of("tls.cert", "tls.key", "tls.ca"),
-            "app.tls.mode", List.of("tls.cert", "tls.key"),
-            "admin.tls.mode", List.of("tls.cert", "tls.key"),
-            "auth.required", List.of("auth.tokens"),
-            "auth.jwt.keys", List.of("auth.jwt.issuer", "auth.jwt.audience"),
-            "discovery.verify", List.of("discovery.keys"));
+            "mesh.tls.mode",
+            List.of("tls.cert", "tls.key", "tls.ca"),
+            "app.tls.mode",
+            List.of("tls.cert", "tls.key"),
+            "admin.tls.mode",
+            List.of("tls.cert", "tls.key"),
+            "auth.required",
+            List.of("auth.tokens"),
+            "jobs.retries",
+            List.of("jobs.groups"),
+            "auth.jwt.keys",
+            List.of("auth.jwt.issuer", "auth.jwt.audience"),
+            "discovery.verify",
+            List.of("discovery.keys"));
 
     private Samples() {}
 

@@ -62,7 +62,7 @@ public final class Keys {
     static final Key<String> MESH_BIND = Key.of(
                     "mesh.bind",
                     address(),
-                    "mesh.discovery, mesh.gossip, mesh.link",
+                    "mesh.dialer, mesh.discovery, mesh.gossip, mesh.link",
                     "Address of the listener for other nodes.")
             .defaultsTo("0.0.0.0")
             .flag("--bind")
@@ -71,7 +71,7 @@ public final class Keys {
     public static final Key<Integer> MESH_PORT = Key.of(
                     "mesh.port",
                     integer(0, 65535),
-                    "mesh.gossip, mesh.link",
+                    "mesh.dialer, mesh.gossip, mesh.link",
                     "TCP port of the listener for other nodes; 0 chooses a free port.")
             .defaultsTo(5671)
             .flag("--mesh-port")

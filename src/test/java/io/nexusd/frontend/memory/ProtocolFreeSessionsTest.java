@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Sessions do not depend on a protocol: a frontend in memory uses them without gRPC. */
 class ProtocolFreeSessionsTest {
     @Test
-    void shouldServeSubscribersWithoutLoadingAnyClassOfGrpcOrProtobuf() throws Exception {
+    void shouldServeSubscribersWithoutLoadingAnyClassOfGrpcOrItsMessages() throws Exception {
         Map<?, ?> result;
         List<String> loaded;
         ClassLoader before = Thread.currentThread().getContextClassLoader();
@@ -36,8 +36,9 @@ class ProtocolFreeSessionsTest {
         assertThat(result.get("unaccounted")).isEqualTo(0L);
         assertThat(loaded)
                 .contains("io.nexusd.core.session.Sessions", "io.nexusd.core.routing.RouterVerticle")
+                // The router has generated control messages (ADR 231).
+                .filteredOn(name -> !name.startsWith("io.nexusd.proto.jobs."))
                 .noneMatch(name -> Stream.of(
-                                "com.google.protobuf.",
                                 "io.grpc.",
                                 "io.vertx.grpc.",
                                 "io.nexusd.proto.",

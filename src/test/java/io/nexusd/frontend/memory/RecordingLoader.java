@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A class loader with the class path of this process, but without the libraries of gRPC and protobuf. It loads every class but those of
+ * A class loader with the class path of this process, but without the libraries of gRPC. It loads every class but those of
  * the JDK itself, and records their names.
  */
 final class RecordingLoader extends URLClassLoader {
@@ -21,7 +21,7 @@ final class RecordingLoader extends URLClassLoader {
         super(
                 Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                         .filter(entry ->
-                                !Path.of(entry).getFileName().toString().matches(".*(grpc|protobuf).*"))
+                                !Path.of(entry).getFileName().toString().matches(".*grpc.*"))
                         .map(RecordingLoader::url)
                         .toArray(URL[]::new),
                 ClassLoader.getPlatformClassLoader());

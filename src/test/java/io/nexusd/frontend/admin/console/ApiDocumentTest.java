@@ -50,8 +50,11 @@ class ApiDocumentTest {
         ApiRoutes routes = routes();
         assertThat(routes.paths())
                 .filteredOn(path -> routes.methods(path).values().stream()
-                        .anyMatch(route -> route.requirement() != Requirement.INSPECT))
-                .containsExactly("/api/v1/caller");
+                        .anyMatch(route -> route.requirement() != Requirement.INSPECT
+                                && route.requirement() != Requirement.ADMINISTER))
+                .containsExactly("/api/v1/caller", "/api/v1/groups/load");
+        assertThat(routes.methods("/api/v1/groups/load").get("GET").requirement())
+                .isEqualTo(Requirement.VIEW);
     }
 
     private ApiRoutes routes() {
