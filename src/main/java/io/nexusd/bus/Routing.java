@@ -95,6 +95,7 @@ public final class Routing {
      * @param overflows counts by the index of the publish; an index may occur more than once
      * @param jobs the ascending indexes of the publishes that have become jobs
      * @param copies the number of nodes that have these
+     * @param repeats ascending by index
      */
     public record Published(
             List<Integer> receivers,
@@ -102,8 +103,10 @@ public final class Routing {
             List<Refused> refused,
             List<Integer> jobs,
             int copies,
-            List<Missed> missed) {
+            List<Missed> missed,
+            List<Repeat> repeats) {
         public Published {
+            repeats = List.copyOf(repeats);
             missed = List.copyOf(missed);
             receivers = List.copyOf(receivers);
             overflows = List.copyOf(overflows);
@@ -113,9 +116,16 @@ public final class Routing {
 
         /** An outcome without refusals and jobs. */
         public Published(List<Integer> receivers, List<OverflowCount> overflows) {
-            this(receivers, overflows, List.of(), List.of(), 0, List.of());
+            this(receivers, overflows, List.of(), List.of(), 0, List.of(), List.of());
         }
     }
+
+    /**
+     * A publish, by its index, whose response has the message id of an earlier one.
+     *
+     * @param isDuplicate whether the publisher is told that it has made no new job
+     */
+    public record Repeat(int index, String messageId, boolean isDuplicate) {}
 
     /** A publish, by its index, that no group has got. */
     public record Refused(int index, String reason, Cause cause) {

@@ -8,6 +8,21 @@ public final class JobHeaders {
     /** With {@code true}, a publish fails unless every group of workers for its topic takes it. Receivers do not see this header. */
     public static final String REQUIRE_JOB = "nexusd-require-job";
 
+    /** The milliseconds after the publish before which its jobs do not start. */
+    public static final String DELAY_MS = "nexusd-delay-ms";
+
+    /** The time, in RFC 3339, before which the jobs of a message do not start. */
+    public static final String DELIVER_AT = "nexusd-deliver-at";
+
+    /** Within a window, publishes with the same id, topic and principal are one job in each group. */
+    public static final String DEDUP_ID = "nexusd-dedup-id";
+
+    /** The jobs of a group that have the same key run one at a time, in order. */
+    public static final String ORDER_KEY = "nexusd-order-key";
+
+    /** Identifies the attempts of a client to send one publish. Receivers do not see this header. */
+    public static final String RESEND_ID = "nexusd-resend-id";
+
     /** The names of all headers that a dead letter has beyond those of its message begin with this. */
     public static final String DEAD_LETTER = "nexusd-dead-letter-";
 

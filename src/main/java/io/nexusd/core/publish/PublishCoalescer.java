@@ -99,7 +99,19 @@ public final class PublishCoalescer {
                         .filter(at -> at.index() >= part.first() && at.index() < end)
                         .map(at -> new Routing.Missed(at.index() - part.first(), at.group()))
                         .toList();
+        List<Routing.Repeat> repeats = published.repeats().isEmpty()
+                ? List.of()
+                : published.repeats().stream()
+                        .filter(one -> one.index() >= part.first() && one.index() < end)
+                        .map(one -> new Routing.Repeat(one.index() - part.first(), one.messageId(), one.isDuplicate()))
+                        .toList();
         return new Published(
-                published.receivers().subList(part.first(), end), full, refused, jobs, published.copies(), missed);
+                published.receivers().subList(part.first(), end),
+                full,
+                refused,
+                jobs,
+                published.copies(),
+                missed,
+                repeats);
     }
 }

@@ -15,6 +15,7 @@ import io.nexusd.model.Envelope;
 import io.nexusd.model.note.JobNote;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -40,6 +41,7 @@ final class DispatchBatch {
     private final List<Routing.Refused> refused = new ArrayList<>(0);
     private final List<Integer> retainedIndexes = new ArrayList<>(0);
     private final List<Routing.Missed> missed = new ArrayList<>(0);
+    private final List<Routing.Repeat> repeats = new ArrayList<>(0);
     private int missedJobs;
     private int copies;
     private long receipt;
@@ -106,6 +108,11 @@ final class DispatchBatch {
         ofDispatch.add(new OverflowCount(index, groups, 0, 0));
     }
 
+    /** Gives the response to a publish the message id of an earlier one. Indexes may come in any order. */
+    void addRepeat(int index, String messageId, boolean isDuplicate) {
+        repeats.add(new Routing.Repeat(index, messageId, isDuplicate));
+    }
+
     int missedJobs() {
         return missedJobs;
     }
@@ -168,6 +175,7 @@ final class DispatchBatch {
 
     /** The outcome of the publishes, with the counts of the subscribers and the links by message. */
     Routing.Published published(List<OverflowCount> here, List<OverflowCount> there) {
+        repeats.sort(Comparator.comparingInt(Routing.Repeat::index));
         boolean isOnlyHere = there.isEmpty() && ofDispatch.isEmpty();
         return new Routing.Published(
                 receivers,
@@ -179,7 +187,8 @@ final class DispatchBatch {
                 refused,
                 jobIndexes,
                 copies,
-                missed);
+                missed,
+                repeats);
     }
 
     void countReceivers(int count) {

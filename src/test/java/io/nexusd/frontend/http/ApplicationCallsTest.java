@@ -39,7 +39,8 @@ class ApplicationCallsTest {
     @Test
     void shouldReportTheReceiversAndCopiesOfAMessage(Vertx vertx) {
         List<OverflowCount> overflows = List.of(new OverflowCount(0, 1, 0, 4), new OverflowCount(0, 1, 3, 1));
-        assertThat(publish(vertx, new Published(List.of(12), overflows, List.of(), List.of(0), 2, List.of())))
+        assertThat(publish(
+                        vertx, new Published(List.of(12), overflows, List.of(), List.of(0), 2, List.of(), List.of())))
                 .succeedsWithin(PATIENCE)
                 .satisfies(json -> assertThat(json.getMap())
                         .containsKey("message_id")
@@ -53,7 +54,7 @@ class ApplicationCallsTest {
 
     @Test
     void shouldReportNoCopiesOfAMessageThatIsNoJob(Vertx vertx) {
-        assertThat(publish(vertx, new Published(List.of(1), List.of(), List.of(), List.of(), 2, List.of())))
+        assertThat(publish(vertx, new Published(List.of(1), List.of(), List.of(), List.of(), 2, List.of(), List.of())))
                 .succeedsWithin(PATIENCE)
                 .satisfies(json -> assertThat(json.getMap()).doesNotContainKeys("copies", "error_code"));
     }
@@ -62,7 +63,7 @@ class ApplicationCallsTest {
     void shouldInviteARetryIfTheRouterRefuses(Vertx vertx) {
         List<Routing.Refused> refused =
                 List.of(new Routing.Refused(0, "the backlog is full", Routing.Refused.Cause.NO_ROOM));
-        assertThat(publish(vertx, new Published(List.of(0), List.of(), refused, List.of(), 0, List.of())))
+        assertThat(publish(vertx, new Published(List.of(0), List.of(), refused, List.of(), 0, List.of(), List.of())))
                 .failsWithin(PATIENCE)
                 .withThrowableThat()
                 .havingCause()
