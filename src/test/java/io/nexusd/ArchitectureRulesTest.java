@@ -80,6 +80,10 @@ class ArchitectureRulesTest {
     void shouldFindACycleOfSessionClassesAndAPartOutsideOfItsMailbox() throws ClassNotFoundException {
         assertViolated(
                 ArchitectureTest.CLASSES_OF_SESSIONS_HAVE_NO_CYCLES, "core.session.CycleOne", "core.session.CycleTwo");
+        assertViolated(
+                ArchitectureTest.PACKAGES_OF_SESSIONS_HAVE_NO_CYCLES,
+                "core.session.queue.KnowsAcks",
+                "core.session.ack.KnowsQueues");
         assertViolated(ArchitectureTest.A_MAILBOX_KEEPS_ITS_PARTS, "core.session.KnowsABacklog");
     }
 

@@ -165,7 +165,7 @@ class ArchitectureTest {
                 @Override
                 public SliceIdentifier getIdentifierOf(JavaClass type) {
                     String outermost = type.getName().replaceFirst("\\$.*", "");
-                    return type.getPackageName().endsWith(".core.session") && !outermost.endsWith(".SubscriberEvent")
+                    return type.getPackageName().contains(".core.session") && !outermost.endsWith(".SubscriberEvent")
                             ? SliceIdentifier.of(outermost)
                             : SliceIdentifier.ignore();
                 }
@@ -179,14 +179,22 @@ class ArchitectureTest {
             .beFreeOfCycles();
 
     @ArchTest
+    static final ArchRule PACKAGES_OF_SESSIONS_HAVE_NO_CYCLES = slices().matching("io.nexusd..core.(**)")
+            .that(DescribedPredicate.describe(
+                    "belong to sessions", slice -> slice.getNamePart(1).startsWith("session")))
+            .should()
+            .beFreeOfCycles();
+
+    @ArchTest
     static final ArchRule A_MAILBOX_KEEPS_ITS_PARTS = noClasses()
             .that()
             .haveNameNotMatching(".*\\.(Mailbox|Backlog|CatchUp|DeliveryQueue|AcknowledgedDeliveries|GroupWorker"
                     + "|DurableSubscription|SinkWriter|SessionMemory|ResumePlan|ResumeDecision)(\\$.*)?")
             .should()
             .dependOnClassesThat()
-            .haveNameMatching(".*\\.core\\.session\\.(Backlog|CatchUp|DeliveryQueue|AcknowledgedDeliveries|GroupWorker"
-                    + "|DurableSubscription)");
+            .haveNameMatching(
+                    ".*\\.core\\.session\\.(\\w+\\.)?(Backlog|CatchUp|DeliveryQueue|AcknowledgedDeliveries|GroupWorker"
+                            + "|DurableSubscription)");
 
     /** One class creates each: a link of protocol 1, its calls, and the messages for a restarted node. */
     @ArchTest

@@ -272,7 +272,8 @@ final class BusCalls {
     /** The component of a class or method; null in a shared package. */
     private Optional<String> component(String name) {
         String below = (name.startsWith(root) ? name.substring(root.length()) : name)
-                .replace("launch/sidecar/", "frontend/grpc/");
+                .replace("launch/sidecar/", "frontend/grpc/")
+                .replaceFirst("^core/(cluster|jobs|replay|retained|roaming)/", "core/routing/");
         return Stream.of(Component.values())
                 .map(BusCalls::name)
                 .filter(component -> below.startsWith(component.replace('.', '/') + "/"))

@@ -19,13 +19,14 @@ enum PlantedFault {
     LEASES_OF_A_DEAD_NODE_STAY("core/jobs/JobNode", "grants.onDown(peer);", ""),
 
     NODE_LOST_IS_NOT_REPORTED(
-            "core/session/CatchUp", "!(isLost && cursor.isReported(origin, found.lostSince()))", "!isLost"),
+            "core/session/resume/CatchUp", "!(isLost && cursor.isReported(origin, found.lostSince()))", "!isLost"),
     DRAIN_DROPS_INHERITED_LOGS("core/replay/Estates", "unsent.add(new Parcel(List.of(), List.of(log)))", "{}"),
     LOGS_LAST_15_SECONDS("core/replay/LogStore", "limits.logAgeNs()", "15_000_000_000L"),
     DRAIN_DROPS_ITS_OWN_LOG("core/replay/Estates", "unsent.add(own);", ""),
     TOPIC_HAS_NO_WITNESS("core/replay/OriginNews", "witnesses.onAnnounced();", ""),
     RECOVERY_REPEATS_MESSAGES("core/replay/Cursor", "return isNew;", "return true;"),
-    RECOVERY_REVERSES_MESSAGES("core/session/CatchUp", "all.sort(BY_NUMBER);", "all.sort(BY_NUMBER.reversed());"),
+    RECOVERY_REVERSES_MESSAGES(
+            "core/session/resume/CatchUp", "all.sort(BY_NUMBER);", "all.sort(BY_NUMBER.reversed());"),
 
     NAME_HAS_NO_STANDBY("core/roaming/InheritedNames", "copies.apply(holder, note);", ""),
     STANDBY_DROPS_NAMES(
@@ -40,7 +41,7 @@ enum PlantedFault {
     JOBS_ARE_NOT_STORED("core/jobs/JobRows", "job.row = ++last;", ""),
     RETAINED_IS_CONFIRMED_BEFORE_ITS_COMMIT(
             "core/retained/RetainedMessages", ": disk.committed();", ": Future.succeededFuture();"),
-    SESSIONS_ARE_NOT_STORED("core/session/Journal", "put(HEAD, SessionRowCodec.encode(head));", ""),
+    SESSIONS_ARE_NOT_STORED("core/session/storage/Journal", "put(HEAD, SessionRowCodec.encode(head));", ""),
 
     DEAD_MEMBER_STAYS(
             "mesh/gossip/FailureDetector",

@@ -7,7 +7,7 @@ import io.nexusd.bus.Recovery.LookedUp;
 import io.nexusd.core.session.Bookmarks;
 import io.nexusd.core.session.ResumeOptions;
 import io.nexusd.core.session.ResumeOptions.GapRecovery;
-import io.nexusd.core.session.SessionKeys;
+import io.nexusd.core.session.registry.SessionKeys;
 import io.nexusd.model.Position;
 import io.nexusd.model.Topic;
 import io.nexusd.model.note.ReplayNote.Bookmark;

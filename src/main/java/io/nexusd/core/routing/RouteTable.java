@@ -219,7 +219,7 @@ public final class RouteTable {
     }
 
     /** Whether the interest of a peer has all of these filters. */
-    boolean isRouted(NodeId id, List<String> filters) {
+    public boolean isRouted(NodeId id, List<String> filters) {
         List<String> interest = interestOf(id);
         return filters.stream().allMatch(filter -> Collections.binarySearch(interest, filter, Utf8Order.INSTANCE) >= 0);
     }

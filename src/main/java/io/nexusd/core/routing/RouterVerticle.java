@@ -17,6 +17,7 @@ import io.nexusd.bus.Routing.Published;
 import io.nexusd.bus.Routing.Received;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.codec.EventSize;
+import io.nexusd.core.cluster.CallService;
 import io.nexusd.core.cluster.Latecomers;
 import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.compat.BookmarkService;
@@ -29,8 +30,11 @@ import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.core.memory.Shares;
+import io.nexusd.core.replay.ReplayService;
+import io.nexusd.core.replay.StoreMemory;
 import io.nexusd.core.retained.RetainedMessages;
 import io.nexusd.core.retained.RetainedStore;
+import io.nexusd.core.roaming.RoamingService;
 import io.nexusd.core.store.History;
 import io.nexusd.core.store.Store;
 import io.nexusd.model.Envelope;
@@ -122,7 +126,7 @@ public final class RouterVerticle extends VerticleBase {
                 vertx, bus, notes.peers(), () -> settings.node().name());
         confirmations.listen();
         Bookmarks bookmarks = new Bookmarks();
-        replay = new ReplayService(bus, meters, notes, routes, store, bookmarks, settings, this::balance);
+        replay = new ReplayService(bus, meters, notes, routes::isRouted, store, bookmarks, settings, this::balance);
         BookmarkService bookmarking = new BookmarkService(notes, bookmarks, replay.node()::expectsPeers);
         storeMemory = new StoreMemory(bus.memory(), store, history, replay.node(), settings.history());
         JobOutlet outlet = new JobOutlet(

@@ -81,7 +81,7 @@ public final class EventCursor {
     }
 
     /** The memory of the numbers. */
-    long bytes() {
+    public long bytes() {
         return (long) RUN_BYTES * runs.size();
     }
 

@@ -48,7 +48,7 @@ public sealed interface Notice extends SubscriberEvent {
         }
 
         /** The same event with the other nodes that know the subscription. */
-        SubscriptionInfo with(InformedMembers informed) {
+        public SubscriptionInfo with(InformedMembers informed) {
             return new SubscriptionInfo(
                     id, filters, gapDetected, missedMessages, replayStarted, informed, position, node, gaps, durable);
         }
@@ -60,13 +60,13 @@ public sealed interface Notice extends SubscriberEvent {
         }
 
         /** The same event for a subscription with a name. */
-        SubscriptionInfo named(String name) {
+        public SubscriptionInfo named(String name) {
             return new SubscriptionInfo(
                     id, filters, gapDetected, missedMessages, replayStarted, members, position, node, gaps, name);
         }
 
         /** The same event with the causes of its gap. */
-        SubscriptionInfo because(List<Gap> causes) {
+        public SubscriptionInfo because(List<Gap> causes) {
             return new SubscriptionInfo(
                     id, filters, gapDetected, missedMessages, replayStarted, members, position, node, causes, durable);
         }

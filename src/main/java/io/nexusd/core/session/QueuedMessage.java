@@ -102,49 +102,49 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
     }
 
     /** Sets the number under which the router expects the outcome. To be called before the message is assigned to subscriptions. */
-    QueuedMessage confirmedAs(long newReceipt) {
+    public QueuedMessage confirmedAs(long newReceipt) {
         receipt = newReceipt;
         return this;
     }
 
     /** The message as part of the replay of one subscription. */
-    QueuedMessage asReplayed() {
+    public QueuedMessage asReplayed() {
         return new QueuedMessage(envelope, sequence, Kind.REPLAYED, fromPeer, queuedNs).confirmedAs(receipt);
     }
 
     /** A replayed message, or its delivery, for a sink that writes it like a live one. */
-    QueuedMessage asLive() {
+    public QueuedMessage asLive() {
         QueuedMessage live = new QueuedMessage(envelope, sequence, Kind.LIVE, fromPeer, queuedNs);
         return deliveryId == 0 ? live : new QueuedMessage(live, null, null, deliveryId, deliveries);
     }
 
     /** A job for one worker. */
-    static QueuedMessage of(Jobs.Lease lease, long nowNs) {
+    public static QueuedMessage of(Jobs.Lease lease, long nowNs) {
         QueuedMessage job = new QueuedMessage(lease.envelope(), lease.sequence(), Kind.LIVE, lease.fromPeer(), nowNs);
         job.lease = lease.id();
         return new QueuedMessage(job, null, null, 0, lease.deliveries());
     }
 
-    long lease() {
+    public long lease() {
         return lease;
     }
 
-    long receipt() {
+    public long receipt() {
         return receipt;
     }
 
     /** The message for one member of a group, with its form for another member if this one cannot process it. */
-    QueuedMessage assignedWith(Redelivery other) {
+    public QueuedMessage assignedWith(Redelivery other) {
         return new QueuedMessage(this, other, span, 0, other.deliveries());
     }
 
     /** The message for one subscription, with a span that ends when it is written. */
-    QueuedMessage tracedBy(Spans.Span newSpan) {
+    public QueuedMessage tracedBy(Spans.Span newSpan) {
         return new QueuedMessage(this, redelivery, newSpan, deliveryId, deliveries);
     }
 
     /** The message for one acknowledged subscription, with the id of its next delivery. */
-    QueuedMessage deliveredAs(long id) {
+    public QueuedMessage deliveredAs(long id) {
         return new QueuedMessage(this, redelivery == null ? null : redelivery.delivered(), null, id, deliveries + 1);
     }
 
@@ -171,18 +171,18 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
         return isLarge(envelope);
     }
 
-    static boolean isLarge(Envelope envelope) {
+    public static boolean isLarge(Envelope envelope) {
         return envelope.payload().size() >= LARGE_BYTES;
     }
 
     /** Whether writing it would add a large message to those that are on their way. */
-    boolean isLargeAndUnwritten() {
+    public boolean isLargeAndUnwritten() {
         return isLarge() && original.writers == 0;
     }
 
     /** Counts a holder, and returns the memory that this adds. */
     @SuppressWarnings("ReferenceEquality") // A copy is another object.
-    int hold() {
+    public int hold() {
         int added = original == this ? 0 : COPY_BYTES;
         if (original.holders++ == 0 || isLarge()) {
             added -= original.heldBytes;
@@ -192,13 +192,13 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
         return added;
     }
 
-    boolean isHeld() {
+    public boolean isHeld() {
         return original.holders > 0;
     }
 
     /** Undoes {@link #hold}, and returns the memory that this frees. */
     @SuppressWarnings("ReferenceEquality") // A copy is another object.
-    int release() {
+    public int release() {
         int freed = original == this ? 0 : COPY_BYTES;
         if (--original.holders == 0) {
             freed += original.heldBytes;
@@ -209,7 +209,7 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
     }
 
     /** Counts a write of a message that is held, and returns the memory that this adds to all writes. */
-    int beginWrite() {
+    public int beginWrite() {
         int added = original.heldBytes - original.writtenBytes;
         original.writers++;
         original.writtenBytes = original.heldBytes;
@@ -217,7 +217,7 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
     }
 
     /** Undoes {@link #beginWrite}, and returns the memory that this takes from all writes. */
-    int endWrite() {
+    public int endWrite() {
         int freed = --original.writers == 0 ? original.writtenBytes : 0;
         original.writtenBytes -= freed;
         return freed;
@@ -257,12 +257,12 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
         return deliveries;
     }
 
-    boolean fromPeer() {
+    public boolean fromPeer() {
         return fromPeer;
     }
 
     /** The type under which the delivery is counted. */
-    Meters.Delivered deliveryType() {
+    public Meters.Delivered deliveryType() {
         return switch (kind) {
             case LIVE -> fromPeer ? Meters.Delivered.REMOTE : Meters.Delivered.LOCAL;
             case RETAINED -> Meters.Delivered.RETAINED;
@@ -270,21 +270,21 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
         };
     }
 
-    long queuedNs() {
+    public long queuedNs() {
         return queuedNs;
     }
 
     /** The message as another member of the group would get it; null for a subscription without a group. */
-    Redelivery redelivery() {
+    public Redelivery redelivery() {
         return redelivery;
     }
 
     /** Null unless the message is traced. */
-    Spans.Span span() {
+    public Spans.Span span() {
         return span;
     }
 
-    String topic() {
+    public String topic() {
         return envelope.topic();
     }
 

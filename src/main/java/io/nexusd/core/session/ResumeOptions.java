@@ -51,13 +51,13 @@ public record ResumeOptions(
     }
 
     /** The position, if the subscription continues there. An acknowledged one does in every mode. */
-    Optional<Position> replayedFrom() {
+    public Optional<Position> replayedFrom() {
         return position.filter(any ->
                 recovery == GapRecovery.REPLAY || options.acknowledgement().isPresent());
     }
 
     /** The request with the filters and the position that a drained node has left. */
-    ResumeOptions at(ReplayNote.Bookmark bookmark) {
+    public ResumeOptions at(ReplayNote.Bookmark bookmark) {
         return new ResumeOptions(
                 id,
                 recovery,

@@ -28,7 +28,7 @@ public final class SessionException extends RuntimeException {
     }
 
     /** The refusal for an id that is not that of a subscription of the caller. */
-    static SessionException unknown(String id, String remedy) {
+    public static SessionException unknown(String id, String remedy) {
         return new SessionException(
                 Reason.NOT_FOUND, "no subscription has the id '" + SafeText.excerpt(id) + "' on this node" + remedy);
     }

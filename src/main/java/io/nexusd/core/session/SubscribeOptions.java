@@ -92,7 +92,7 @@ public record SubscribeOptions(
     }
 
     /** These options with other filters, each once. */
-    SubscribeOptions with(List<String> otherFilters, boolean wantsRetained) {
+    public SubscribeOptions with(List<String> otherFilters, boolean wantsRetained) {
         List<String> distinct = otherFilters.stream().distinct().toList();
         return new SubscribeOptions(
                 clientId,
@@ -108,16 +108,16 @@ public record SubscribeOptions(
                 durable);
     }
 
-    boolean isNamed() {
+    public boolean isNamed() {
         return !durable.isEmpty();
     }
 
-    boolean isShared() {
+    public boolean isShared() {
         return !group.isEmpty();
     }
 
     /** Whether the messages of the subscription are jobs. */
-    boolean isWorker() {
+    public boolean isWorker() {
         return isShared() && acknowledgement.isPresent();
     }
 }

@@ -4,49 +4,49 @@ import io.nexusd.security.Caller;
 import java.util.List;
 
 /** Who has subscribed to what. The parts of a session share it. Lives on the event loop of the sessions. */
-final class Subscriber {
+public final class Subscriber {
     private String id;
     private Caller caller;
     private SubscribeOptions options;
     private long handle;
 
-    Subscriber(String id, Caller caller, SubscribeOptions options) {
+    public Subscriber(String id, Caller caller, SubscribeOptions options) {
         this.id = id;
         this.caller = caller;
         this.options = options;
     }
 
-    String id() {
+    public String id() {
         return id;
     }
 
-    void setId(String ofHolder) {
+    public void setId(String ofHolder) {
         id = ofHolder;
     }
 
     /** The application that subscribed or resumed last. */
-    Caller caller() {
+    public Caller caller() {
         return caller;
     }
 
-    void setCaller(Caller returned) {
+    public void setCaller(Caller returned) {
         caller = returned;
     }
 
-    SubscribeOptions options() {
+    public SubscribeOptions options() {
         return options;
     }
 
-    void setFilters(List<String> filters) {
+    public void setFilters(List<String> filters) {
         options = options.with(filters, options.retained());
     }
 
     /** The number of the subscription in the router. */
-    long handle() {
+    public long handle() {
         return handle;
     }
 
-    void setHandle(long newHandle) {
+    public void setHandle(long newHandle) {
         handle = newHandle;
     }
 }

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * generator. They follow a byte whose highest bit marks the member of a group, so that a node recognizes one even if it does not know the
  * id.
  */
-final class SubscriptionIds {
+public final class SubscriptionIds {
     private static final int RANDOM_BYTES = 17;
     private static final int MEMBER_BIT = 0x80;
     private static final Pattern ISSUED = Pattern.compile("sub-.*-[0-9a-f]{16}-[0-9a-f]{34}");
@@ -23,7 +23,7 @@ final class SubscriptionIds {
 
     private final SecureRandom random;
 
-    SubscriptionIds(SecureRandom random) {
+    public SubscriptionIds(SecureRandom random) {
         this.random = random;
     }
 
@@ -32,7 +32,7 @@ final class SubscriptionIds {
      *
      * @param group the group of the subscription, empty for none
      */
-    String next(String cluster, String clientId, List<String> filters, String group) {
+    public String next(String cluster, String clientId, List<String> filters, String group) {
         TreeSet<String> interest = new TreeSet<>(Utf8Order.INSTANCE);
         filters.forEach(filter -> interest.add(group.isEmpty() ? filter : new SharedFilter(group, filter).interest()));
         byte[] unique = new byte[RANDOM_BYTES];
@@ -44,7 +44,7 @@ final class SubscriptionIds {
     }
 
     /** Whether an id belongs to a member of a group, on this node or another. */
-    static boolean isOfMember(String id) {
+    public static boolean isOfMember(String id) {
         return OF_MEMBER.matcher(id).matches();
     }
 

@@ -8,7 +8,7 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Calls;
 import io.nexusd.core.session.FlushListener;
 import io.nexusd.core.session.SessionRules;
-import io.nexusd.core.session.Sessions;
+import io.nexusd.core.session.service.Sessions;
 import io.nexusd.frontend.SidecarQueries;
 import io.nexusd.proto.sidecar.GetPeersRequest;
 import io.nexusd.proto.sidecar.GetTopicsRequest;

@@ -2,7 +2,7 @@ package io.nexusd.frontend.grpc;
 
 import io.nexusd.core.session.ResumeOptions;
 import io.nexusd.core.session.SessionException;
-import io.nexusd.core.session.Sessions;
+import io.nexusd.core.session.service.Sessions;
 import io.nexusd.frontend.SessionStatus;
 import io.nexusd.frontend.SubscriptionRequests;
 import io.nexusd.proto.sidecar.ResumeSubscribeRequest;

@@ -1,10 +1,10 @@
 package io.nexusd.frontend.mqtt;
 
 import io.nexusd.core.session.AcknowledgementRules;
-import io.nexusd.core.session.HeldSubscription;
 import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.core.session.SessionException;
 import io.nexusd.core.session.SubscribeOptions;
+import io.nexusd.core.session.durable.HeldSubscription;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.SharedFilter;
 import io.vertx.core.Future;

@@ -2,7 +2,7 @@ package io.nexusd.frontend.mqtt;
 
 import io.nexusd.bus.Roaming;
 import io.nexusd.core.publish.PlainPublication;
-import io.nexusd.core.session.Journal;
+import io.nexusd.core.session.storage.Journal;
 import io.nexusd.model.MqttClients;
 import io.nexusd.model.note.RoamingNote.Parcel;
 import io.nexusd.model.note.RoamingNote.Testament;

@@ -2,13 +2,13 @@ package io.nexusd.frontend.mqtt;
 
 import io.netty.channel.Channel;
 import io.nexusd.core.session.EndReason;
-import io.nexusd.core.session.HeldSubscription;
-import io.nexusd.core.session.Journal;
 import io.nexusd.core.session.Notice;
 import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.core.session.SubscriberEvent;
 import io.nexusd.core.session.SubscriberSink;
+import io.nexusd.core.session.durable.HeldSubscription;
+import io.nexusd.core.session.storage.Journal;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.transport.listen.SocketWrites;

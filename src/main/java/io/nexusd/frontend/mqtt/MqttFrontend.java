@@ -8,7 +8,7 @@ import io.nexusd.core.publish.PublishCoalescer;
 import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.core.publish.Publisher;
 import io.nexusd.core.session.SessionRules;
-import io.nexusd.core.session.Sessions;
+import io.nexusd.core.session.service.Sessions;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.Settings;
 import io.nexusd.security.Access;

@@ -1,6 +1,6 @@
 package io.nexusd.frontend.mqtt;
 
-import io.nexusd.core.session.Journal;
+import io.nexusd.core.session.storage.Journal;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.note.RoamingNote.Title;
 

@@ -12,7 +12,7 @@ import io.nexusd.core.flow.DrainWait;
 import io.nexusd.core.publish.Publisher;
 import io.nexusd.core.session.EndReason;
 import io.nexusd.core.session.SessionRules;
-import io.nexusd.core.session.Sessions;
+import io.nexusd.core.session.service.Sessions;
 import io.nexusd.frontend.admin.AdminCalls;
 import io.nexusd.frontend.grpc.SessionCalls;
 import io.nexusd.frontend.http.Subscriptions;

@@ -12,7 +12,7 @@ public final class MemorySink implements SubscriberSink {
     public final List<Notice> notices = new ArrayList<>();
     public Optional<EndReason> ended = Optional.empty();
     public boolean slow;
-    boolean breaksInWrite;
+    public boolean breaksInWrite;
     private Listener listener;
     private boolean closed;
 

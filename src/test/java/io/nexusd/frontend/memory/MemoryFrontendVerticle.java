@@ -5,7 +5,7 @@ import io.nexusd.bus.Interests;
 import io.nexusd.core.session.FlushListener;
 import io.nexusd.core.session.NoBookmarks;
 import io.nexusd.core.session.SessionRules;
-import io.nexusd.core.session.Sessions;
+import io.nexusd.core.session.service.Sessions;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
 import io.nexusd.security.Access;

@@ -35,7 +35,7 @@ class ProtocolFreeSessionsTest {
         assertThat(result.get("live")).isEqualTo(numbers.subList(40, 60));
         assertThat(result.get("unaccounted")).isEqualTo(0L);
         assertThat(loaded)
-                .contains("io.nexusd.core.session.Sessions", "io.nexusd.core.routing.RouterVerticle")
+                .contains("io.nexusd.core.session.service.Sessions", "io.nexusd.core.routing.RouterVerticle")
                 // The router has generated control messages (ADR 231).
                 .filteredOn(name -> !name.startsWith("io.nexusd.proto.jobs."))
                 .noneMatch(name -> Stream.of(

@@ -8,7 +8,7 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
 import io.nexusd.core.session.NoBookmarks;
 import io.nexusd.core.session.SessionRules;
-import io.nexusd.core.session.Sessions;
+import io.nexusd.core.session.service.Sessions;
 import io.nexusd.frontend.admin.AdminCalls;
 import io.nexusd.frontend.grpc.SessionCalls;
 import io.nexusd.frontend.http.Subscriptions;

@@ -1,0 +1,57 @@
+package io.nexusd.core.replay;
+
+import io.nexusd.core.memory.Account;
+import io.nexusd.core.memory.Holder;
+import io.nexusd.core.memory.MemoryBudget;
+import io.nexusd.core.memory.Shares;
+import io.nexusd.core.store.History;
+import io.nexusd.core.store.Store;
+import io.nexusd.model.Settings;
+
+/** Charges the store to the budget, and keeps each of its parts within its key and its allowance. Lives on the event loop of the router. */
+public final class StoreMemory {
+
+    private final MemoryBudget budget;
+    private final Store store;
+    private final History history;
+    private final ReplayNode replay;
+    private final Account ofHistory;
+    private final Account ofInherited;
+    private final Account ofTopics;
+    private final Account ofLog;
+    private Settings.History keys;
+
+    public StoreMemory(MemoryBudget budget, Store store, History history, ReplayNode replay, Settings.History keys) {
+        this.budget = budget;
+        this.store = store;
+        this.history = history;
+        this.replay = replay;
+        ofHistory = budget.open(Holder.HISTORY);
+        ofInherited = budget.open(Holder.INHERITED_LOGS);
+        ofTopics = budget.open(Holder.TOPICS);
+        ofLog = budget.open(Holder.LOG);
+        apply(keys);
+    }
+
+    public void apply(Settings.History changed) {
+        keys = changed;
+        history.setLimits(keys.messagesPerTopic(), keys.maxBytes());
+        balance();
+    }
+
+    /** To be called after each burst of messages, and several times a second for the sake of other holders. */
+    public void balance() {
+        long logBytes = keys.lingerMs() == 0 ? 0 : keys.logBytes();
+        replay.setLimits(new ReplayLimits(
+                Math.min(logBytes, budget.allowance(Holder.LOG)),
+                Math.min(logBytes, budget.allowance(Holder.INHERITED_LOGS)),
+                keys.lingerMs() * 1_000_000L));
+        ofLog.set(replay.ownBytes());
+        ofInherited.set(replay.inheritedBytes());
+        history.setMaxTopicBytes(Math.min(Shares.topics(budget.limit()), budget.allowance(Holder.TOPICS)));
+        ofTopics.set(store.topicBytes());
+        // A quarter of the blocks of the history may be spare.
+        history.setMaxBytes(Math.min(keys.maxBytes(), budget.allowance(Holder.HISTORY) / 4 * 3));
+        ofHistory.set(history.memoryBytes());
+    }
+}

@@ -1,0 +1,253 @@
+package io.nexusd.core.roaming;
+
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Membership;
+import io.nexusd.bus.Roaming;
+import io.nexusd.bus.Storage;
+import io.nexusd.core.cluster.NoteExchange;
+import io.nexusd.core.disk.Disk;
+import io.nexusd.core.memory.Account;
+import io.nexusd.core.memory.Holder;
+import io.nexusd.core.memory.MemoryBudget;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.note.Note;
+import io.nexusd.model.note.RoamingNote;
+import io.vertx.core.Future;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects the {@link RoamingNode} to the frontend and the drain. Lives on the event loop of the router. */
+public final class RoamingService implements NoteExchange.Protocol, RoamingNode.Frontend {
+    private static final Logger LOG = LoggerFactory.getLogger(RoamingService.class);
+
+    private final Bus bus;
+    private final Disk disk;
+    private final EndingRows endings;
+    private final NoteExchange notes;
+    private final RoamingNode node;
+    private final ClientCensus census;
+    private final Account memory;
+    private long warnedUncopied;
+    private long warnedUncopiedNames;
+    private boolean hasDisk;
+    /** The commits that are awaited, and whether the last one has succeeded. */
+    private int committing;
+
+    private boolean isStored;
+
+    public RoamingService(Bus bus, NoteExchange notes, Disk disk) {
+        this.disk = disk;
+        endings = new EndingRows(disk);
+        this.bus = bus;
+        this.notes = notes;
+        memory = bus.memory().open(Holder.SUBSCRIPTIONS);
+        node = new RoamingNode(notes.peers(), this);
+        census = new ClientCensus(
+                notes.peers(),
+                (selection, reply) -> (selection.isOfNames()
+                                ? bus.request(Roaming.NAMES, selection)
+                                : bus.request(Roaming.CLIENTS, selection))
+                        // A deletion is reported after its commit.
+                        .compose(clients -> hasDisk && selection.ends()
+                                ? bus.request(Roaming.STORED)
+                                        .compose(v -> disk.committed())
+                                        .map(clients)
+                                : Future.succeededFuture(clients))
+                        .onSuccess(clients -> {
+                            reply.accept(clients);
+                            notes.wake();
+                        }));
+    }
+
+    public void listen() {
+        bus.on(Roaming.CLAIM, claim -> {
+            node.onClaim(claim);
+            notes.wake();
+        });
+        bus.on(Roaming.RESTORED, node::onRestored);
+        bus.on(Roaming.ENDED, node::onEnded);
+        bus.on(Roaming.LOADED, loaded -> {
+            hasDisk = true;
+            node.onLoaded(loaded);
+            notes.wake();
+        });
+        bus.on(Roaming.PROTECTION, node::onProtection);
+        bus.on(Roaming.WILL_POSTPONED, node::onWillPostponed);
+        bus.on(Roaming.WILL_CHANGED, will -> {
+            node.onWillChanged(will);
+            notes.wake();
+        });
+        bus.on(Roaming.NAME_CHANGED, state -> {
+            node.onNameChanged(state);
+            notes.wake();
+        });
+        bus.answer(Roaming.CENSUS, selection -> notes.ask(reply -> census.take(selection, reply)));
+        bus.on(Roaming.RELEASED, released -> {
+            node.onReleased(released);
+            notes.wake();
+        });
+    }
+
+    /** Reads what the earlier processes have left. */
+    public Future<Void> restore() {
+        return !disk.isOn()
+                ? Future.succeededFuture()
+                : endings.load().map(stored -> {
+                    node.restoreEndings(stored, bus.memory().limit());
+                    return null;
+                });
+    }
+
+    @Override
+    public void onEnding(RoamingNote.Title ending, boolean isKept) {
+        endings.write(ending, isKept);
+    }
+
+    /** The last node of a mesh that stops is offered the sessions, jobs and logs of all others, so sessions get a quarter of its memory. */
+    @Override
+    public boolean hasRoom(long bytes, boolean isMerged) {
+        MemoryBudget budget = bus.memory();
+        long held = budget.held(Holder.QUEUES);
+        boolean isNearlyEmpty = held < budget.limit() / 16;
+        return disk.refusal(Storage.Table.SESSIONS, "").isEmpty()
+                && held + bytes <= budget.allowance(Holder.QUEUES) / 8 * 7
+                && (isMerged
+                        || (budget.room(Holder.SUBSCRIPTIONS) > 0
+                                && (isNearlyEmpty || held + bytes <= budget.limit() / 4)));
+    }
+
+    /** The node drains, and the frontend has given up its sessions. */
+    public void handOver() {
+        node.handOver();
+        whenStored(() -> {});
+    }
+
+    /** Whether sessions are on their way to other nodes or to the disk. */
+    public boolean isMoving() {
+        return node.isMoving() || committing > 0;
+    }
+
+    /** The number of sessions that no other node has taken yet. */
+    public int remaining() {
+        return node.sessions();
+    }
+
+    /** The number of sessions that would end with this process. */
+    public int undelivered() {
+        return isStored ? 0 : node.undelivered();
+    }
+
+    @Override
+    public void whenStored(Runnable action) {
+        if (!hasDisk) {
+            action.run();
+            return;
+        }
+        committing++;
+        bus.request(Roaming.STORED).onComplete(commit -> {
+            committing--;
+            isStored = commit.succeeded();
+            if (isStored) {
+                action.run();
+            }
+            notes.wake();
+        });
+    }
+
+    @Override
+    public void onPlaced(RoamingNote.Title title) {
+        if (hasDisk) {
+            bus.publish(Roaming.PLACED, title);
+            // A drain waits for the deletion, or the session would return.
+            whenStored(() -> {});
+        }
+    }
+
+    @Override
+    public void onMembers(Roaming.Members members) {
+        bus.publish(Roaming.MEMBERS, members);
+    }
+
+    @Override
+    public void onDecided(Roaming.Decided decided) {
+        bus.publish(Roaming.DECIDED, decided);
+    }
+
+    @Override
+    public void release(Roaming.Release release) {
+        bus.publish(Roaming.RELEASE, release);
+    }
+
+    @Override
+    public void onArrived(RoamingNote.Parcel parcel) {
+        bus.publish(Roaming.ARRIVED, parcel);
+    }
+
+    @Override
+    public void onOutdated(RoamingNote.Parcel parcel) {
+        bus.publish(Roaming.OUTDATED, parcel);
+    }
+
+    @Override
+    public void onWillDue(Roaming.DueWill will) {
+        bus.publish(Roaming.WILL_DUE, will);
+    }
+
+    @Override
+    public void onWillSpent(RoamingNote.Title title) {
+        bus.publish(Roaming.WILL_SPENT, title);
+    }
+
+    @Override
+    public void onNote(NodeId from, Note note) {
+        if (note instanceof RoamingNote.RollCall call) {
+            census.onRollCall(from, call);
+        } else if (note instanceof RoamingNote.Roll roll) {
+            census.onRoll(from, roll);
+        } else if (note instanceof RoamingNote roaming) {
+            node.onNote(from, roaming);
+        }
+    }
+
+    @Override
+    public void onUp(NodeIdentity peer) {
+        node.onUp(peer);
+    }
+
+    @Override
+    public void onReset(NodeId peer) {
+        node.onReset(peer);
+    }
+
+    @Override
+    public void onDown(Membership.PeerDown down) {
+        node.onDown(down.id(), down.reason());
+    }
+
+    @Override
+    public boolean advance() {
+        boolean isCounting = census.advance();
+        boolean isWaiting = node.advance();
+        memory.set(node.willBytes());
+        return isWaiting || isCounting;
+    }
+
+    @Override
+    public void tick() {
+        node.tick();
+        memory.set(node.willBytes());
+        if (node.uncopiedNames() > 2 * warnedUncopiedNames) {
+            warnedUncopiedNames = node.uncopiedNames();
+            LOG.warn(
+                    "no room for copies of named subscriptions, which get a gap if their node is killed copies={}; use fewer filters or more nodes",
+                    warnedUncopiedNames);
+        }
+        if (node.uncopiedWills() > 2 * warnedUncopied) {
+            warnedUncopied = node.uncopiedWills();
+            LOG.warn(
+                    "no room for copies of MQTT wills, which are lost if their node is killed wills={}; use smaller wills or more nodes",
+                    warnedUncopied);
+        }
+    }
+}

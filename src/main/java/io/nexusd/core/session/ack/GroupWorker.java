@@ -1,0 +1,195 @@
+package io.nexusd.core.session.ack;
+
+import io.nexusd.bus.Jobs;
+import io.nexusd.bus.Routing.Redelivery;
+import io.nexusd.core.session.Acknowledgement;
+import io.nexusd.core.session.QueuedMessage;
+import io.nexusd.core.session.Subscriber;
+import io.nexusd.core.session.SubscriberEvent;
+import io.nexusd.core.session.SubscriberSink;
+import io.nexusd.core.session.queue.DeliveryFailure;
+import io.nexusd.core.session.queue.SessionOutlet;
+import io.nexusd.model.SharedFilter;
+import io.nexusd.model.note.JobNote.Result;
+import io.nexusd.telemetry.Meters;
+import io.nexusd.telemetry.Meters.Redelivered;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The deliveries of a member of a group that acknowledges. It keeps nothing for itself: a job that it does not process returns to its owner,
+ * and a pushed message goes to another member. Lives on the event loop of the sessions.
+ */
+public final class GroupWorker extends AcknowledgedDeliveries {
+    private static final int MAX_REFUSALS = 8;
+    private static final long SUSPECT_DELAY_MS = 100;
+
+    /** Jobs that are not written yet. The credit bounds them. */
+    private final Deque<QueuedMessage> jobs = new ArrayDeque<>();
+
+    /** Pushed messages for other members, collected until the present operation ends. */
+    private final List<Redelivery> forOthers = new ArrayList<>(0);
+
+    private int credit;
+
+    public GroupWorker(Subscriber subscriber, Sources sources, Meters meters, SessionOutlet outlet) {
+        super(subscriber, sources, meters, outlet);
+        String group = new SharedFilter(
+                        subscriber.options().group(),
+                        subscriber.options().filters().get(0))
+                .interest();
+        inFlight.onJobEnded(startedNs ->
+                meters.jobTimers().of(group).handler().record(outlet.nowNs() - startedNs, TimeUnit.NANOSECONDS));
+    }
+
+    public void addJob(QueuedMessage job, String lastError) {
+        if (isExhausted(job) && !job.envelope().expiredAt(outlet.nowNs())) {
+            // Its last worker has failed together with its node, or its dead letter was refused.
+            giveUp(
+                    job,
+                    lastError.isEmpty()
+                            ? DeliveryFailure.DISCONNECTED
+                            : new DeliveryFailure(Redelivered.DISCONNECTED, lastError));
+        } else {
+            jobs.add(job);
+        }
+    }
+
+    @Override
+    int takeFirst(SubscriberSink to, List<SubscriberEvent> events, int maxBytes, long nowNs) {
+        int bytes = 0;
+        while (bytes < maxBytes && sinkHasRoom() && !jobs.isEmpty()) {
+            QueuedMessage job = jobs.remove();
+            if (job.envelope().expiredAt(nowNs)) {
+                expired(job);
+
+            } else if (inFlight.freeSlots() <= 0) {
+                outlet.leaseEnded(job, Result.RETURNED, 0);
+            } else if (job.deliveries() > 0
+                    && job.deliveries() + 1 == rules.maxDeliveries()
+                    && inFlight.isBusyWithRepetition()) {
+                // It would lose its last delivery, unstarted, if the job before it takes down this node again.
+                outlet.leaseEnded(job, Result.RETURNED, SUSPECT_DELAY_MS);
+            } else {
+                events.add(deliver(job, nowNs));
+                bytes += job.bytes();
+            }
+        }
+        return bytes;
+    }
+
+    /** A job that the sink cannot carry is offered to other workers a few times, and then fails. */
+    @Override
+    void refused(QueuedMessage message) {
+        if (message.lease() != 0) {
+            outlet.leaseEnded(
+                    message.deliveredAs(0),
+                    message.deliveries() < MAX_REFUSALS ? Result.RETURNED : Result.FAILED,
+                    0,
+                    "the connection of its worker cannot carry it");
+        } else {
+            super.refused(message);
+        }
+    }
+
+    /** Reports to the router how many jobs the worker may hold, if that has changed. */
+    @Override
+    public void onFlushed() {
+        int now = Math.max(0, inFlight.freeSlots() + inFlight.jobs());
+        // While memory is short, a worker with more than its share gets no further job.
+        now = isCrowded() ? Math.min(now, inFlight.jobs()) : now;
+        // The loss of this node counts as a delivery of each job that it holds, so none with a single delivery waits
+        // here.
+        now = rules.maxDeliveries() == 1 ? Math.min(now, slots.running()) : now;
+        if (now != credit) {
+            credit = now;
+            outlet.credit(subscriber.handle(), now);
+        }
+    }
+
+    @Override
+    public boolean isNextLarge() {
+        return jobs.isEmpty() ? super.isNextLarge() : jobs.element().isLargeAndUnwritten();
+    }
+
+    @Override
+    public Acknowledgement.Outcome apply(Acknowledgement report, long nowNs) {
+        Acknowledgement.Outcome outcome = super.apply(report, nowNs);
+        outlet.reassign(takeForOthers());
+        return outcome;
+    }
+
+    @Override
+    boolean processedLate(InFlightMessages.Overdue late) {
+        if (late.lease() == 0) {
+            return super.processedLate(late);
+        }
+        // The job has left the ledger of this session, and its owner counts the copy that is no longer needed.
+        meters.targets(1);
+        countProcessed(late.type());
+        outlet.leaseEnded(new Jobs.LeaseEnd(late.lease(), Result.DONE, 0, 0, ""));
+        return true;
+    }
+
+    @Override
+    void settled(QueuedMessage message, boolean isDelivered) {
+        if (message.lease() == 0) {
+            super.settled(message, isDelivered);
+        } else {
+            outlet.leaseEnded(message, isDelivered ? Result.DONE : Result.GIVEN_UP, 0);
+        }
+    }
+
+    @Override
+    public void tick(long nowNs) {
+        super.tick(nowNs);
+        for (QueuedMessage due = inFlight.pollDue(nowNs); due != null; due = inFlight.pollDue(nowNs)) {
+            forOthers.add(due.redelivery());
+        }
+        outlet.reassign(takeForOthers());
+    }
+
+    @Override
+    public List<Redelivery> restart(long nowNs) {
+        failOutstanding(nowNs);
+        jobs.forEach(job -> deliverAgain(job, nowNs, nowNs));
+        jobs.clear();
+        credit = 0;
+        inFlight.drain().forEach(delayed -> forOthers.add(delayed.redelivery()));
+        return takeForOthers();
+    }
+
+    @Override
+    void retry(QueuedMessage message, DeliveryFailure failure, long dueNs, long nowNs) {
+        if (message.lease() == 0) {
+            super.retry(message, failure, dueNs, nowNs);
+        } else {
+            outlet.leaseEnded(message, Result.RETURNED, (dueNs - nowNs) / 1_000_000, failure.error());
+        }
+    }
+
+    @Override
+    void deliverAgain(QueuedMessage message, long dueNs, long nowNs) {
+        if (message.lease() != 0) {
+            outlet.leaseEnded(message, Result.RETURNED, (dueNs - nowNs) / 1_000_000);
+        } else if (dueNs - nowNs <= 0) {
+            forOthers.add(message.redelivery());
+        } else {
+            inFlight.redeliver(message, dueNs);
+        }
+    }
+
+    private List<Redelivery> takeForOthers() {
+        List<Redelivery> taken = forOthers.isEmpty() ? List.of() : List.copyOf(forOthers);
+        forOthers.clear();
+        return taken;
+    }
+
+    @Override
+    public int inFlight() {
+        return super.inFlight() + jobs.size();
+    }
+}

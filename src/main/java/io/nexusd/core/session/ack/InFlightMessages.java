@@ -1,0 +1,468 @@
+package io.nexusd.core.session.ack;
+
+import io.nexusd.core.flow.CompactDeque;
+import io.nexusd.core.session.AcknowledgementRules;
+import io.nexusd.core.session.QueuedMessage;
+import io.nexusd.core.session.queue.QueueMemory;
+import io.nexusd.core.session.storage.Journal;
+import io.nexusd.model.BoundedMap;
+import io.nexusd.model.Envelope;
+import io.nexusd.telemetry.Meters;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.PriorityQueue;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The messages of one subscription that were delivered and are not acknowledged, and those that wait for another delivery. All of them count
+ * as in flight. Times are those of {@link System#nanoTime}. Not thread-safe.
+ */
+public final class InFlightMessages {
+    /** One delivery. Its time limit and its count apply once a handler has started it. */
+    private static final class Delivery {
+        private final QueuedMessage undelivered;
+        private final QueuedMessage message;
+        private boolean isStarted;
+        private long startedNs;
+        private long deadlineNs;
+
+        Delivery(QueuedMessage undelivered, long id) {
+            this.undelivered = undelivered;
+            message = undelivered.deliveredAs(id);
+        }
+
+        QueuedMessage message() {
+            return message;
+        }
+    }
+
+    /**
+     * A delivery that has ended without a report of the application, whose handler may still be running.
+     *
+     * @param lease 0 unless it is a job
+     */
+    record Overdue(String messageId, long lease, Meters.Delivered type) {}
+
+    /**
+     * A message that is to be delivered again.
+     *
+     * @param number distinct and ascending, so that messages that are due at the same time keep their order
+     */
+    private record Again(QueuedMessage message, long dueNs, long number) implements Comparable<Again> {
+        @Override
+        public int compareTo(Again other) {
+            return dueNs == other.dueNs ? Long.compare(number, other.number) : Long.signum(dueNs - other.dueNs);
+        }
+    }
+
+    /** The objects of an outstanding delivery, and of one that is due again or overdue. */
+    private static final int DELIVERY_BYTES = 160;
+
+    private static final int ENTRY_BYTES = 64;
+    private static final long TEN_YEARS_MS = 10L * 365 * 24 * 3600 * 1000;
+
+    /** By delivery id, in ascending order. */
+    private final Map<Long, Delivery> delivered = new LinkedHashMap<>();
+
+    private final PriorityQueue<Again> again = new PriorityQueue<>();
+    private final Map<Long, Overdue> overdue = new BoundedMap<>(AcknowledgementRules.MAX_IN_FLIGHT);
+    /** Messages for a subscriber that is away. They follow those that are due again, and cost a reference each. */
+    private final CompactDeque<QueuedMessage> parked = new CompactDeque<>();
+
+    private final QueueMemory memory;
+    private final HandlerSlots slots;
+    private final long timeoutNs;
+    private Journal journal = Journal.NONE;
+    private LongConsumer onJobEnded = startedNs -> {};
+    private int started;
+    private int jobs;
+    private int expiring;
+    /** An application that states no concurrency may work in order, so nothing times out while it completes its oldest deliveries. */
+    private OptionalLong headMovedNs = OptionalLong.empty();
+
+    private long lastDeliveryId;
+    private long lastNumber;
+    private long bytes;
+
+    /**
+     * No messages.
+     *
+     * @param timeoutMs the time in which a delivery has to be acknowledged; 0 for any
+     */
+    InFlightMessages(long timeoutMs, HandlerSlots slots, QueueMemory memory) {
+        this.memory = memory;
+        this.slots = slots;
+        timeoutNs = toNs(timeoutMs);
+    }
+
+    /** Converts a time that an application has chosen, so that its nanoseconds do not overflow. */
+    static long toNs(long ms) {
+        return Math.min(ms, TEN_YEARS_MS) * 1_000_000;
+    }
+
+    public void keepIn(Journal newJournal) {
+        journal = newJournal;
+    }
+
+    /** Sets what gets the time at which a job was started, when its delivery ends. */
+    void onJobEnded(LongConsumer listener) {
+        onJobEnded = listener;
+    }
+
+    void continueIdsAfter(long deliveryId) {
+        lastDeliveryId = Math.max(lastDeliveryId, deliveryId);
+    }
+
+    /** Adds a message that is delivered now; returns it as it is written, with its delivery id. */
+    QueuedMessage deliver(QueuedMessage message, long nowNs) {
+        Delivery delivery = new Delivery(message, ++lastDeliveryId);
+        if (started == delivered.size() && hasFreeHandler()) {
+            start(delivery, nowNs);
+        }
+        delivered.put(lastDeliveryId, delivery);
+        count(delivery.message);
+        jobs += message.lease() == 0 ? 0 : 1;
+        return delivery.message;
+    }
+
+    /** Adds a message that is delivered when its subscriber returns. */
+    public void park(QueuedMessage message) {
+        parked.add(message);
+        count(message);
+    }
+
+    /** Orders the messages that wait for the return of their subscriber. */
+    public void sortParked(Comparator<QueuedMessage> order) {
+        List<QueuedMessage> sorted = parked.view().stream().sorted(order).toList();
+        parked.view().clear();
+        sorted.forEach(parked::add);
+    }
+
+    /** Whether a further delivery would wait behind one that has failed before. */
+    boolean isBusyWithRepetition() {
+        return !(started == delivered.size() && hasFreeHandler())
+                && delivered.values().stream().anyMatch(delivery -> delivery.undelivered.deliveries() > 0);
+    }
+
+    private boolean hasFreeHandler() {
+        return started + overdue.size() < slots.running();
+    }
+
+    private void start(Delivery delivery, long nowNs) {
+        delivery.isStarted = true;
+        delivery.startedNs = nowNs;
+        delivery.deadlineNs = nowNs + timeoutNs;
+        started++;
+    }
+
+    /** The id of the oldest outstanding delivery, 0 for none. */
+    long oldestId() {
+        return delivered.isEmpty() ? 0 : delivered.keySet().iterator().next();
+    }
+
+    /** Starts the deliveries for which a report has freed handlers, given the {@link #oldestId} before it. */
+    void onReported(long oldestBefore, long nowNs) {
+        if (!slots.areStated() && oldestBefore != oldestId()) {
+            headMovedNs = OptionalLong.of(nowNs);
+        }
+        for (Iterator<Delivery> all = delivered.values().iterator(); started < delivered.size() && hasFreeHandler(); ) {
+            Delivery next = all.next();
+            if (!next.isStarted) {
+                start(next, nowNs);
+            }
+        }
+    }
+
+    /** Restarts the time limit of a delivery; false if it is not outstanding. */
+    boolean extend(long deliveryId, long limitMs, long nowNs) {
+        Delivery delivery = delivered.get(deliveryId);
+        if (delivery == null) {
+            return false;
+        }
+        if (!delivery.isStarted) {
+            start(delivery, nowNs);
+        }
+        delivery.deadlineNs = nowNs + (limitMs == 0 ? timeoutNs : toNs(limitMs));
+        return true;
+    }
+
+    /** Undoes a delivery. Returns the message as it was before, or null if the delivery is not outstanding. */
+    QueuedMessage release(long deliveryId) {
+        Delivery delivery = delivered.get(deliveryId);
+        return remove(deliveryId) == null ? null : delivery.undelivered;
+    }
+
+    /** Undoes the deliveries that were not started, and forgets the overdue ones, because their stream has ended. */
+    List<QueuedMessage> releaseUnstarted() {
+        overdue.clear();
+        List<Long> ids = delivered.entrySet().stream()
+                .filter(entry -> !entry.getValue().isStarted)
+                .map(Map.Entry::getKey)
+                .toList();
+        return ids.stream().map(this::release).toList();
+    }
+
+    /** Undoes every delivery. The messages are due again, before those that were waiting for another delivery. */
+    void requeue(long nowNs) {
+        List<QueuedMessage> messages = new ArrayList<>();
+        List.copyOf(delivered.keySet()).forEach(id -> messages.add(release(id)));
+        messages.addAll(drainAgain());
+        messages.forEach(message -> redeliver(message, nowNs));
+    }
+
+    /** Puts the messages that are due again into the order of their publication, whichever delivery has ended first. */
+    public void sortDue(long nowNs) {
+        List<QueuedMessage> due = new ArrayList<>();
+        while (!again.isEmpty() && again.peek().dueNs() - nowNs <= 0) {
+            due.add(pollAgain());
+        }
+        due.sort(Comparator.comparingLong(message -> message.envelope().number()));
+        due.forEach(message -> redeliver(message, nowNs));
+    }
+
+    /** Null if the delivery is not overdue. */
+    Overdue removeOverdue(long deliveryId) {
+        return overdue.remove(deliveryId);
+    }
+
+    List<Long> overdueThrough(long deliveryId) {
+        return deliveryId == 0
+                ? List.of()
+                : overdue.keySet().stream().filter(id -> id <= deliveryId).toList();
+    }
+
+    /** Removes a message that waits for another delivery or has got one, because it was acknowledged late; null if there is none. */
+    QueuedMessage removeRepetition(String messageId) {
+        for (Again waiting : again) {
+            if (waiting.message().envelope().messageId().equals(messageId)) {
+                again.remove(waiting);
+                uncount(waiting.message());
+                return waiting.message();
+            }
+        }
+        return delivered.values().stream()
+                .map(Delivery::message)
+                .filter(message -> message.envelope().messageId().equals(messageId))
+                .findFirst()
+                .map(this::markOverdue)
+                .orElse(null);
+    }
+
+    private QueuedMessage markOverdue(QueuedMessage message) {
+        overdue.put(
+                message.deliveryId(),
+                new Overdue(message.envelope().messageId(), message.lease(), message.deliveryType()));
+        return remove(message.deliveryId());
+    }
+
+    /** The number of further deliveries that the application takes. */
+    int freeSlots() {
+        return slots.window() - delivered.size() - (slots.areStated() ? overdue.size() : 0);
+    }
+
+    public boolean hasDelivered() {
+        return !delivered.isEmpty();
+    }
+
+    /** The number of outstanding deliveries that are jobs. */
+    int jobs() {
+        return jobs;
+    }
+
+    /** Removes a delivered message; returns null if the delivery is not outstanding. */
+    QueuedMessage remove(long deliveryId) {
+        Delivery delivery = delivered.remove(deliveryId);
+        return delivery == null ? null : removed(delivery);
+    }
+
+    /** Removes the delivered messages up to and including this delivery. */
+    List<QueuedMessage> removeThrough(long deliveryId) {
+        List<QueuedMessage> messages = new ArrayList<>();
+        Iterator<Map.Entry<Long, Delivery>> oldestFirst = delivered.entrySet().iterator();
+        while (oldestFirst.hasNext()) {
+            Map.Entry<Long, Delivery> next = oldestFirst.next();
+            if (next.getKey() > deliveryId) {
+                break;
+            }
+            oldestFirst.remove();
+            messages.add(removed(next.getValue()));
+        }
+        return messages;
+    }
+
+    /** Removes the delivered messages whose time for an acknowledgement has passed. */
+    List<QueuedMessage> removeTimedOut(long nowNs) {
+        if (timeoutNs == 0
+                || started == 0
+                || (headMovedNs.isPresent() && nowNs - headMovedNs.getAsLong() < timeoutNs)) {
+            return List.of();
+        }
+        List<QueuedMessage> messages = delivered.values().stream()
+                .filter(one -> one.isStarted && one.deadlineNs - nowNs <= 0)
+                .map(Delivery::message)
+                .toList();
+        messages.forEach(this::markOverdue);
+        return messages;
+    }
+
+    /** Makes a message wait until it is due for another delivery. */
+    void redeliver(QueuedMessage message, long dueNs) {
+        again.add(new Again(message, dueNs, ++lastNumber));
+        count(message);
+    }
+
+    /** Removes the next message that is due for another delivery; null if there is none. It may have expired. */
+    QueuedMessage pollDue(long nowNs) {
+        Again next = again.peek();
+        if (next == null || next.dueNs() - nowNs > 0) {
+            return pollParked();
+        }
+        return pollAgain();
+    }
+
+    private QueuedMessage pollParked() {
+        QueuedMessage message = parked.view().poll();
+        if (message != null) {
+            uncount(message);
+        }
+        return message;
+    }
+
+    /** Whether the next message that waits for a delivery is large, and not being written to another subscriber. */
+    boolean isNextLarge() {
+        QueuedMessage next =
+                again.isEmpty() ? parked.view().peek() : again.peek().message();
+        return next != null && next.isLargeAndUnwritten();
+    }
+
+    /** Removes the oldest message that is no job, and waits for a delivery unless {@code evenDelivered}; null if there is none. */
+    QueuedMessage shedOldest(boolean evenDelivered) {
+        if (evenDelivered && delivered.size() > jobs) {
+            for (Map.Entry<Long, Delivery> entry : delivered.entrySet()) {
+                if (entry.getValue().message.lease() == 0) {
+                    return remove(entry.getKey());
+                }
+            }
+        }
+        return again.isEmpty() ? pollParked() : pollAgain();
+    }
+
+    private QueuedMessage pollAgain() {
+        QueuedMessage message = again.remove().message();
+        uncount(message);
+        return message;
+    }
+
+    /** Removes the expired messages among those that wait for a delivery. */
+    List<QueuedMessage> removeExpired(long nowNs, Predicate<QueuedMessage> isKept) {
+        compact();
+        if (expiring == 0) {
+            return List.of();
+        }
+        List<QueuedMessage> expired = new ArrayList<>(0);
+        again.removeIf(waiting -> waiting.message().envelope().expiredAt(nowNs)
+                && !isKept.test(waiting.message())
+                && expired.add(waiting.message()));
+        parked.view().removeIf(message -> message.envelope().expiredAt(nowNs) && expired.add(message));
+        expired.forEach(this::uncount);
+        return expired;
+    }
+
+    /** Returns the memory of messages that have left. */
+    void compact() {
+        parked.compact();
+    }
+
+    /** Removes all messages: the delivered ones first, then those that wait for another delivery. */
+    List<QueuedMessage> drain() {
+        List<QueuedMessage> messages = removeThrough(Long.MAX_VALUE);
+        messages.addAll(drainAgain());
+        while (!parked.view().isEmpty()) {
+            messages.add(pollParked());
+        }
+        compact();
+        return messages;
+    }
+
+    private List<QueuedMessage> drainAgain() {
+        List<QueuedMessage> messages = new ArrayList<>();
+        while (!again.isEmpty()) {
+            messages.add(pollAgain());
+        }
+        return messages;
+    }
+
+    /** The first message of each of its parts. */
+    public Stream<QueuedMessage> heads() {
+        return Stream.of(
+                        delivered.values().stream().map(Delivery::message).findFirst(),
+                        Optional.ofNullable(again.peek()).map(Again::message),
+                        parked.view().stream()
+                                .filter(message -> message.kind() != QueuedMessage.Kind.RETAINED)
+                                .findFirst())
+                .flatMap(Optional::stream);
+    }
+
+    /** The lowest number in flight of each origin. */
+    Map<String, Long> lowestNumbers() {
+        Map<String, Long> lowest = new HashMap<>();
+        Stream.of(
+                        delivered.values().stream().map(Delivery::message),
+                        again.stream().map(Again::message),
+                        parked.view().stream())
+                .flatMap(messages -> messages)
+                .filter(message -> message.envelope().number() != 0 && message.kind() != QueuedMessage.Kind.RETAINED)
+                .forEach(message -> lowest.merge(
+                        message.envelope().source(), message.envelope().number(), Math::min));
+        return lowest;
+    }
+
+    int size() {
+        return delivered.size() + again.size() + parked.view().size();
+    }
+
+    /** The memory of the entries, without their messages. */
+    long ownBytes() {
+        return (long) DELIVERY_BYTES * delivered.size()
+                + (long) ENTRY_BYTES * (again.size() + 2 * overdue.size())
+                + parked.arrayBytes();
+    }
+
+    private void count(QueuedMessage message) {
+        bytes += message.bytes();
+        expiring += message.expiresNs() == Envelope.NEVER ? 0 : 1;
+        memory.onAdded(message);
+        journal.add(message);
+    }
+
+    private void uncount(QueuedMessage message) {
+        bytes -= message.bytes();
+        expiring -= message.expiresNs() == Envelope.NEVER ? 0 : 1;
+        memory.onRemoved(message);
+        journal.remove(message.envelope());
+    }
+
+    /** The size of all messages on the stream. */
+    long bytes() {
+        return bytes;
+    }
+
+    private QueuedMessage removed(Delivery delivery) {
+        uncount(delivery.message());
+        started -= delivery.isStarted ? 1 : 0;
+        jobs -= delivery.message.lease() == 0 ? 0 : 1;
+        if (delivery.isStarted && delivery.message.lease() != 0) {
+            onJobEnded.accept(delivery.startedNs);
+        }
+        return delivery.message();
+    }
+}

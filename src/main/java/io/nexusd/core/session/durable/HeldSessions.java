@@ -1,0 +1,311 @@
+package io.nexusd.core.session.durable;
+
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Roaming;
+import io.nexusd.core.memory.Account;
+import io.nexusd.core.memory.Holder;
+import io.nexusd.core.session.storage.Journal;
+import io.nexusd.core.session.storage.SessionStore;
+import io.nexusd.model.note.RoamingNote.Parcel;
+import io.nexusd.model.note.RoamingNote.Testament;
+import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.telemetry.Meters;
+import io.vertx.core.Vertx;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+
+/**
+ * The sessions of one kind that this node holds for the mesh: those of MQTT clients, or subscriptions with a name. In: the decisions of the
+ * router, and sessions from other nodes. Out: claims, and the sessions that end or leave. Lives on the event loop of the sessions.
+ *
+ * @param <S> a session
+ */
+public final class HeldSessions<S> {
+    /** What differs between the kinds. */
+    public interface Kind<S> {
+        /** Whether a title is of this kind. */
+        boolean has(Title title);
+
+        /** The most sessions that this node takes over from others. */
+        long capacity();
+
+        /**
+         * Continues a session whose client is away.
+         *
+         * @param arrivedNs the time from which those in the parcel count
+         * @param journal to which the session attaches itself
+         * @throws IllegalArgumentException for a parcel that no valid node sends
+         */
+        S open(Parcel parcel, long arrivedNs, Journal journal);
+
+        /** Ends a session, because a later one has arrived under its key. It is to be {@link HeldSessions#remove}d. */
+        void onReplaced(S session);
+
+        /** Gives up a session whose client has connected to another node. It is to be {@link HeldSessions#remove}d. */
+        void onWanted(S session, Roaming.Release release);
+
+        /** Ends a stored session, because a later one has arrived under its key, and returns what that has to {@link #absorb}. */
+        Optional<Parcel> vacate(S session);
+
+        /**
+         * Adds what an earlier session of the same principal has and this one lacks.
+         *
+         * @throws IllegalArgumentException for a parcel that no valid node sends
+         */
+        void absorb(S session, Parcel earlier);
+
+        Title title(S session);
+
+        /** Reports that a session and its messages are lost. */
+        void onLost(Parcel parcel, String reason);
+
+        /** Sessions were added or removed, or wait to be opened. */
+        void onChanged();
+    }
+
+    private final Vertx vertx;
+    private final Bus bus;
+    private final Meters meters;
+    private final SessionStore store;
+    private final Kind<S> kind;
+    private final Account memory;
+    private final Map<String, S> byKey = new HashMap<>();
+    /** One for each connection that waits for its session. */
+    private final Map<Long, Consumer<Roaming.Decided>> claims = new HashMap<>();
+
+    private final Arrivals arrivals = new Arrivals();
+    private long lastClaim;
+    private boolean isSealed;
+    private boolean isOpening;
+
+    public HeldSessions(Vertx vertx, Bus bus, Meters meters, SessionStore store, Kind<S> kind) {
+        this.store = store;
+        this.vertx = vertx;
+        this.bus = bus;
+        this.meters = meters;
+        this.kind = kind;
+        memory = bus.memory().open(Holder.SUBSCRIPTIONS);
+    }
+
+    public void listen() {
+        store.register(kind::has, (parcel, baseNs, journal) -> add(parcel.title(), kind.open(parcel, baseNs, journal)));
+        bus.on(Roaming.DECIDED, decided -> {
+            if (kind.has(decided.title())) {
+                claims.remove(decided.id()).accept(decided);
+            }
+        });
+        bus.on(Roaming.RELEASE, release -> {
+            if (kind.has(release.title())) {
+                onRelease(release);
+            }
+        });
+        bus.on(Roaming.ARRIVED, parcel -> {
+            if (kind.has(parcel.title())) {
+                onArrived(parcel);
+            }
+        });
+        bus.on(Roaming.OUTDATED, parcel -> {
+            if (kind.has(parcel.title())) {
+                onOutdated(parcel);
+            }
+        });
+    }
+
+    private void onOutdated(Parcel earlier) {
+        String key = earlier.title().key();
+        S later = get(key);
+        if (later == null && earlier.isStored()) {
+            // The later one has just left. The router finds another place.
+            bus.publish(
+                    Roaming.RELEASED, new Roaming.Released(earlier.title(), Optional.of(earlier), Optional.empty()));
+        } else if (later == null
+                || !kind.title(later).owner().equals(earlier.title().owner())
+                || !(earlier.isStored() || (store.isOn() && earlier.title().isName()))) {
+            countLost(earlier, "its node was out of reach when the client connected");
+        } else {
+            try {
+                kind.absorb(later, earlier);
+                store.journal(key).addPassed(earlier.passed());
+                store.journal(key).onHeadChanged();
+            } catch (IllegalArgumentException e) {
+                countLost(earlier, "this node cannot take it over: " + e.getMessage());
+            }
+        }
+    }
+
+    /** Removes a session that was ended on purpose, and has its copies on other disks ended too. */
+    public void delete(Title title, Optional<Testament> will) {
+        boolean isStored = store.journal(title.key()).isOn();
+        remove(title, Optional.empty(), will);
+        if (isStored) {
+            bus.publish(Roaming.ENDED, title);
+        }
+    }
+
+    private Parcel withPassed(Parcel parcel) {
+        Journal journal = store.journal(parcel.title().key());
+        return journal.isOn() && journal.isFrozenAs(parcel.title())
+                ? new Parcel(
+                        parcel.title(),
+                        parcel.state(),
+                        parcel.messages(),
+                        journal.passed().encode())
+                : parcel;
+    }
+
+    /** Sends the claim that is made for an id. If it is granted, the session is here, or has to be added or {@link #remove}d. */
+    public void claim(LongFunction<Roaming.Claim> claim, Consumer<Roaming.Decided> onDecided) {
+        claims.put(++lastClaim, onDecided);
+        bus.publish(Roaming.CLAIM, claim.apply(lastClaim));
+    }
+
+    /** The number of claims that are not decided. */
+    public int claims() {
+        return claims.size();
+    }
+
+    /** The session with a key; null for none. It is opened if it waits among the arrivals. */
+    public S get(String key) {
+        open(key);
+        return byKey.get(key);
+    }
+
+    /** The sessions that are open. */
+    public List<S> opened() {
+        return List.copyOf(byKey.values());
+    }
+
+    /** Opens and returns all sessions. */
+    public List<S> all() {
+        arrivals.keys().forEach(this::open);
+        return opened();
+    }
+
+    /** The number of sessions, open or not. */
+    public int size() {
+        return byKey.size() + arrivals.size();
+    }
+
+    public int openedSize() {
+        return byKey.size();
+    }
+
+    public void add(Title title, S session) {
+        byKey.put(title.key(), session);
+        kind.onChanged();
+    }
+
+    /**
+     * Gives up a title, and the session if there is one.
+     *
+     * @param parcel empty unless the session continues on another node
+     * @param will for the node that takes the title
+     */
+    public void remove(Title title, Optional<Parcel> parcel, Optional<Testament> will) {
+        byKey.remove(title.key());
+        if (parcel.isEmpty()) {
+            store.delete(title.key());
+        }
+        kind.onChanged();
+        bus.publish(Roaming.RELEASED, new Roaming.Released(title, parcel.map(this::withPassed), will));
+    }
+
+    private void onRelease(Roaming.Release release) {
+        S session = get(release.title().key());
+        if (session != null) {
+            kind.onWanted(session, release);
+        } else if (!isSealed) {
+            // Otherwise a drain has given the session up already, and the router takes that as the answer.
+            remove(release.title(), Optional.empty(), Optional.empty());
+        }
+    }
+
+    private void onArrived(Parcel parcel) {
+        S present = get(parcel.title().key());
+        Optional<Parcel> earlier = Optional.empty();
+        if (present != null
+                && store.journal(parcel.title().key()).isOn()
+                && kind.title(present).owner().equals(parcel.title().owner())) {
+            earlier = kind.vacate(present).map(this::withPassed);
+            byKey.remove(parcel.title().key());
+        } else if (present != null) {
+            kind.onReplaced(present);
+        }
+        long nowNs = System.nanoTime();
+        if (store.isOn() && (isSealed || parcel.isStored() || earlier.isPresent())) {
+            // The router has checked the room. A draining node stores it too, since its sender deletes it.
+            open(parcel, nowNs);
+            earlier.ifPresent(this::onOutdated);
+            if (isSealed && byKey.containsKey(parcel.title().key())) {
+                kind.onWanted(
+                        byKey.get(parcel.title().key()),
+                        new Roaming.Release(parcel.title(), true, Roaming.Cause.TAKEOVER));
+            }
+        } else if (isSealed) {
+            remove(parcel.title(), Optional.of(parcel), Optional.empty());
+        } else if (size() >= kind.capacity()) {
+            refuse(parcel, "it has " + kind.capacity() + " sessions, twice its limit");
+        } else if (!store.isOn() && arrivals.defer(parcel, nowNs)) {
+            kind.onChanged();
+        } else {
+            open(parcel, nowNs);
+        }
+    }
+
+    private void open(String key) {
+        arrivals.take(key).ifPresent(arrival -> open(arrival.parcel(), arrival.atNs()));
+    }
+
+    private void open(Parcel parcel, long arrivedNs) {
+        try {
+            Journal journal = store.open(parcel.title().key());
+            journal.addPassed(parcel.passed());
+            add(parcel.title(), kind.open(parcel, arrivedNs, journal));
+        } catch (IllegalArgumentException e) {
+            refuse(parcel, e.getMessage());
+        }
+    }
+
+    /** Opens the arrivals that are due in batches, between which the event loop serves its connections. */
+    private void openDue() {
+        List<String> due = arrivals.due(System.nanoTime());
+        due.forEach(this::open);
+        isOpening = !due.isEmpty();
+        if (isOpening) {
+            vertx.setTimer(1, timer -> openDue());
+        }
+        memory.set(arrivals.bytes());
+    }
+
+    private void refuse(Parcel parcel, String reason) {
+        countLost(parcel, "this node cannot take it over: " + reason);
+        remove(parcel.title(), Optional.empty(), Optional.empty());
+    }
+
+    private void countLost(Parcel parcel, String reason) {
+        meters.targets(parcel.messages().size());
+        parcel.messages().forEach(message -> meters.dropped(Meters.Dropped.DISCONNECTED, message.topic(), 1));
+        kind.onLost(parcel, reason);
+    }
+
+    /** Takes no further sessions, because the node drains, and passes on those that are not open. */
+    public void seal() {
+        isSealed = true;
+        arrivals.keys().forEach(key -> arrivals.take(key).ifPresent(arrival -> onArrived(arrival.parcel())));
+    }
+
+    public boolean isSealed() {
+        return isSealed;
+    }
+
+    /** To be called a few times a second while there are sessions. */
+    public void tick() {
+        if (!isOpening) {
+            openDue();
+        }
+    }
+}

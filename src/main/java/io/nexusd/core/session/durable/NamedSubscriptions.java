@@ -1,0 +1,338 @@
+package io.nexusd.core.session.durable;
+
+import io.nexusd.bus.Roaming;
+import io.nexusd.core.session.EndReason;
+import io.nexusd.core.session.QueuedMessage;
+import io.nexusd.core.session.SessionException;
+import io.nexusd.core.session.registry.SessionRegistry;
+import io.nexusd.core.session.storage.Journal;
+import io.nexusd.model.ClientIdPattern;
+import io.nexusd.model.MqttClients;
+import io.nexusd.model.Settings;
+import io.nexusd.model.note.RoamingNote.Parcel;
+import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.security.Sha256;
+import io.nexusd.telemetry.LogValue;
+import io.nexusd.telemetry.Meters;
+import io.nexusd.telemetry.RateLimitedLog;
+import io.nexusd.telemetry.SafeText;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The subscriptions with a name on this node. Gives each stream its name, wherever that is, and ends the names that nobody has asked for in
+ * time. Lives on the event loop of the sessions, and has no timer while it has no names.
+ */
+public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscription> {
+    private static final Logger LOG = LoggerFactory.getLogger(NamedSubscriptions.class);
+    private static final long TICK_MS = 250;
+    private static final long NO_TIMER = -1;
+    /** With more names than this, their copies are renewed less often, and a kill repeats more. */
+    private static final int COPIES_PER_TICK = 500;
+    /** The time for which a draining node delivers. What is left moves with the name. */
+    private static final long DRAIN_DELIVERY_NS = 2_000_000_000L;
+
+    private static final long LOG_WINDOW_MS = 10_000;
+    private static final int LOG_LINES = 20;
+    private static final int DIGEST_LENGTH = 32;
+
+    private final NamedSubscription.Services services;
+    private final SessionRegistry registry;
+    private final RateLimitedLog losses;
+    private final NameMeters gauges;
+    private final Supplier<Settings> settings;
+    private final HeldSessions<NamedSubscription> held;
+    private long timer = NO_TIMER;
+    private long ticks;
+    private long sealedNs;
+
+    public NamedSubscriptions(
+            NamedSubscription.Services services, SessionRegistry registry, Supplier<Settings> settings, Meters meters) {
+        this.services = services;
+        this.registry = registry;
+        this.settings = settings;
+        gauges = new NameMeters(meters);
+        losses = new RateLimitedLog(
+                services.vertx(),
+                LOG_LINES,
+                LOG_WINDOW_MS,
+                more -> LOG.warn("further durable subscriptions have lost their messages subscriptions={}", more));
+        held = new HeldSessions<>(services.vertx(), services.bus(), meters, services.store(), this);
+    }
+
+    public void listen() {
+        held.listen();
+        services.bus().answer(Roaming.NAMES, selection -> Future.succeededFuture(select(selection)));
+    }
+
+    /**
+     * Gives a stream its name, or ends it with the reason.
+     *
+     * @param isResumed whether the holder has had the name, so that it yields to one that has taken it since
+     */
+    public void claim(NameHolder holder, boolean isResumed) {
+        if (held.claims() >= capacity()) {
+            throw limit(held.claims() + " streams that wait for their names");
+        }
+        holder.stream().open(holder.options(), holder);
+        String principal = holder.caller().principal();
+        String key = Title.NAME_PREFIX + digest(holder.options().durable() + "\n" + principal);
+        held.claim(
+                id -> new Roaming.Claim(id, key, digest(principal), false, false, digest(holder.id()), isResumed),
+                decided -> {
+                    switch (decided.outcome()) {
+                        case GRANTED -> grant(holder, decided.title());
+                        case FOREIGN, SUPERSEDED ->
+                            holder.stream()
+                                    .end(
+                                            EndReason.TAKEN_OVER,
+                                            NamedSubscription.takenOver(
+                                                    holder.options().durable()));
+                        case UNDECIDED -> holder.stream().end(EndReason.NOT_READY);
+                    }
+                });
+    }
+
+    private static String digest(String text) {
+        return Sha256.hex(text).substring(0, DIGEST_LENGTH);
+    }
+
+    private void grant(NameHolder holder, Title title) {
+        NamedSubscription known = held.get(title.key());
+        if (known != null) {
+            known.take(title, holder);
+        } else if (held.isSealed() || holder.isClosed()) {
+            refuse(holder, title, EndReason.DRAINING, "");
+        } else {
+            try {
+                begin(holder, title);
+            } catch (SessionException e) {
+                refuse(holder, title, EndReason.LIMIT, e.getMessage());
+            }
+        }
+    }
+
+    private void refuse(NameHolder holder, Title title, EndReason reason, String detail) {
+        held.remove(title, Optional.empty(), Optional.empty());
+        holder.stream().end(reason, detail);
+    }
+
+    /** Only a new name is subject to the limits, so that a full node still serves the successors. */
+    private void begin(NameHolder holder, Title title) {
+        if (registry.limited() + held.size() >= settings.get().app().maxSubscriptions()) {
+            throw limit(registry.limited() + held.size() + " subscriptions");
+        }
+        services.store().refusal().ifPresent(problem -> {
+            throw new SessionException(SessionException.Reason.LIMIT, problem);
+        });
+        registry.quotas().admit(holder.caller(), registry::remove);
+        registry.subscriptionMemory().admitName(holder.options().filters());
+        NamedSubscription named = NamedSubscription.begin(services, title, holder, takeEarlier(holder), this::onEnded);
+        held.add(title, named);
+        named.connect(holder);
+    }
+
+    /** Released Java clients keep a subscription on one node, with the name as its id. Their successor continues it. */
+    private Optional<HeldSubscription.Remainder> takeEarlier(NameHolder holder) {
+        return Optional.ofNullable(
+                        registry.get(holder.caller(), holder.options().durable()))
+                .filter(session -> session.sink() == null
+                        && session.mailbox().keepsMessages()
+                        && session.options().filters().equals(holder.options().filters()))
+                .map(session -> {
+                    List<QueuedMessage> messages = session.mailbox().takeAll(true, System.nanoTime());
+                    HeldSubscription.Remainder rest = new HeldSubscription.Remainder(
+                            messages, session.mailbox().position());
+                    registry.remove(session, Meters.Dropped.SUPERSEDED);
+                    return rest;
+                });
+    }
+
+    private static SessionException limit(String what) {
+        return new SessionException(
+                SessionException.Reason.LIMIT,
+                "this node has " + what + ", as many as are allowed (app.max-subscriptions); end one or use another"
+                        + " node");
+    }
+
+    private void onEnded(NamedSubscription named) {
+        if (named.isDeleted()) {
+            held.delete(named.title(), Optional.empty());
+        } else {
+            held.remove(named.title(), Optional.empty(), Optional.empty());
+        }
+    }
+
+    @Override
+    public boolean has(Title title) {
+        return title.isName();
+    }
+
+    @Override
+    public long capacity() {
+        return 2L * settings.get().app().maxSubscriptions();
+    }
+
+    @Override
+    public NamedSubscription open(Parcel parcel, long arrivedNs, Journal journal) {
+        return NamedSubscription.unpack(services, parcel, arrivedNs, journal, this::onEnded);
+    }
+
+    @Override
+    public void absorb(NamedSubscription named, Parcel earlier) {
+        named.absorb(earlier);
+    }
+
+    @Override
+    public Optional<Parcel> vacate(NamedSubscription named) {
+        named.dismiss(EndReason.TAKEN_OVER);
+        return Optional.of(named.leave());
+    }
+
+    @Override
+    public Title title(NamedSubscription named) {
+        return named.title();
+    }
+
+    @Override
+    public void onReplaced(NamedSubscription named) {
+        named.end(EndReason.TAKEN_OVER, true);
+    }
+
+    @Override
+    public void onWanted(NamedSubscription named, Roaming.Release release) {
+        if (release.moves()) {
+            send(named, EndReason.TAKEN_OVER);
+        } else if (release.cause() == Roaming.Cause.OUTDATED && services.store().isOn()) {
+            lose(named, EndReason.TAKEN_OVER, "a node of an older release has a later copy, and cannot merge them");
+        } else {
+            // The later one has read the same messages from the logs, or has reported a gap.
+            onReplaced(named);
+        }
+    }
+
+    private Future<Void> send(NamedSubscription named, EndReason reason) {
+        Future<Void> sent = named.dismiss(reason);
+        held.remove(named.title(), Optional.of(named.leave()), Optional.empty());
+        return sent;
+    }
+
+    @Override
+    public void onLost(Parcel parcel, String reason) {
+        if (!parcel.messages().isEmpty() && losses.tryAcquire()) {
+            LOG.warn(
+                    "a subscription with a name has lost its messages messages={} reason={}",
+                    parcel.messages().size(),
+                    reason);
+        }
+    }
+
+    @Override
+    public void onChanged() {
+        if (timer == NO_TIMER && held.size() > 0) {
+            timer = services.vertx().setPeriodic(TICK_MS, id -> tick());
+        }
+    }
+
+    private void tick() {
+        held.tick();
+        List<NamedSubscription> all = held.opened();
+        long keptMs = settings.get().history().durableSubscriptionTtlMs();
+        int turns = 1 + all.size() / COPIES_PER_TICK;
+        ticks++;
+        for (int i = 0; i < all.size(); i++) {
+            NamedSubscription named = all.get(i);
+            if (!named.hasHolder() && named.awayMs() >= keptMs) {
+                if (named.waiting() > 0) {
+                    gauges.onExpired();
+                }
+                lose(
+                        named,
+                        EndReason.UNSUBSCRIBED,
+                        "it has expired after " + keptMs
+                                + " ms without its subscriber (history.durable-subscription-ttl-ms)");
+            } else if ((i + ticks) % turns == 0) {
+                named.copyIfChanged();
+            }
+        }
+        if (ticks % (1000 / TICK_MS) == 0 || held.size() == 0) {
+            gauges.update(held.opened(), System.currentTimeMillis());
+        }
+        if (held.size() == 0) {
+            services.vertx().cancelTimer(timer);
+            timer = NO_TIMER;
+        }
+    }
+
+    private void lose(NamedSubscription named, EndReason end, String reason) {
+        if (named.waiting() > 0 && losses.tryAcquire()) {
+            LOG.warn(
+                    "a durable subscription has lost its messages name={} messages={} reason={}",
+                    new LogValue(SafeText.excerpt(named.name())),
+                    named.waiting(),
+                    reason);
+        }
+        named.end(end, false);
+    }
+
+    /** Takes no further names, because the node drains, and passes on those without a holder. */
+    public void seal() {
+        if (!held.isSealed()) {
+            held.seal();
+            sealedNs = System.nanoTime();
+            held.opened().stream()
+                    .filter(named -> !named.hasHolder())
+                    .forEach(named -> send(named, EndReason.DRAINING));
+        }
+    }
+
+    /**
+     * Passes names on to other nodes, and ends their streams.
+     *
+     * @param isAll whether those go too whose holders are still processing messages
+     * @return for each stream, when it has sent everything
+     */
+    public List<Future<Void>> handOver(boolean isAll) {
+        seal();
+        List<Future<Void>> sent = new ArrayList<>();
+        for (NamedSubscription named : held.opened()) {
+            if (System.nanoTime() - sealedNs >= DRAIN_DELIVERY_NS) {
+                named.stop();
+            }
+            if (isAll || named.isIdle()) {
+                sent.add(send(named, EndReason.DRAINING));
+            }
+        }
+        return sent;
+    }
+
+    private MqttClients select(MqttClients.Selection selection) {
+        ClientIdPattern pattern = new ClientIdPattern(selection.pattern());
+        List<NamedSubscription> matching = held.all().stream()
+                .filter(named -> pattern.matches(named.name()))
+                .filter(named ->
+                        selection.principal().isEmpty() || selection.principal().equals(named.principal()))
+                .filter(named -> !selection.isAwayOnly() || !named.hasHolder())
+                .toList();
+        int connected =
+                (int) matching.stream().filter(NamedSubscription::hasHolder).count();
+        Settings present = settings.get();
+        List<MqttClients.Client> first = matching.stream()
+                .map(named ->
+                        named.view(present.node().name(), present.history().durableSubscriptionTtlMs()))
+                .filter(view -> view.id().compareTo(selection.after()) > 0)
+                .sorted(Comparator.comparing(MqttClients.Client::id))
+                .limit(selection.limit())
+                .toList();
+        if (selection.ends()) {
+            matching.forEach(named -> named.end(EndReason.NOT_FOUND, true));
+        }
+        return new MqttClients(first, connected, matching.size() - connected);
+    }
+}

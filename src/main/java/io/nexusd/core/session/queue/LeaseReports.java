@@ -1,0 +1,42 @@
+package io.nexusd.core.session.queue;
+
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Jobs;
+import io.vertx.core.Vertx;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The reports to the router about credit and leases, combined for each turn of the event loop of the sessions. */
+public final class LeaseReports {
+    private final Vertx vertx;
+    private final Bus bus;
+    private final Map<Long, Integer> credits = new HashMap<>();
+    private final List<Jobs.LeaseEnd> ends = new ArrayList<>();
+
+    public LeaseReports(Vertx vertx, Bus bus) {
+        this.vertx = vertx;
+        this.bus = bus;
+    }
+
+    void onCredit(long handle, int jobs) {
+        schedule();
+        credits.put(handle, jobs);
+    }
+
+    void onEnded(Jobs.LeaseEnd end) {
+        schedule();
+        ends.add(end);
+    }
+
+    private void schedule() {
+        if (credits.isEmpty() && ends.isEmpty()) {
+            vertx.runOnContext(v -> {
+                bus.publish(Jobs.REPORTED, new Jobs.Reported(credits, ends));
+                credits.clear();
+                ends.clear();
+            });
+        }
+    }
+}

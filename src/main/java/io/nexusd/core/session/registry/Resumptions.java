@@ -1,0 +1,245 @@
+package io.nexusd.core.session.registry;
+
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Interests;
+import io.nexusd.bus.Interests.Replay;
+import io.nexusd.bus.Interests.Replayed;
+import io.nexusd.bus.Jobs;
+import io.nexusd.core.session.Bookmarks;
+import io.nexusd.core.session.EndReason;
+import io.nexusd.core.session.Notice;
+import io.nexusd.core.session.ResumeOptions;
+import io.nexusd.core.session.ResumeOptions.GapRecovery;
+import io.nexusd.core.session.SessionException;
+import io.nexusd.core.session.SessionException.Reason;
+import io.nexusd.core.session.SubscribeOptions;
+import io.nexusd.core.session.SubscriberSink;
+import io.nexusd.core.session.SubscriptionIds;
+import io.nexusd.model.Loss;
+import io.nexusd.model.Position;
+import io.nexusd.model.note.ReplayNote;
+import io.nexusd.security.Caller;
+import io.nexusd.telemetry.SafeText;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Handles requests to resume subscriptions, known or not. Requests the missed messages from the router. Lives on the event loop of the
+ * sessions.
+ */
+public final class Resumptions {
+    /** The reply for a group member, which has no messages: other members have received them. */
+    private static final Replayed NOTHING_REPLAYED = new Replayed(List.of(), List.of(), false);
+
+    /** Keeps the ids below 2^53, for JavaScript. */
+    public static final long DELIVERY_IDS_PER_MS = 1000;
+
+    private final Bus bus;
+    private final SessionRegistry registry;
+    private final SessionLifecycle lifecycle;
+    private final Bookmarks bookmarks;
+
+    public Resumptions(Bus bus, SessionRegistry registry, SessionLifecycle lifecycle, Bookmarks bookmarks) {
+        this.bookmarks = bookmarks;
+        this.bus = bus;
+        this.registry = registry;
+        this.lifecycle = lifecycle;
+    }
+
+    /** Resumes a subscription that this node knows. If its stream is still open, that stream ends. */
+    public void resumeKnown(Session session, Caller caller, ResumeOptions request, SubscriberSink sink) {
+        SubscriberSink before = session.sink();
+        boolean shared = session.options().isShared();
+        if (shared) {
+            // The queued messages are for other members, so this one must not be in the group while they are assigned.
+            registry.unroute(session);
+        }
+        registry.reassign(session.resume(sink, caller, System.nanoTime()));
+        session.options()
+                .acknowledgement()
+                .ifPresent(rules -> session.mailbox()
+                        .setConcurrency(request.options()
+                                .acknowledgement()
+                                .orElse(rules)
+                                .concurrency()));
+        if (shared) {
+            registry.assignHandle(session);
+        }
+        if (before != null) {
+            before.end(EndReason.RESUMED_ELSEWHERE);
+        }
+        lifecycle.connect(session, sink);
+        if (session.mailbox().keepsMessages()) {
+            continueKept(session, request);
+            return;
+        }
+        Future<Replayed> replayed = shared
+                ? lifecycle.route(session).map(subscribed -> NOTHING_REPLAYED)
+                : bus.request(Interests.REPLAY, replayOfKnown(session, request));
+        start(session, request, true, sink, request.replayedFrom(), replayed);
+    }
+
+    /** Continues a session that has kept its messages. The only missed messages are those that its queue has lost. */
+    private static void continueKept(Session session, ResumeOptions request) {
+        long lost = session.mailbox().continueKept(request.recovery(), System.nanoTime());
+        Notice.SubscriptionInfo info =
+                new Notice.SubscriptionInfo(session.id(), session.options().filters(), lost > 0, lost, false);
+        session.start(info, System.nanoTime());
+    }
+
+    /** Opens a subscription with an id that this node does not know, or no longer knows. */
+    public void resumeUnknown(Caller caller, ResumeOptions request, SubscriberSink sink) {
+        List<String> filters = request.filters().isEmpty() ? request.options().filters() : request.filters();
+        checkUnknown(request, filters);
+        boolean wantsRetained = request.retained() || request.options().retained();
+        SubscribeOptions options = request.options().with(filters, wantsRetained);
+        Session session = lifecycle.create(caller, request.id(), options);
+        if (options.acknowledgement().isPresent()) {
+            // A late report about a delivery of the previous node may be forwarded here, and must not match a new one.
+            session.mailbox().continueIdsAfter(System.currentTimeMillis() * DELIVERY_IDS_PER_MS);
+        }
+        resumeCreated(session, request, sink);
+    }
+
+    /** Starts a new session as the continuation of a subscription. */
+    public void resumeCreated(Session session, ResumeOptions request, SubscriberSink sink) {
+        Caller caller = session.caller();
+        SubscribeOptions options = session.options();
+        session.resume(sink, caller, System.nanoTime());
+        lifecycle.connect(session, sink);
+        // The numbers that the application states may be those of another node, so the history may have a gap on every
+        // topic.
+        Replay replay = replay(
+                request,
+                options.filters(),
+                Map.of(),
+                Map.of(),
+                hasNothing(request) ? "" : request.lastMessageId(),
+                options.retained() || request.recovery() == GapRecovery.REPLAY);
+        lifecycle
+                .route(session)
+                .compose(subscribed -> {
+                    // Before the search, which can take seconds: the history holds less of that time than the queue.
+                    Future<Replayed> replayed = options.isShared()
+                            ? Future.succeededFuture(NOTHING_REPLAYED)
+                            : bus.request(Interests.REPLAY, replay);
+                    return position(caller, request).onSuccess(position -> {
+                        if (session.sink() == sink || session.sink() == null) {
+                            // At once, so that the position outlasts a stream that breaks meanwhile.
+                            position.ifPresent(session.mailbox()::moveTo);
+                        }
+                        start(session, request, false, sink, position, replayed);
+                    });
+                })
+                .onFailure(e -> sink.end(EndReason.NOT_READY));
+    }
+
+    /** The position that the request states, or else the one that a drain has left for it. */
+    private Future<Optional<Position>> position(Caller caller, ResumeOptions request) {
+        return request.position().isPresent()
+                ? Future.succeededFuture(request.replayedFrom())
+                : bookmarks.find(caller, request).map(found -> found.map(ReplayNote.Bookmark::position));
+    }
+
+    private void start(
+            Session session,
+            ResumeOptions request,
+            boolean isKnown,
+            SubscriberSink sink,
+            Optional<Position> position,
+            Future<Replayed> replayed) {
+        replayed.onSuccess(reply -> {
+                    if (lifecycle.isCurrent(session, sink)) {
+                        session.start(request, isKnown, position, reply, System.nanoTime());
+                        checkBacklog(session, isKnown);
+                        registry.balance();
+                    }
+                })
+                .onFailure(e -> sink.end(EndReason.NOT_READY));
+    }
+
+    /** Reports a gap to a worker whose group has not kept its jobs meanwhile. */
+    private void checkBacklog(Session session, boolean wasHere) {
+        if (session.options().isWorker()) {
+            bus.request(Jobs.CONTINUES, new Jobs.Resumed(session.handle(), wasHere))
+                    .onSuccess(continues -> {
+                        if (!continues) {
+                            session.mailbox().addGap(Loss.UNKNOWN_POSITION);
+                        }
+                    });
+        }
+    }
+
+    public static SessionException withoutFilters(ResumeOptions request) {
+        return SessionException.unknown(request.id(), "; give topics to start a new subscription under this id");
+    }
+
+    private static void checkUnknown(ResumeOptions request, List<String> filters) {
+        if (filters.isEmpty()) {
+            throw withoutFilters(request);
+        }
+        if (SubscriptionIds.isOfMember(request.id()) && !request.options().isShared()) {
+            // As a subscription without a group it would process every message that the members process already.
+            throw new SessionException(
+                    Reason.FAILED_PRECONDITION,
+                    "the subscription '" + SafeText.excerpt(request.id())
+                            + "' was a member of a group and is not known on this node any more; resume it with"
+                            + " options that name the group, or create a new subscription");
+        }
+    }
+
+    /** Whether the application states that it has received no message: the last thing it has is the start of the subscription. */
+    private static boolean hasNothing(ResumeOptions request) {
+        return request.lastMessageId().equals(request.id());
+    }
+
+    static Replay replayOfKnown(Session session, ResumeOptions request) {
+        return positionOfKnown(session, request)
+                .withMissedAfter(session.missed().beforeOtherTopics());
+    }
+
+    private static Replay positionOfKnown(Session session, ResumeOptions request) {
+        if (hasNothing(request)) {
+            return replay(
+                    request,
+                    session.options().filters(),
+                    Map.of(),
+                    session.startPosition().resume(session.missed().lastByTopic()),
+                    session.startPosition().firstId(),
+                    request.retained());
+        }
+        return replay(
+                request,
+                session.options().filters(),
+                request.lastSequences(),
+                session.missed().lastByTopic(),
+                // The last written message gives the same position as the numbers, and the numbers are known for
+                // longer.
+                request.lastMessageId().equals(session.lastWrittenId()) ? "" : request.lastMessageId(),
+                request.retained());
+    }
+
+    private static Replay replay(
+            ResumeOptions request,
+            List<String> filters,
+            Map<String, Long> lastKnown,
+            Map<String, Long> lastWritten,
+            String lastMessageId,
+            boolean retained) {
+        GapRecovery recovery = request.recovery();
+        return new Replay(
+                filters,
+                lastKnown,
+                lastWritten,
+                lastMessageId,
+                "",
+                recovery == GapRecovery.REPLAY,
+                retained
+                        || recovery == GapRecovery.RETAINED_ONLY
+                        || request.position()
+                                .filter(position -> position.is(Position.Flag.LACKS_RETAINED))
+                                .isPresent());
+    }
+}

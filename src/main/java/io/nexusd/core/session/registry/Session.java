@@ -1,0 +1,402 @@
+package io.nexusd.core.session.registry;
+
+import io.nexusd.bus.Inspection.SubscriptionState;
+import io.nexusd.bus.Inspection.SubscriptionStatus;
+import io.nexusd.bus.Interests.Replayed;
+import io.nexusd.bus.Routing.Redelivery;
+import io.nexusd.core.flow.BoundedQueue;
+import io.nexusd.core.session.Acknowledgement;
+import io.nexusd.core.session.Bookmarks;
+import io.nexusd.core.session.EventCursor;
+import io.nexusd.core.session.Notice;
+import io.nexusd.core.session.QueuedMessage;
+import io.nexusd.core.session.ResumeOptions;
+import io.nexusd.core.session.SubscribeOptions;
+import io.nexusd.core.session.Subscriber;
+import io.nexusd.core.session.SubscriberSink;
+import io.nexusd.core.session.queue.MissedMessages;
+import io.nexusd.core.session.queue.SessionOutlet;
+import io.nexusd.core.session.resume.ResumeDecision;
+import io.nexusd.core.session.resume.StartPosition;
+import io.nexusd.model.Position;
+import io.nexusd.model.Settings;
+import io.nexusd.security.Caller;
+import io.nexusd.telemetry.Meters;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The state of one subscription's stream: attached, resuming, streaming, paused or lingering. While it has a sink, its {@link Mailbox} is
+ * written to it. Without one, messages count as missed, unless the mailbox keeps them. Lives on the event loop of the sessions.
+ */
+public final class Session {
+    private final Subscriber subscriber;
+    private final Mailbox mailbox;
+    private final SinkWriter writer;
+    private final SessionOutlet outlet;
+    private final Runnable onRoom;
+
+    private final Meters meters;
+    private final long createdMs = System.currentTimeMillis();
+    private SessionState state = new SessionState.Inactive();
+    private boolean awaitsFlush;
+    private boolean isIdle;
+    /** Null until a sink sends the numbers of messages. */
+    private EventCursor cursor;
+
+    /**
+     * A session that is not attached yet.
+     *
+     * @param caller the application that has subscribed; only it may resume and end the subscription
+     * @param limits the limits of the queue
+     */
+    public Session(
+            Caller caller,
+            String id,
+            SubscribeOptions options,
+            Settings.Delivery limits,
+            Meters meters,
+            SessionOutlet outlet) {
+        this.meters = meters;
+        this.outlet = outlet;
+        subscriber = new Subscriber(id, caller, options);
+        onRoom = () -> flush(outlet.nowNs());
+        mailbox = new Mailbox(
+                subscriber, limits, meters, outlet, () -> sink() == null || !sink().writable(), this::recovers, onRoom);
+        writer = mailbox.newWriter(onRoom);
+    }
+
+    /** The messages of the subscription. */
+    public Mailbox mailbox() {
+        return mailbox;
+    }
+
+    /** A message that the queue loses while the router looks up the missed ones counts as missed too. One that had to wait is read from its log. */
+    private boolean recovers(QueuedMessage message, BoundedQueue.Loss loss) {
+        if (state instanceof SessionState.Resuming resuming
+                && message.redelivery() == null
+                && !mailbox.keepsMessages()) {
+            resuming.missed().note(message.envelope(), message.sequence());
+            return true;
+        }
+        boolean isAway = !(state instanceof SessionState.Streaming) && options().positions();
+        if (loss == BoundedQueue.Loss.DROPPED && (isAway || mailbox.isCatchingUp()) && mailbox.readsAgain(message)) {
+            return true;
+        }
+        mailbox.onLost(message);
+        return false;
+    }
+
+    /** Attaches the first sink of a new session. Nothing is written before {@link #start}. */
+    public void attach(SubscriberSink sink, long nowNs) {
+        enter(new SessionState.Attaching(sink), nowNs);
+    }
+
+    /**
+     * Attaches a sink, which replaces a present one. Messages are counted as missed until {@link #start}.
+     *
+     * @return messages for other members of the group
+     */
+    public List<Redelivery> resume(SubscriberSink sink, Caller resuming, long nowNs) {
+        MissedMessages missed = missedSoFar();
+        subscriber.setCaller(resuming);
+        enter(new SessionState.Resuming(sink, missed), nowNs);
+        return mailbox.restart(missed, Meters.Dropped.DISCONNECTED, nowNs);
+    }
+
+    private void enter(SessionState.Attached attached, long nowNs) {
+        state = attached;
+        writer.reset(nowNs);
+        mailbox.watch(-1, nowNs);
+    }
+
+    /** Writes the first event. From now on messages are written. */
+    public void start(Notice.SubscriptionInfo info, long nowNs) {
+        SubscriberSink sink = sink();
+        state = new SessionState.Streaming(sink);
+        Optional<Position> position = writer.position();
+        writer.notice(
+                sink,
+                info.at(
+                        position.filter(any -> options().positions()),
+                        position.map(Position::home).orElse("")),
+                nowNs);
+        flush(nowNs);
+    }
+
+    /**
+     * Starts the stream of a resuming session, now that the router has searched its history. If logs have to be read, the first event follows
+     * when it is known whether messages are missing.
+     *
+     * @param isKnown whether the session existed on this node before
+     */
+    public void start(ResumeOptions request, boolean isKnown, Optional<Position> stated, Replayed found, long nowNs) {
+        ResumeDecision.Start start = mailbox.decision(request, isKnown, missed(), writer.lastMessageId())
+                .decide(stated, found, nowNs);
+        if (start instanceof ResumeDecision.FromHistory history) {
+            start(history.info(), nowNs);
+        } else if (start instanceof ResumeDecision.FromLogs logs) {
+            state = new SessionState.Recovering(sink(), logs.replay());
+            mailbox.replayFrom(logs.replay(), logs.position(), nowNs);
+            flush(nowNs);
+        }
+    }
+
+    /** Writes the position for the last time, and leaves it as a bookmark. A member of a group has none. */
+    public void leave(Bookmarks bookmarks, long nowNs) {
+        String lastId = mailbox.keepsMessages() ? "" : writer.lastMessageId();
+        if (state instanceof SessionState.Streaming streaming
+                && streaming.sink().writable()) {
+            writer.checkpoint(streaming.sink(), nowNs);
+        }
+        writer.position()
+                .ifPresent(position -> bookmarks.leave(caller(), id(), options().filters(), position, lastId));
+    }
+
+    /**
+     * Detaches the sink, if there is one, at the request of the application.
+     *
+     * @return messages for other members of the group
+     */
+    public List<Redelivery> pause(long untilNs) {
+        return detach(new SessionState.Paused(missedSoFar(), untilNs));
+    }
+
+    /**
+     * Detaches the sink, which was closed.
+     *
+     * @param left whether the application has closed it
+     * @return messages for other members of the group
+     */
+    List<Redelivery> linger(boolean left, long untilNs) {
+        return detach(new SessionState.Lingering(missedSoFar(), left, untilNs));
+    }
+
+    private List<Redelivery> detach(SessionState.Detached detached) {
+        state = detached;
+        // Until the session is resumed, the application may still acknowledge what it has.
+        return mailbox.keepsMessages()
+                ? List.of()
+                : mailbox.restart(detached.missed(), detached.outcome(), System.nanoTime());
+    }
+
+    /**
+     * Ends the session. Its queued and missed messages are counted as dropped.
+     *
+     * @param reason the reason for that count
+     * @return messages for other members of the group
+     */
+    List<Redelivery> end(Meters.Dropped reason) {
+        missedSoFar().drop(reason, meters);
+        state = new SessionState.Inactive();
+        List<Redelivery> shared = mailbox.close(reason);
+        outlet.writes().remove(onRoom);
+        return shared;
+    }
+
+    /** Counts messages as missed if the session has no queue for them at present; returns whether that is so. */
+    boolean misses(QueuedMessage... messages) {
+        if (state instanceof SessionState.Detached detached && !mailbox.keepsMessages()) {
+            if (outlet.memory().isCrowded(detached.missed().bytes(), 0)) {
+                detached.missed().freeze();
+            }
+            detached.missed().note(messages);
+            return true;
+        }
+        return false;
+    }
+
+    /** Queues a message, or counts it as missed; {@link #flush} writes it. */
+    public BoundedQueue.Offered offer(
+            QueuedMessage message, Settings.Delivery rules, BoundedQueue.WaitingProducer producer, long nowNs) {
+        if (misses(message)) {
+            return BoundedQueue.Offered.QUEUED;
+        }
+        // A detached session does not empty its queue, so a producer would wait in vain.
+        return mailbox.offer(message, rules, isAway() ? null : producer, nowNs);
+    }
+
+    /** Applies the report of the application about deliveries, and writes what then has room. */
+    public Acknowledgement.Outcome acknowledge(Acknowledgement report, long nowNs) {
+        Acknowledgement.Outcome outcome = mailbox.acknowledge(report, nowNs);
+        flush(nowNs);
+        return outcome;
+    }
+
+    /** Sets whether the session is to be flushed at the end of the turn; returns the previous value. */
+    boolean awaitsFlush(boolean now) {
+        boolean before = awaitsFlush;
+        awaitsFlush = now;
+        return before;
+    }
+
+    /** Writes queued messages while the sink accepts them. */
+    public void flush(long nowNs) {
+        if (state instanceof SessionState.Streaming streaming) {
+            mailbox.advance(nowNs);
+            writer.flush(streaming.sink(), nowNs);
+        } else if (state instanceof SessionState.Recovering recovering) {
+            mailbox.advance(nowNs);
+            mailbox.takeInitialGaps()
+                    .ifPresent(gaps -> start(recovering.replay().info(id(), gaps), nowNs));
+        }
+        mailbox.watch(writer.progress(), nowNs);
+        charge();
+        isIdle = mailbox.queued() == 0 && !mailbox.isCatchingUp() && writer.isSettled();
+    }
+
+    /** Whether it streams, and had no message left at its last flush. Its periodic work is then not urgent. */
+    boolean isIdle() {
+        return isIdle && state instanceof SessionState.Streaming;
+    }
+
+    /** Charges what the session holds at present. */
+    public void charge() {
+        mailbox.charge((missed() == null ? 0 : missed().bytes()) + (cursor == null ? 0 : cursor.bytes()));
+    }
+
+    /** Whether the application is away, or has taken nothing for some time although messages wait. */
+    boolean isStalled(long nowNs) {
+        return isAway() || mailbox.isStalled(nowNs);
+    }
+
+    /** Drops messages until it holds at most this much; returns their number. A stalled catch-up ends with its stream. */
+    int shedTo(long bytes, boolean isStalled, Settings.Delivery rules) {
+        if (mailbox.heldBytes() <= bytes) {
+            return 0;
+        }
+        int dropped = mailbox.shedTo(bytes, isStalled, rules);
+        if (isStalled && !isAway() && !sink().writable() && mailbox.catchUpBytes() > bytes) {
+            sink().abort(SubscriberSink.Abort.NO_MEMORY);
+        }
+        charge();
+        return dropped;
+    }
+
+    /** Performs periodic work: drops expired messages, writes messages and warnings, and sends a heartbeat on an idle stream. */
+    void tick(long nowNs) {
+        mailbox.tick(sink() != null, nowNs);
+        flush(nowNs);
+        if (state instanceof SessionState.Streaming streaming) {
+            writer.tick(streaming.sink(), nowNs);
+        }
+    }
+
+    public String id() {
+        return subscriber.id();
+    }
+
+    /** To be called by the registry only. */
+    void setId(String id) {
+        subscriber.setId(id);
+    }
+
+    public SubscribeOptions options() {
+        return subscriber.options();
+    }
+
+    /** Replaces the filters of a subscription without a group. */
+    public void setFilters(List<String> filters) {
+        subscriber.setFilters(filters);
+        mailbox.onFiltersChanged();
+    }
+
+    /** Sets the caller that has connected again to a sink that stays. */
+    public void setCaller(Caller returned) {
+        subscriber.setCaller(returned);
+    }
+
+    /** Whether no application reads the messages at present. */
+    boolean isAway() {
+        return sink() == null || sink().isAway();
+    }
+
+    /** The owner. Only callers with the same principal may resume and end the subscription. */
+    public Caller caller() {
+        return subscriber.caller();
+    }
+
+    /** The numbers of its messages; null if no sink has sent them. */
+    public EventCursor cursor() {
+        return cursor;
+    }
+
+    void setCursor(EventCursor newCursor) {
+        cursor = newCursor;
+    }
+
+    /** The number of the subscription in the router. */
+    public long handle() {
+        return subscriber.handle();
+    }
+
+    void setHandle(long newHandle) {
+        subscriber.setHandle(newHandle);
+    }
+
+    public SessionState state() {
+        return state;
+    }
+
+    /** The present sink, null while there is none. */
+    public SubscriberSink sink() {
+        return state instanceof SessionState.Attached attached ? attached.sink() : null;
+    }
+
+    /** The missed messages whose outcome is not known yet; empty while the session is attached. */
+    private MissedMessages missedSoFar() {
+        MissedMessages missed = missed();
+        return missed == null ? new MissedMessages() : missed;
+    }
+
+    /** The missed messages; null while the session is attached. */
+    public MissedMessages missed() {
+        if (state instanceof SessionState.Detached detached) {
+            return detached.missed();
+        }
+        return state instanceof SessionState.Resuming resuming ? resuming.missed() : null;
+    }
+
+    private long missedCount() {
+        return missed() == null ? 0 : missed().count();
+    }
+
+    /** The id of the last message that was written to one of its sinks, empty before the first. */
+    String lastWrittenId() {
+        return writer.lastMessageId();
+    }
+
+    /** The position of an application that has received no message yet. */
+    StartPosition startPosition() {
+        return writer.start();
+    }
+
+    /** The subscription as operators see it. */
+    SubscriptionStatus view() {
+        boolean attached = !isAway();
+        SubscribeOptions options = options();
+        Mailbox.Counts counts = mailbox.counts();
+        return new SubscriptionStatus(
+                handle(),
+                id(),
+                options.filters(),
+                options.group(),
+                attached
+                        ? SubscriptionState.STREAMING
+                        : state instanceof SessionState.Paused || sink() != null
+                                ? SubscriptionState.PAUSED
+                                : SubscriptionState.LINGERING,
+                attached ? caller().address() : "",
+                createdMs,
+                mailbox.queued(),
+                counts.limit(),
+                writer.delivered(),
+                counts.dropped(),
+                counts.expired(),
+                missedCount(),
+                options.batches(),
+                options.retained(),
+                mailbox.inFlight(),
+                counts.redelivered());
+    }
+}

@@ -1,0 +1,109 @@
+package io.nexusd.core.session.registry;
+
+import io.nexusd.core.session.Bookmarks;
+import io.nexusd.core.session.EndReason;
+import io.nexusd.core.session.ResumeOptions;
+import io.nexusd.core.session.SubscriberSink;
+import io.nexusd.core.session.SubscriptionIds;
+import io.nexusd.model.BoundedMap;
+import io.nexusd.model.note.CallNote.Presence;
+import io.nexusd.security.Caller;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Finds sessions for calls that other nodes forward. A key is the hash code of the id, which makes the search cheap, and a digest of id and
+ * principal. It hides the id, which is enough to end a subscription, from those who can read an unencrypted link.
+ */
+public final class SessionKeys {
+    private static final int MAX_REMEMBERED = 10_000;
+
+    /** A subscription as its application names it. */
+    public record Name(Caller caller, String id) {}
+
+    private final SessionRegistry registry;
+    private final Bookmarks bookmarks;
+    private final Map<String, Name> found = BoundedMap.leastRecentlyUsed(MAX_REMEMBERED);
+
+    public SessionKeys(SessionRegistry registry, Bookmarks bookmarks) {
+        this.registry = registry;
+        this.bookmarks = bookmarks;
+    }
+
+    public static String of(Caller caller, String id) {
+        return id.hashCode() + ":" + digest(caller, id);
+    }
+
+    /** A digest, because an id is enough to end a subscription, and links may be unencrypted. */
+    public static String digest(Caller caller, String id) {
+        try {
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256")
+                            .digest((id + "\n" + caller.principal()).getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+
+    public Presence presence(Caller caller, String id) {
+        Session session = registry.get(caller, id);
+        if (session == null) {
+            return Presence.ABSENT;
+        }
+        return session.isAway() ? Presence.KEPT : Presence.STREAMING;
+    }
+
+    /** Returns the subscription of a key, which may have ended since. */
+    public Optional<Name> find(String key) {
+        return Optional.ofNullable(found.computeIfAbsent(key, this::search));
+    }
+
+    private Name search(String key) {
+        int hash;
+        try {
+            hash = Integer.parseInt(key.substring(0, Math.max(0, key.indexOf(':'))));
+        } catch (NumberFormatException e) {
+            return null;
+        }
+        for (Session session : registry.all()) {
+            if (session.id().hashCode() == hash
+                    && of(session.caller(), session.id()).equals(key)) {
+                return new Name(session.caller(), session.id());
+            }
+        }
+        return null;
+    }
+
+    /** Whether a request to resume would gain from the bookmark of another node that still has the subscription. */
+    public boolean needsRelease(Caller caller, ResumeOptions request) {
+        return request.position().isEmpty()
+                && !request.options().isNamed()
+                && request.hasIssuedId()
+                && !SubscriptionIds.isOfMember(request.id())
+                && presence(caller, request.id()) == Presence.ABSENT
+                && bookmarks.mayServe(request);
+    }
+
+    /**
+     * Ends a subscription that is being resumed on another node, and leaves its bookmark.
+     *
+     * @param isAcknowledged whether it is resumed with acknowledgements; a bookmark does not have the options
+     */
+    public void release(Name name, boolean isAcknowledged) {
+        Session session = registry.get(name.caller(), name.id());
+        if (session != null
+                && !registry.isHeld(session)
+                && session.options().acknowledgement().isPresent() == isAcknowledged) {
+            SubscriberSink sink = session.sink();
+            session.leave(bookmarks, System.nanoTime());
+            registry.remove(session);
+            if (sink != null) {
+                sink.end(EndReason.RESUMED_ELSEWHERE);
+            }
+        }
+    }
+}

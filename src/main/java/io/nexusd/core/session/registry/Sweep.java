@@ -1,0 +1,72 @@
+package io.nexusd.core.session.registry;
+
+import io.nexusd.telemetry.Meters;
+import io.nexusd.telemetry.SubscriberGauges;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Queue;
+import java.util.function.BiConsumer;
+
+/** One pass of periodic work over sessions. It takes several ticks if there are many, so that they cannot occupy the event loop. */
+final class Sweep {
+    /** The default of app.max-subscriptions. A session takes about a microsecond. */
+    static final int SESSIONS_PER_TICK = 10_000;
+
+    /** Among more sessions, only each fourth pass visits the idle ones. */
+    static final int FEW_SESSIONS = 1000;
+
+    private static final int PASSES_PER_IDLE_VISIT = 4;
+
+    private final Queue<Session> unvisited;
+    private final int passesWithoutIdle;
+    private int deepest;
+    private long queued;
+    private long inFlight;
+
+    Sweep(Collection<Session> sessions) {
+        this(sessions, 0);
+    }
+
+    private Sweep(Collection<Session> sessions, int passesWithoutIdle) {
+        this.passesWithoutIdle = passesWithoutIdle;
+        unvisited = new ArrayDeque<>(sessions);
+    }
+
+    /** The pass after this one. */
+    Sweep next(Collection<Session> sessions) {
+        // Passes of several ticks are too far apart to leave anything out.
+        boolean maySkipIdle = sessions.size() > FEW_SESSIONS && sessions.size() <= SESSIONS_PER_TICK;
+        return new Sweep(sessions, maySkipIdle ? (passesWithoutIdle + 1) % PASSES_PER_IDLE_VISIT : 0);
+    }
+
+    /** Visits the next sessions. {@code onOver} must end a detached session whose time has passed. */
+    void advance(long nowNs, BiConsumer<Session, Meters.Dropped> onOver) {
+        for (int i = 0; i < SESSIONS_PER_TICK && !isComplete(); i++) {
+            Session session = unvisited.remove();
+            if (passesWithoutIdle > 0 && session.isIdle()) {
+                continue;
+            }
+            if (session.state() instanceof SessionState.Detached detached) {
+                if (detached.isOver(nowNs)) {
+                    onOver.accept(session, detached.outcome());
+                    continue;
+                }
+                queued += detached.missed().count();
+            }
+            session.tick(nowNs);
+            deepest = Math.max(deepest, session.mailbox().queued());
+            queued += session.mailbox().queued();
+            inFlight += session.mailbox().inFlight();
+        }
+    }
+
+    boolean isComplete() {
+        return unvisited.isEmpty();
+    }
+
+    /** Publishes the sums of a complete pass. */
+    void report(SubscriberGauges.Counts gauges) {
+        gauges.setQueued(queued, deepest);
+        gauges.setUnacknowledged(inFlight);
+    }
+}

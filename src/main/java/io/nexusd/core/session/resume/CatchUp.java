@@ -1,0 +1,554 @@
+package io.nexusd.core.session.resume;
+
+import io.nexusd.bus.Recovery.Found;
+import io.nexusd.bus.Recovery.Interrupted;
+import io.nexusd.bus.Recovery.Progress;
+import io.nexusd.bus.Recovery.Read;
+import io.nexusd.bus.Recovery.Survey;
+import io.nexusd.core.replay.Cursor;
+import io.nexusd.core.replay.Lanes;
+import io.nexusd.core.session.Notice;
+import io.nexusd.core.session.QueuedMessage;
+import io.nexusd.core.session.QueuedMessage.Kind;
+import io.nexusd.core.session.SubscribeOptions;
+import io.nexusd.core.session.SubscriberEvent;
+import io.nexusd.core.session.queue.DeliveryQueue;
+import io.nexusd.core.session.queue.QueueMemory;
+import io.nexusd.core.session.queue.SessionOutlet;
+import io.nexusd.core.session.storage.Journal;
+import io.nexusd.model.Envelope;
+import io.nexusd.model.Loss;
+import io.nexusd.model.Position;
+import io.nexusd.model.TopicCover;
+import io.nexusd.telemetry.Meters;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The position of one subscription, and its way back to live messages. While it reads origin logs, live messages wait in its queue; both
+ * are merged by number, and the position removes the second copy. Does no I/O. Lives on the event loop of the sessions.
+ */
+public final class CatchUp {
+    /** A member that is new to a resumed subscription may route by an interest without it, if they met within this time. */
+    private static final long YOUNG_NS = 10_000_000_000L;
+
+    private static final Comparator<QueuedMessage> BY_NUMBER = Comparator.<QueuedMessage>comparingLong(
+                    message -> message.envelope().number())
+            .thenComparing(message -> message.envelope().source());
+
+    /** Where a subscription is on its way back. In each state, lanes may be reading logs that an interruption has opened. */
+    private enum State {
+        /** It is not replaying, and knows all logs that it has to read. */
+        LIVE,
+        /** It has a position whose logs are not known; the next replay asks for them. */
+        SURVEY_DUE,
+        /** A replay waits for the origins that may have messages after its position. */
+        SURVEYING,
+        /** A replay merges the history, the logs and the queue. */
+        REPLAYING;
+
+        boolean lacksSurvey() {
+            return this == SURVEY_DUE || this == SURVEYING;
+        }
+
+        boolean isReplay() {
+            return this == SURVEYING || this == REPLAYING;
+        }
+
+        State withSurveyDue() {
+            return isReplay() ? SURVEYING : SURVEY_DUE;
+        }
+
+        State withoutSurvey() {
+            return isReplay() ? REPLAYING : LIVE;
+        }
+    }
+
+    private final DeliveryQueue queue;
+    private final Meters meters;
+    private final SessionOutlet outlet;
+    private final Runnable onProgress;
+    private final Lanes lanes = new Lanes(this::read, this::onFound);
+    private final LateRetained retained = new LateRetained();
+    /** Merged events that precede the queue. */
+    private final Deque<SubscriberEvent> ready = new ArrayDeque<>();
+    /** Where the position moves when these events are written. */
+    private final Map<String, Long> ends = new HashMap<>();
+
+    private final Gaps unreported = new Gaps();
+    /** The drained origins whose logs a stored session has read to the end, until the position has moved there. Null for none. */
+    private Set<String> completed;
+    /** The ids of the messages that the subscription has got ahead of its position. Null for none. */
+    private Set<String> anticipated;
+
+    /** Null for a member of a group, and until the router has added the subscription. */
+    private Cursor cursor;
+
+    private SubscribeOptions options;
+    private Position node;
+    private State state = State.LIVE;
+    private Journal journal = Journal.NONE;
+
+    /** Null unless the state is a replay. */
+    private ResumeReplay replay;
+
+    private String formerHome = "";
+    private OptionalLong resumedNs = OptionalLong.empty();
+    private long mergedThrough;
+    private long anticipatedThrough;
+    private long expired;
+    private int readyMessages;
+    private long readyBytes;
+    private boolean isStopped;
+    private boolean hasNewPosition;
+
+    /** Creates the state of a new session, which {@code onProgress} flushes. */
+    public CatchUp(
+            SubscribeOptions options, DeliveryQueue queue, Meters meters, SessionOutlet outlet, Runnable onProgress) {
+        this.options = options;
+        this.queue = queue;
+        this.meters = meters;
+        this.outlet = outlet;
+        this.onProgress = onProgress;
+    }
+
+    public void keepIn(Journal newJournal) {
+        journal = newJournal;
+    }
+
+    public void setOptions(SubscribeOptions changed) {
+        options = changed;
+    }
+
+    /** The router has added the subscription at this position. */
+    public void begin(Position start) {
+        if (!options.isShared()) {
+            node = start;
+            cursor = new Cursor(start);
+        }
+    }
+
+    /** Continues at a position. With {@code isSurveyed}, the next replay reads all logs from there, and not only the interrupted ones. */
+    public void moveTo(Position position, boolean isSurveyed) {
+        cursor = new Cursor(position);
+        state = isSurveyed ? state.withSurveyDue() : state;
+        formerHome = position.home().equals(node.home()) ? formerHome : position.home();
+        if (position.is(Position.Flag.MESHED)) {
+            node = node.with(Position.Flag.MESHED);
+        }
+        if (position.is(Position.Flag.INEXACT)) {
+            addGap(Loss.UNKNOWN_POSITION);
+        }
+    }
+
+    /** Begins the replay of a resumed subscription. */
+    public void resume(ResumeReplay begun, Position position, long nowNs) {
+        replay = begun;
+        begun.history().forEach(journal::add);
+        resumedNs = OptionalLong.of(nowNs);
+        state = state.lacksSurvey() ? State.SURVEYING : State.REPLAYING;
+        if (state == State.SURVEYING) {
+            outlet.survey(new Survey(position, options.filters()), surveyed -> {
+                if (replay == begun) {
+                    state = State.REPLAYING;
+                    surveyed.origins().forEach(origin -> lanes.open(origin, cursor.from(origin)));
+                    if (!surveyed.isComplete()) {
+                        addGap(Loss.UNKNOWN_POSITION);
+                    }
+                    onProgress.run();
+                }
+            });
+        }
+    }
+
+    /** Begins a replay that was due when the last stream broke, for a session that keeps its messages. */
+    public void surveyIfDue(long nowNs) {
+        if (state == State.SURVEY_DUE) {
+            resume(new ResumeReplay(options.filters(), List.of(), List.of(), false, 0, true), position(), nowNs);
+        }
+    }
+
+    public void onInterrupted(Interrupted event, long nowNs) {
+        if (cursor == null || isStopped || !cursor.isConcerned(event)) {
+            return;
+        }
+        hasNewPosition |= !node.is(Position.Flag.MESHED);
+        node = node.with(Position.Flag.MESHED);
+        boolean isYoung = resumedNs.isPresent() && nowNs - resumedNs.getAsLong() < YOUNG_NS;
+        if (event.isNewTopic()
+                ? isYoung && TopicCover.overlaps(event.topics(), options.filters())
+                : isYoung || lanes.has(event.origin()) || TopicCover.overlaps(event.topics(), options.filters())) {
+            lanes.open(event.origin(), cursor.from(event));
+        }
+    }
+
+    /** Shortens the position of a streaming subscription, unless it still lacks messages from that time. */
+    public void onFloor(Position floor) {
+        if (cursor != null && !isStopped) {
+            node = floor;
+            QueuedMessage oldest = queue.oldest();
+            if (lanes.isEmpty() && !holdsLive()) {
+                cursor.raiseFloor(
+                        oldest == null
+                                ? floor.floor()
+                                : Math.min(floor.floor(), oldest.envelope().number() - YOUNG_NS));
+                anticipated = cursor.floor() < anticipatedThrough ? anticipated : null;
+            }
+        }
+    }
+
+    private void read(String origin, long after, long awayNs, Consumer<Found> reply) {
+        outlet.read(new Read(origin, options.filters(), after, outlet.pageBytes(lanes.size()), awayNs), found -> {
+            if (found.progress() == Progress.LIVE && found.through() < after) {
+                // A position from the future would hide every message.
+                cursor.rewind(origin, found.through());
+            }
+            reply.accept(found);
+        });
+    }
+
+    private void onFound(String origin, long after, Found found, boolean isNewLoss) {
+        boolean isLost = found.progress() == Progress.LOST;
+        if (isNewLoss) {
+            journal.onGap(origin, after);
+        }
+        if (journal.isOn() && found.progress() == Progress.SEALED) {
+            completed = completed == null ? new HashSet<>() : completed;
+            completed.add(origin);
+        }
+        if (isNewLoss && !(isLost && cursor.isReported(origin, found.lostSince()))) {
+            unreported.add(
+                    found.loss().orElseThrow(), origin, after, isLost ? found.through() : found.evictedThrough());
+            cursor.setReported(origin, isLost ? found.through() : 0);
+        } else if (!found.messages().isEmpty()) {
+            cursor.setReported(origin, 0);
+        }
+
+        onProgress.run();
+    }
+
+    /** Whether the queue must not be read. */
+    public boolean holdsLive() {
+        return state.isReplay() || !ready.isEmpty() || lanes.isActive();
+    }
+
+    /** Requests pages and merges what has arrived. To be called while there is a sink. */
+    public void advance(long nowNs) {
+        if (state.lacksSurvey() || isStopped || (state == State.LIVE && lanes.isEmpty())) {
+            return;
+        }
+        if (ready.isEmpty() && holdsLive()) {
+            merge(nowNs);
+        }
+        lanes.request(nowNs);
+    }
+
+    private void merge(long nowNs) {
+        long frontier = lanes.frontier();
+        boolean isLast = frontier == Long.MAX_VALUE;
+        List<Envelope> found = lanes.release(frontier);
+        if (found.isEmpty() && !isLast) {
+            return;
+        }
+        // The copies of this node come first and win, because they have its sequence numbers and receipts.
+        List<QueuedMessage> all = replay == null ? new ArrayList<>() : replay.takeThrough(frontier);
+        long replayedThrough = -1;
+        for (QueuedMessage message : all) {
+            journal.remove(message.envelope());
+            replayedThrough = Math.max(replayedThrough, message.envelope().number());
+        }
+        all.addAll(queue.takeThrough(frontier));
+        Set<String> present = new HashSet<>();
+        all.forEach(message -> present.add(message.envelope().messageId()));
+        int recovered = 0;
+        for (Envelope envelope : found) {
+            replayedThrough = Math.max(replayedThrough, envelope.number());
+            if (!present.contains(envelope.messageId()) && !retained.wasDelivered(envelope)) {
+                all.add(new QueuedMessage(
+                        envelope, 0, Kind.LIVE, !envelope.source().equals(node.home()), nowNs));
+                recovered++;
+            }
+        }
+        meters.recovered(recovered);
+        if (recovered > 0
+                || all.stream()
+                                .map(message -> message.envelope().source())
+                                .distinct()
+                                .count()
+                        > 1) {
+            // The history lacks these messages, or may have them in another order.
+            mergedThrough = Math.max(mergedThrough, replayedThrough);
+        }
+        all.sort(BY_NUMBER);
+        all.removeIf(message -> lanes.isPremature(message.envelope()) && supersede(message));
+        all.forEach(message -> retained.onMerged(message.envelope()));
+        readyMessages += all.size();
+        all.forEach(this::onReady);
+        ready.addAll(replay == null ? all : replay.label(all, isLast ? replayedThrough : frontier, recovered, isLast));
+        if (isLast) {
+            finish(nowNs);
+        }
+    }
+
+    private void onReady(QueuedMessage message) {
+        readyBytes += message.bytes();
+        journal.add(message);
+    }
+
+    private void finish(long nowNs) {
+        ends.putAll(lanes.close());
+        if (replay != null) {
+            replay.retained(!unreported.isEmpty()).forEach(envelope -> retained.defer(envelope, Kind.RETAINED));
+        }
+        List<QueuedMessage> late = retained.takeDeferred(nowNs);
+        meters.targets(late.size());
+        readyMessages += late.size();
+        late.forEach(this::onReady);
+        for (int i = late.size() - 1; i >= 0; i--) {
+            ready.addFirst(late.get(i));
+        }
+        replay = null;
+        state = State.LIVE;
+        applyEnds();
+    }
+
+    /** Whether enough is known for the first event of a resumed stream. */
+    public boolean canStart() {
+        return !state.isReplay() || !ready.isEmpty();
+    }
+
+    public void addGap(Loss loss) {
+        unreported.add(loss, "", floor(), 0);
+    }
+
+    /** Removes and counts the gaps that the subscriber does not know yet. */
+    public List<Notice.Gap> takeGaps() {
+        if (unreported.isEmpty()) {
+            return List.of();
+        }
+        List<Notice.Gap> gaps = unreported.take();
+        gaps.forEach(gap -> meters.gap(gap.reason()));
+        hasNewPosition = true;
+        if (replay != null) {
+            replay.onGap();
+        }
+        return gaps;
+    }
+
+    /** Removes the number of recovered messages that had expired. */
+    public long takeExpired() {
+        long taken = expired;
+        expired = 0;
+        return taken;
+    }
+
+    /** Removes and returns merged events of approximately the given size; empty if there are none at present. */
+    public List<SubscriberEvent> next(int maxBytes, int maxMessages, long nowNs) {
+        List<SubscriberEvent> events = new ArrayList<>();
+        int bytes = 0;
+        int messages = 0;
+        while (!ready.isEmpty() && bytes < maxBytes && messages < maxMessages) {
+            SubscriberEvent event = ready.remove();
+            if (!(event instanceof QueuedMessage message)) {
+                events.add(event);
+            } else if (isDue(message, nowNs)) {
+                events.add(message);
+                bytes += message.bytes();
+                messages++;
+            }
+            if (ready.isEmpty()) {
+                applyEnds();
+                advance(nowNs);
+            }
+        }
+        return events;
+    }
+
+    private boolean isDue(QueuedMessage message, long nowNs) {
+        readyMessages--;
+        readyBytes -= message.bytes();
+        journal.remove(message.envelope());
+        if (!pass(message)) {
+            return !supersede(message);
+        }
+        if (!message.envelope().expiredAt(nowNs)) {
+            return true;
+        }
+        expired++;
+        meters.dropped(Meters.Dropped.EXPIRED, message.topic(), 1);
+        settle(message, false);
+        return false;
+    }
+
+    private void applyEnds() {
+        if (ready.isEmpty() && !ends.isEmpty()) {
+            ends.forEach(cursor::advance);
+            if (completed != null) {
+                // After a restart of all nodes nobody knows these origins, which is no gap then.
+                ends.keySet().stream()
+                        .filter(completed::remove)
+                        .forEach(origin -> cursor.setReported(origin, cursor.from(origin)));
+                journal.onMoved();
+            }
+            ends.clear();
+            hasNewPosition = true;
+        }
+    }
+
+    /** Whether a message from the queue is written. Otherwise it is counted as superseded. */
+    public boolean admits(QueuedMessage message) {
+        return (!lanes.isPremature(message.envelope()) && pass(message)) || !supersede(message);
+    }
+
+    /** Moves the position past a message; false if the subscription has it already. */
+    public boolean pass(QueuedMessage message) {
+        Envelope envelope = message.envelope();
+        if (cursor == null || envelope.number() == 0 || message.kind() == Kind.RETAINED) {
+            return true;
+        }
+        if (!cursor.advance(envelope.source(), envelope.number())) {
+            return false;
+        }
+        journal.onPassed(envelope);
+        return anticipated == null || !anticipated.remove(envelope.messageId());
+    }
+
+    /** The subscription has got a message in another way. It does not get it again from a log or a link. */
+    public void anticipate(Envelope message) {
+        anticipated = anticipated == null ? new HashSet<>() : anticipated;
+        anticipated.add(message.messageId());
+        anticipatedThrough = Math.max(anticipatedThrough, message.number());
+    }
+
+    /** Arranges that a message for which the queue has no room is read from its log; false if it is in none. */
+    public boolean recovers(QueuedMessage message) {
+        Envelope envelope = message.envelope();
+        if (cursor == null || envelope.number() == 0) {
+            return false;
+        }
+        lanes.open(envelope.source(), envelope.number() - 1);
+        return supersede(message);
+    }
+
+    /** Counts a copy that is not needed. Returns true, for the use in conditions. */
+    private boolean supersede(QueuedMessage message) {
+        meters.dropped(Meters.Dropped.SUPERSEDED, 1);
+        settle(message, true);
+        return true;
+    }
+
+    private void settle(QueuedMessage message, boolean isDelivered) {
+        if (message.receipt() != 0) {
+            outlet.settled(message, isDelivered);
+        }
+    }
+
+    /** Whether a retained message that was fetched from another node is written now. During a catch-up it waits, as the log may have it. */
+    public boolean admitsRetained(Envelope envelope, Kind kind) {
+        if (!state.isReplay() && !lanes.isActive()) {
+            return retained.deliver(envelope);
+        }
+        retained.defer(envelope, kind);
+        return false;
+    }
+
+    /** The messages that wait here, none of which the position has passed. */
+    public List<QueuedMessage> waiting() {
+        List<QueuedMessage> messages = new ArrayList<>();
+        ready.stream().filter(QueuedMessage.class::isInstance).forEach(event -> messages.add((QueuedMessage) event));
+        messages.addAll(replay == null ? List.of() : replay.history());
+        return messages;
+    }
+
+    /** Discards what was merged and not written, because the stream or the session has ended. The next replay reads it again. */
+    public void reset(Meters.Dropped reason) {
+        state = state == State.LIVE && readyMessages == 0 ? State.LIVE : State.SURVEY_DUE;
+        meters.dropped(reason, size());
+        if (journal.isOn()) {
+            waiting().forEach(message -> journal.remove(message.envelope()));
+        }
+        replay = null;
+        ready.clear();
+        readyMessages = 0;
+        readyBytes = 0;
+        ends.clear();
+        lanes.restart();
+    }
+
+    /** Gives up what is missing, for a subscriber that wants no replay. Returns whether there may have been something. */
+    boolean skip() {
+        boolean wasBehind = state.lacksSurvey() || !lanes.isEmpty();
+        state = state.withoutSurvey();
+        lanes.clear();
+        return wasBehind;
+    }
+
+    /** Reads no further pages, because the node drains. */
+    public void stop() {
+        isStopped = true;
+    }
+
+    public boolean hasPosition() {
+        return cursor != null;
+    }
+
+    /** The floor of the position; 0 without one. */
+    public long floor() {
+        return cursor == null ? 0 : cursor.floor();
+    }
+
+    /** Whether the history of this node does not reflect what the subscription has received or lacks. */
+    boolean hasLeftHistory() {
+        return state.lacksSurvey() || (cursor != null && mergedThrough > cursor.floor());
+    }
+
+    /** Whether logs may have messages that the subscription lacks. */
+    public boolean isBehind() {
+        return isStopped || state != State.LIVE || !lanes.isEmpty() || !ready.isEmpty();
+    }
+
+    boolean isInterrupted() {
+        return !lanes.isEmpty();
+    }
+
+    /** The position after everything that was written. */
+    public Position position() {
+        Position position = cursor.position(node);
+        if (!formerHome.isEmpty() && (state.lacksSurvey() || lanes.has(formerHome))) {
+            position = position.after(Map.of(formerHome, cursor.from(formerHome)));
+        }
+        return unreported.isEmpty() ? position : position.with(Position.Flag.INEXACT);
+    }
+
+    /** Whether the position has changed by more than the numbers of written messages since the last call. */
+    public boolean takeNewPosition() {
+        boolean taken = hasNewPosition;
+        hasNewPosition = false;
+        return taken;
+    }
+
+    /** The memory of the messages that wait here. */
+    public long bytes() {
+        return state == State.LIVE && readyMessages == 0 && lanes.isEmpty()
+                ? 0
+                : QueueMemory.weight(readyBytes, readyMessages) + lanes.bytes() + (replay == null ? 0 : replay.bytes());
+    }
+
+    public boolean isNextLarge() {
+        return ready.peek() instanceof QueuedMessage message && message.isLargeAndUnwritten();
+    }
+
+    /** The number of messages that wait here. */
+    public int size() {
+        return readyMessages + (replay == null ? 0 : replay.size());
+    }
+}

@@ -1,0 +1,113 @@
+package io.nexusd.core.session.storage;
+
+import io.nexusd.codec.SessionRowCodec;
+import io.nexusd.codec.SessionRowCodec.Run;
+import io.nexusd.model.BoundedMap;
+import io.nexusd.model.Bytes;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The messages that a stored session has taken in, as runs of numbers without a gap. A position cannot tell: it also passes what was out of
+ * reach, and another copy of the session may have just that. A forgotten run causes duplicates, never a loss. Not thread-safe.
+ */
+public final class PassedMessages {
+    private static final int MAX_RUNS = 32;
+    private static final int RUN_BYTES = 80;
+
+    /** The oldest first. */
+    private final List<Run> closed = new ArrayList<>(0);
+    /** The runs that grow, by origin. */
+    private final Map<String, Run> open = new LinkedHashMap<>(2, 1, true);
+    /** The number after which an origin has a gap that the session has yet to pass. */
+    private final Map<String, Long> gaps = new BoundedMap<>(MAX_RUNS);
+
+    private boolean isChanged;
+
+    /** Adds the next message of an origin. */
+    void add(String origin, long number) {
+        Run run = open.get(origin);
+        if (!gaps.isEmpty() && number > gaps.getOrDefault(origin, Long.MAX_VALUE)) {
+            gaps.remove(origin);
+            if (run != null) {
+                closed.add(run);
+                run = null;
+            }
+        }
+        open.put(
+                origin,
+                run == null ? new Run(hash(origin), number, number) : new Run(run.origin(), run.first(), number));
+        onChanged();
+    }
+
+    /** Messages of an origin after this number are missing. */
+    void onGap(String origin, long after) {
+        gaps.put(origin, after);
+    }
+
+    /** Adds the runs of an earlier process, of another node or of another copy. */
+    void addAll(Bytes encoded) {
+        for (Run run : SessionRowCodec.runs(encoded)) {
+            if (!covers(run.origin(), run.first(), run.last())) {
+                closed.add(run);
+            }
+        }
+        closed.sort(Comparator.comparingLong(Run::last));
+        onChanged();
+    }
+
+    private void onChanged() {
+        isChanged = true;
+        while (closed.size() + open.size() > MAX_RUNS) {
+            if (closed.isEmpty()) {
+                open.remove(open.keySet().iterator().next());
+            } else {
+                closed.remove(0);
+            }
+        }
+    }
+
+    boolean contains(String origin, long number) {
+        return covers(hash(origin), number, number);
+    }
+
+    public boolean hasAnyOf(String origin) {
+        return covers(hash(origin), Long.MAX_VALUE, 0);
+    }
+
+    private boolean covers(long origin, long first, long last) {
+        return runs().anyMatch(run -> run.origin() == origin && run.first() <= first && last <= run.last());
+    }
+
+    private Stream<Run> runs() {
+        return Stream.concat(closed.stream(), open.values().stream());
+    }
+
+    /** Whether the runs have changed since the last call. */
+    boolean takeChange() {
+        boolean taken = isChanged;
+        isChanged = false;
+        return taken;
+    }
+
+    public Bytes encode() {
+        return SessionRowCodec.encode(runs().toList());
+    }
+
+    int bytes() {
+        return RUN_BYTES * (closed.size() + open.size());
+    }
+
+    /** Part of the format. */
+    private static long hash(String origin) {
+        long hash = 0;
+        for (int i = 0; i < origin.length(); i++) {
+            hash = (hash ^ origin.charAt(i)) * 1_099_511_628_211L;
+        }
+        return hash;
+    }
+}

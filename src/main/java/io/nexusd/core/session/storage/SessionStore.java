@@ -1,0 +1,317 @@
+package io.nexusd.core.session.storage;
+
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Recovery;
+import io.nexusd.bus.Roaming;
+import io.nexusd.bus.Storage.Row;
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.codec.EnvelopeEncoder;
+import io.nexusd.codec.SessionRowCodec;
+import io.nexusd.codec.SessionRowCodec.Head;
+import io.nexusd.codec.SessionRowCodec.Node;
+import io.nexusd.core.disk.Disk;
+import io.nexusd.core.memory.Account;
+import io.nexusd.core.memory.Holder;
+import io.nexusd.core.session.storage.StoredMessages.Stored;
+import io.nexusd.model.Position;
+import io.nexusd.model.note.RoamingNote.Parcel;
+import io.nexusd.model.note.RoamingNote.Title;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The MQTT sessions and named subscriptions on disk, each in a {@link Journal}. One commit has the changes of all of them. Without a disk it
+ * is empty, and everything counts as committed. Lives on the event loop of the sessions.
+ */
+public final class SessionStore {
+    private static final Logger LOG = LoggerFactory.getLogger(SessionStore.class);
+
+    /** The row under {@link StoredMessages#KEY} with what all sessions share. */
+    private static final long NODE_ROW = 0;
+
+    private static final int JOURNAL_BYTES = 400;
+
+    /** Continues the stored sessions of one kind. */
+    @FunctionalInterface
+    public interface Opener {
+        /** Opens a session whose times count from {@code baseNs}. */
+        void open(Parcel parcel, long baseNs, Journal journal);
+    }
+
+    private final Bus bus;
+    /** Null without a disk, like the next three. */
+    private Disk disk;
+
+    private WriteBehind writes;
+    private StoredMessages messages;
+    private Account memory;
+    private final Map<Predicate<Title>, Opener> openers = new LinkedHashMap<>();
+    private final Map<String, Journal> journals = new HashMap<>();
+    private Set<Journal> changed = new LinkedHashSet<>();
+    private final Set<String> deleted = new HashSet<>();
+    /** By message id. The publishers that wait for their answers bound it. */
+    private final Map<String, Runnable> companions = new HashMap<>();
+
+    private Node node = new Node(Optional.empty(), 0, 0, 0, 0, 0);
+    /** When the first process of the directory would have started if none had ever stopped. */
+    private long firstStartNs;
+
+    private long passedBytes;
+    private boolean isNodeChanged;
+    /** Null except during the load. */
+    private Load load;
+
+    public SessionStore(Bus bus) {
+        this.bus = bus;
+    }
+
+    /** Whether there is a disk. */
+    public boolean isOn() {
+        return disk != null;
+    }
+
+    public boolean isEmpty() {
+        return journals.isEmpty();
+    }
+
+    public void register(Predicate<Title> kind, Opener opener) {
+        openers.put(kind, opener);
+    }
+
+    /** Opens the stored sessions, and tells the router of them. To be called once, when every kind is registered. */
+    public Future<Void> load(Vertx vertx, Disk from) {
+        if (!from.isOn()) {
+            return Future.succeededFuture();
+        }
+        disk = from;
+        writes = new WriteBehind(vertx, disk, this::write);
+        messages = new StoredMessages(disk);
+        memory = bus.memory().open(Holder.SUBSCRIPTIONS);
+        bus.answer(Roaming.STORED, this::committed);
+        bus.on(Roaming.PLACED, this::onGone);
+        bus.on(Roaming.OUTDATED, parcel -> onGone(parcel.title()));
+        bus.on(Roaming.MEMBERS, members -> change(node.floor(), members));
+        return disk.found()
+                .compose(found -> {
+                    load = new Load(new LoadLimit(bus.memory(), found.jobBytes()));
+                    return disk.load(Table.SESSIONS, load::add);
+                })
+                .map(v -> {
+                    load.end();
+                    load = null;
+                    firstStartNs = System.nanoTime() - (node.uptimeMs() + 1) * 1_000_000;
+                    writes.onChanged();
+                    bus.on(Recovery.FLOOR, floor -> {
+                        if (!journals.isEmpty()) {
+                            journals.values().forEach(Journal::onFloor);
+                            passedBytes = journals.values().stream()
+                                    .mapToLong(journal -> journal.passed().bytes())
+                                    .sum();
+                            change(Optional.of(floor), members());
+                        }
+                    });
+                    return null;
+                });
+    }
+
+    private Roaming.Members members() {
+        return new Roaming.Members(node.members(), node.peakMembers());
+    }
+
+    private void change(Optional<Position> floor, Roaming.Members members) {
+        node = new Node(
+                floor,
+                members.count(),
+                members.peak(),
+                System.currentTimeMillis(),
+                uptimeMs(),
+                bus.memory().limit());
+        isNodeChanged = true;
+        writes.onChanged();
+    }
+
+    private long uptimeMs() {
+        return (System.nanoTime() - firstStartNs) / 1_000_000;
+    }
+
+    /** That of the session under a key; {@link Journal#NONE} if it is not stored. */
+    public Journal journal(String key) {
+        return journals.getOrDefault(key, Journal.NONE);
+    }
+
+    /** Begins to store a session, in place of an earlier one under its key. Without a disk it returns {@link Journal#NONE}. */
+    public Journal open(String key) {
+        delete(key);
+        return disk == null ? Journal.NONE : add(key);
+    }
+
+    private Journal add(String key) {
+        Journal journal = new Journal(key, disk, messages, one -> {
+            changed.add(one);
+            writes.onChanged();
+        });
+        journals.put(key, journal);
+        return journal;
+    }
+
+    public void delete(String key) {
+        Journal journal = journals.remove(key);
+        if (journal != null) {
+            journal.close();
+            changed.remove(journal);
+            deleted.add(key);
+            writes.onChanged();
+        }
+    }
+
+    /** A session that has left stays on disk until another node has it. */
+    private void onGone(Title title) {
+        Journal journal = journals.get(title.key());
+        if (journal != null && journal.isFrozenAs(title)) {
+            delete(title.key());
+        }
+    }
+
+    /** The reason why no further session or message can be stored; empty if one can. */
+    public Optional<String> refusal() {
+        return disk == null ? Optional.empty() : disk.refusal(Table.SESSIONS, "");
+    }
+
+    /** See {@link WriteBehind#committed}. */
+    public Future<Void> committed() {
+        return disk == null ? Future.succeededFuture() : writes.committed();
+    }
+
+    /**
+     * Has a change made when a message that is being published reaches a stored session, so that both are in one commit. The reply to the
+     * publish follows that commit. {@link #withdraw} has to be called then.
+     */
+    public void accompany(String messageId, Runnable change) {
+        companions.put(messageId, change);
+    }
+
+    /** Forgets the change for a message; returns whether it was not made. */
+    public boolean withdraw(String messageId) {
+        return companions.remove(messageId) != null;
+    }
+
+    public void onQueued(String messageId) {
+        Runnable change = companions.isEmpty() ? null : companions.remove(messageId);
+        if (change != null) {
+            change.run();
+        }
+    }
+
+    private void write() {
+        if (load != null) {
+            // A start that fails changes nothing.
+            return;
+        }
+        if (!journals.isEmpty() && node.memoryLimitBytes() != bus.memory().limit()) {
+            change(node.floor(), members());
+        }
+        deleted.forEach(key -> disk.delete(Table.SESSIONS, key, 0, Long.MAX_VALUE));
+        deleted.clear();
+        changed.forEach(journal -> journal.write(uptimeMs()));
+        changed = new LinkedHashSet<>();
+        messages.deleteUnheld();
+        bus.memory().setStored(messages.queuedBytes());
+        if (isNodeChanged) {
+            isNodeChanged = false;
+            disk.put(Table.SESSIONS, StoredMessages.KEY, NODE_ROW, SessionRowCodec.encode(node), null);
+        }
+        memory.set(messages.bytes() + (long) JOURNAL_BYTES * journals.size() + (journals.isEmpty() ? 0 : passedBytes));
+    }
+
+    /** Opens each session as soon as its rows are read, so that only one of them is in memory twice. */
+    private final class Load {
+        private final Map<Long, Stored> byNumber = new HashMap<>();
+        private final LoadLimit limit;
+        private int sessions;
+        private long latestMs;
+        /** Null before the first. */
+        private StoredSession session;
+
+        Load(LoadLimit limit) {
+            this.limit = limit;
+        }
+
+        void add(Row row) {
+            try {
+                read(row);
+                limit.add(row, node.memoryLimitBytes());
+            } catch (IllegalArgumentException e) {
+                throw damaged(row.key(), e);
+            }
+        }
+
+        private void read(Row row) {
+            if (row.key().equals(StoredMessages.KEY) && row.number() == NODE_ROW) {
+                node = SessionRowCodec.node(row.state());
+            } else if (row.key().equals(StoredMessages.KEY)) {
+                byNumber.put(
+                        row.number(),
+                        messages.onLoaded(
+                                row.number(),
+                                EnvelopeEncoder.withHead(row.message().orElseThrow())));
+            } else if (row.number() == Journal.HEAD) {
+                openLast();
+                Head head = SessionRowCodec.head(row.key(), row.state());
+                latestMs = Math.max(latestMs, head.writtenAtMs());
+                session = new StoredSession(head, SessionStore.this.add(row.key()));
+            } else if (session != null && session.key().equals(row.key())) {
+                session.add(row.number(), row.state(), byNumber);
+            } else {
+                throw new IllegalArgumentException("its first row is missing");
+            }
+        }
+
+        private void openLast() {
+            if (session == null) {
+                return;
+            }
+            Parcel parcel = session.parcel();
+            long elapsedMs =
+                    session.elapsedMs(Math.min(disk.awayMs(), System.currentTimeMillis() - node.writtenAtMs()));
+            long baseNs = System.nanoTime() - elapsedMs * 1_000_000;
+            session.journal.setLoaded(session.loaded(node, elapsedMs));
+            // Before it is opened, because a session that has expired is given up at once.
+            bus.publish(Roaming.RESTORED, parcel.title());
+            sessions++;
+            try {
+                openers.forEach((kind, opener) -> {
+                    if (kind.test(parcel.title())) {
+                        opener.open(parcel, baseNs, session.journal);
+                    }
+                });
+            } catch (IllegalArgumentException e) {
+                throw damaged(session.key(), e);
+            }
+        }
+
+        void end() {
+            openLast();
+            bus.publish(Roaming.LOADED, new Roaming.Loaded(members(), latestMs * 1_000_000));
+            if (sessions > 0) {
+                LOG.info("sessions loaded sessions={} messages={}", sessions, byNumber.size());
+            }
+        }
+
+        private IllegalStateException damaged(String key, IllegalArgumentException cause) {
+            return new IllegalStateException(
+                    "the session '" + key + "' in data.dir is damaged: " + cause.getMessage()
+                            + "; restore a backup, or move the directory away to start without its content",
+                    cause);
+        }
+    }
+}
