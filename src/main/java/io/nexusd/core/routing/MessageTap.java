@@ -17,12 +17,15 @@ import java.util.Map;
 
 /**
  * The message tap: copies of all routed messages while a client watches them, and counts by topic while a client requests them. While both
- * are off, a message costs one comparison. The number of unanswered bursts is bounded; further messages are only counted. Lives on the event
+ * are off, a message costs one comparison. Unanswered bursts and the messages behind them are bounded; the rest is only counted. Lives on the event
  * loop of the router.
  */
 final class MessageTap {
     /** Maximum number of unanswered bursts of a frontend. Each has at most the 4 MiB that a publish call may have unanswered. */
     private static final int MAX_BURSTS_IN_FLIGHT = 4;
+
+    /** Limits what waits behind them. A few publishers can cause more bursts in one turn of the event loop. */
+    private static final int MAX_WAITING_BYTES = 256 * 1024;
 
     /** Maximum number of topics that are counted separately. */
     private static final int MAX_TOPICS = 2000;
@@ -42,8 +45,19 @@ final class MessageTap {
     private long countTimer;
 
     private static final class Watcher {
+        private final List<TappedMessage> waiting = new ArrayList<>();
+        private long waitingBytes;
         private int burstsInFlight;
         private long missed;
+
+        void hold(TappedMessage message) {
+            if (waitingBytes < MAX_WAITING_BYTES) {
+                waiting.add(message);
+                waitingBytes += message.envelope().memoryBytes();
+            } else {
+                missed++;
+            }
+        }
     }
 
     private static final class Counts {
@@ -97,16 +111,28 @@ final class MessageTap {
         unsent.clear();
         watchers.forEach((frontend, watcher) -> {
             if (watcher.burstsInFlight >= MAX_BURSTS_IN_FLIGHT) {
-                watcher.missed += messages.size();
-                return;
+                messages.forEach(watcher::hold);
+            } else {
+                send(frontend, watcher, messages);
             }
-            watcher.burstsInFlight++;
-            TappedMessages burst = new TappedMessages(messages, watcher.missed);
-            watcher.missed = 0;
-            Future<Void> shown = frontend == Tap.Frontend.CONSOLE
-                    ? bus.request(Tap.TAPPED_FOR_CONSOLE, burst)
-                    : bus.request(Tap.TAPPED, burst);
-            shown.onComplete(reply -> watcher.burstsInFlight--);
+        });
+    }
+
+    private void send(Tap.Frontend frontend, Watcher watcher, List<TappedMessage> messages) {
+        watcher.burstsInFlight++;
+        TappedMessages burst = new TappedMessages(messages, watcher.missed);
+        watcher.missed = 0;
+        Future<Void> shown = frontend == Tap.Frontend.CONSOLE
+                ? bus.request(Tap.TAPPED_FOR_CONSOLE, burst)
+                : bus.request(Tap.TAPPED, burst);
+        shown.onComplete(reply -> {
+            watcher.burstsInFlight--;
+            if (!watcher.waiting.isEmpty()) {
+                List<TappedMessage> held = List.copyOf(watcher.waiting);
+                watcher.waiting.clear();
+                watcher.waitingBytes = 0;
+                send(frontend, watcher, held);
+            }
         });
     }
 

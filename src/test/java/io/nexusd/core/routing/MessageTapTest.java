@@ -105,7 +105,7 @@ class MessageTapTest {
     }
 
     @Test
-    void shouldOnlyCountMessagesWhileBurstsAreUnanswered() throws Exception {
+    void shouldHoldSomeMessagesAndCountTheRestWhileBurstsAreUnanswered() throws Exception {
         watch();
         await().atMost(LIMIT).until(() -> {
             see(3);
@@ -113,14 +113,13 @@ class MessageTapTest {
         });
         int unanswered = shown.size();
         see(5);
-        see(7);
+        see(10_000);
         assertThat(shown).as("at most four unanswered bursts").hasSize(unanswered);
         answers.forEach(answer -> answer.tryComplete());
-        await().atMost(LIMIT).until(() -> {
-            see(1);
-            return shown.size() > unanswered;
-        });
-        assertThat(shown.get(unanswered).missed()).isGreaterThanOrEqualTo(12);
+        await().atMost(LIMIT).until(() -> shown.size() > unanswered);
+TappedMessages held = shown.get(unanswered);
+assertThat(held.messages()).hasSizeBetween(5, 5000);
+assertThat(held.messages().size() + held.missed()).isGreaterThanOrEqualTo(10_005);
     }
 
     @Test

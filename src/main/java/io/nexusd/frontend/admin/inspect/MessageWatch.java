@@ -63,6 +63,7 @@ public final class MessageWatch {
                 }
             }
             viewer.flush();
+            onWritable();
         }
 
         private boolean matches(String topic) {
