@@ -115,7 +115,7 @@ func (b *batch) receipt(index int) (Receipt, error) {
 	if !response.Success {
 		return Receipt{}, refusal(codes.Code(response.ErrorCode), response.ErrorMessage)
 	}
-	if _, isJob := slices.BinarySearch(b.jobs, index); isJob && response.Copies == 0 {
+	if _, isJob := slices.BinarySearch(b.jobs, index); isJob && response.Copies == 0 && !response.Duplicate {
 		return Receipt{}, errNoJob
 	}
 	return receiptOf(&response), nil

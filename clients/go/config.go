@@ -41,6 +41,7 @@ type Config struct {
 	// FailWhenOutboxFull lets a further message fail at once. By default it waits for room.
 	FailWhenOutboxFull bool
 	// ResendUnconfirmed sends messages again whose connection broke before the answer. Subscribers may get them twice.
+	// A job that reaches the same node again runs once; across nodes that takes [Message.WithDedupID].
 	ResendUnconfirmed bool
 	// ReplyTopic is the topic below which replies come. The default is "replies".
 	ReplyTopic string

@@ -8,9 +8,12 @@ import "google.golang.org/protobuf/encoding/protowire"
 // requireJobField follows the other fields of a message that has to become a job.
 const requireJobField = "\x50\x01"
 
+const resendIDField = 12
+
 // requestSize returns the size of a message as a PublishRequest.
 func requestSize(m *Message) int {
-	size := fieldSize(len(m.Topic)) + fieldSize(len(m.Payload)) + fieldSize(len(m.ContentType)) + fieldSize(len(m.CorrelationID))
+	topic, jobTopic := m.wireTopics()
+	size := fieldSize(len(topic)) + fieldSize(len(jobTopic)) + fieldSize(len(m.Payload)) + fieldSize(len(m.ContentType)) + fieldSize(len(m.CorrelationID))
 	if m.Retain {
 		size += 2
 	}
@@ -28,7 +31,8 @@ func requestSize(m *Message) int {
 // appendRequest appends a message of that size as an element of PublishBatch.requests.
 func appendRequest(out []byte, m *Message, size int) []byte {
 	out = appendHead(out, 1, size)
-	out = appendField(out, 1, m.Topic)
+	topic, jobTopic := m.wireTopics()
+	out = appendField(out, 1, topic)
 	out = appendField(out, 2, m.Payload)
 	out = appendField(out, 3, m.ContentType)
 	if m.Retain {
@@ -44,7 +48,7 @@ func appendRequest(out []byte, m *Message, size int) []byte {
 			out = appendField(appendField(out, 1, name), 2, value)
 		}
 	}
-	return out
+	return appendField(out, 11, jobTopic)
 }
 
 func fieldSize(length int) int {

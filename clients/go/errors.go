@@ -44,6 +44,9 @@ func invalid(format string, args ...any) error {
 
 // refusal returns the error for a message that the daemon has refused.
 func refusal(code codes.Code, text string) error {
+	if strings.Contains(text, guardTopic) {
+		return fmt.Errorf("%w: %s", ErrRefused, olderDaemon)
+	}
 	switch code {
 	case codes.PermissionDenied, codes.Unauthenticated:
 		return fmt.Errorf("%w: %s", ErrDenied, text)

@@ -51,6 +51,8 @@ type Receipt struct {
 	Dropped int
 	// Copies counts the nodes that had the job when it was confirmed: 1 or 2. It is 0 for other messages, and before daemon 0.3.
 	Copies int
+	// Duplicate says that an earlier publish has made this job already. MessageID is then the id of that one.
+	Duplicate bool
 
 	// One in each line. A slice would keep receipts from being compared.
 	missedGroups string

@@ -3,9 +3,12 @@ package nexusd
 import (
 	"bytes"
 	"context"
+	"crypto/rand"
 	"fmt"
 	"slices"
+	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -16,6 +19,12 @@ const (
 	fullWindow = 32
 	// Of larger frames, only a window is kept for later batches.
 	smallFrameBytes = 128 << 10
+)
+
+// The two parts of the id by which a daemon recognizes a publish that is sent again.
+var (
+	resendPrefix = sync.OnceValue(rand.Text)
+	resendCount  atomic.Uint64
 )
 
 // outbox has the messages of a client from their publishing to their outcome, of which each gets exactly one.
@@ -46,7 +55,11 @@ func (o *outbox) add(ctx context.Context, m *Message, isAwaited, isJob bool) (Pe
 	if err := ctx.Err(); err != nil {
 		return Pending{}, fmt.Errorf("%w: %w before the message was sent", ErrUnavailable, err)
 	}
-	size := requestSize(m)
+	var resendID string
+	if o.config.ResendUnconfirmed {
+		resendID = resendPrefix() + strconv.FormatUint(resendCount.Add(1), 36)
+	}
+	size := requestSize(m) + fieldSize(len(resendID))
 	if isJob {
 		size += len(requireJobField)
 	}
@@ -62,7 +75,7 @@ func (o *outbox) add(ctx context.Context, m *Message, isAwaited, isJob bool) (Pe
 		return Pending{}, o.fullError(ctx)
 	}
 	b := o.openBatch(size)
-	b.frame = appendRequest(b.frame, m, size)
+	b.frame = appendField(appendRequest(b.frame, m, size), resendIDField, resendID)
 	if isAwaited {
 		b.awaited = append(b.awaited, b.messages)
 	}

@@ -53,12 +53,13 @@ func (c *Client) deliver(ctx context.Context, message Message, limit time.Durati
 	if err := message.check(); err != nil {
 		return DeliveryReceipt{}, err
 	}
+	topic, jobTopic := message.wireTopics()
 	response, err := c.callPublish(ctx, limit, &pb.PublishRequest{
-		Topic: message.Topic, Payload: message.Payload, ContentType: message.ContentType, CorrelationId: message.CorrelationID,
+		Topic: topic, JobTopic: jobTopic, Payload: message.Payload, ContentType: message.ContentType, CorrelationId: message.CorrelationID,
 		Headers: message.Headers, Retain: message.Retain, TtlMs: milliseconds(message.TTL), RequireJob: isJob,
 		WaitFor: pb.WaitFor_WAIT_DELIVERED, WaitTimeoutMs: int32(milliseconds(limit)),
 	})
-	if err == nil && isJob && response.Copies == 0 {
+	if err == nil && isJob && response.Copies == 0 && !response.Duplicate {
 		err = errNoJob
 	}
 	if err != nil {
@@ -119,6 +120,7 @@ func receiptOf(response *pb.PublishResponse) Receipt {
 		Waiting:   int(response.SubscribersWaiting),
 		Dropped:   int(response.SubscribersDropped),
 		Copies:    int(response.Copies),
+		Duplicate: response.Duplicate,
 
 		missedGroups: strings.Join(response.MissedGroups, "\n"),
 	}

@@ -1,5 +1,6 @@
 import { inspect } from 'node:util';
 import { status, type StatusObject } from '@grpc/grpc-js';
+import { explain } from './job-guard.js';
 
 /**
  * Why an operation failed: the name of a gRPC status, such as `INVALID_ARGUMENT` or `PERMISSION_DENIED`, or one of
@@ -48,13 +49,13 @@ export class NexusdError extends Error {
 
   /** @internal */
   static ofRefusal(code: status, text: string): NexusdError {
-    return new NexusdError('REFUSED', text, { isDenied: code === status.PERMISSION_DENIED, isTemporary: code === status.UNAVAILABLE });
+    return new NexusdError('REFUSED', explain(text), { isDenied: code === status.PERMISSION_DENIED, isTemporary: code === status.UNAVAILABLE });
   }
 
   /** @internal */
   static ofStatus(ended: Pick<StatusObject, 'code' | 'details'>): NexusdError {
     const name = (status[ended.code] ?? 'UNKNOWN') as keyof typeof status;
-    return new NexusdError(name, `${ended.details || 'the daemon gave no reason'} (${name})`);
+    return new NexusdError(name, `${explain(ended.details || 'the daemon gave no reason')} (${name})`);
   }
 }
 

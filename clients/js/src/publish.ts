@@ -1,4 +1,4 @@
-import { isUint8Array } from 'node:util/types';
+import { isDate, isUint8Array } from 'node:util/types';
 import * as checks from './checks.js';
 import { NexusdError, textOf } from './errors.js';
 import { fromNumber } from './int64.js';
@@ -18,7 +18,7 @@ export interface PublishOptions {
   readonly ttlMs?: number;
   /**
    * Whether the message is sent again when the connection breaks before it is answered. Subscribers may get it twice then. By default
-   * the publish fails with `UNANSWERED`.
+   * the publish fails with `UNANSWERED`. A job that reaches the same node again runs once; across nodes that takes `dedupId`.
    */
   readonly resend?: boolean;
   /**
@@ -28,6 +28,14 @@ export interface PublishOptions {
   readonly awaitDeliveryMs?: number;
   /** Whether the publish fails unless the message becomes a job: if its topic has no group of workers, or if one of them is full. */
   readonly requireJob?: boolean;
+  /** The job starts no earlier than this long after the daemon has accepted it, at most 366 days. The topic must have a consumer group. */
+  readonly delayMs?: number;
+  /** As `delayMs`, with a time on the clock of the daemon. */
+  readonly deliverAt?: Date;
+  /** 1 to 256 bytes. All publishes with this id, topic and principal within the daemon's window, by default five minutes, are one job. */
+  readonly dedupId?: string;
+  /** 1 to 256 bytes. The jobs with this key run one at a time, in order. It cannot be combined with a delay. */
+  readonly orderKey?: string;
 }
 
 /** What became of a message on one node. */
@@ -57,6 +65,8 @@ export interface PublishReceipt {
   readonly copies?: any; // eslint-disable-line @typescript-eslint/no-explicit-any
   /** The groups, as name/filter, that did not get the message because they are full; absent if there are none. */
   readonly missedGroups?: readonly string[];
+  /** True if an earlier publish has made this job already; `messageId` is then the id of that one. Absent otherwise. */
+  readonly duplicate?: boolean;
   /** The outcome on each node with receivers; only with `awaitDeliveryMs`. */
   readonly nodes: readonly NodeReceipt[];
 }
@@ -83,6 +93,10 @@ const checkOptions = checks.options<PublishOptions>({
   ttlMs: checks.duration,
   resend: checks.flag,
   requireJob: checks.flag,
+  delayMs: checks.duration,
+  deliverAt: checks.rule('a valid Date', (value) => isDate(value) && !Number.isNaN(value.getTime())),
+  dedupId: checks.text,
+  orderKey: checks.text,
   awaitDeliveryMs: checks.number(0),
 });
 
@@ -109,11 +123,25 @@ export function toJson(value: unknown): string {
   return json;
 }
 
+function headersOf({ headers, delayMs, deliverAt, dedupId, orderKey }: PublishOptions): Record<string, string> | undefined {
+  if ((headers ?? delayMs ?? deliverAt ?? dedupId ?? orderKey ?? null) === null) {
+    return undefined;
+  }
+  return {
+    ...headers,
+    ...(typeof delayMs === 'number' && { 'nexusd-delay-ms': String(Math.ceil(delayMs)) }),
+    ...(deliverAt && { 'nexusd-deliver-at': deliverAt.toISOString() }),
+    ...(typeof dedupId === 'string' && { 'nexusd-dedup-id': dedupId }),
+    ...(typeof orderKey === 'string' && { 'nexusd-order-key': orderKey }),
+  };
+}
+
 /** Checks a message and copies it, since the application may change its payload and headers before they are sent. @internal */
 export function toRequest(topic: string, payload: Payload, options: PublishOptions): sidecar.IPublishRequest {
   checks.text('the topic', topic);
   checkPayload('the payload', payload);
   checkOptions('the options of publish', options);
+  const headers = headersOf(options);
   return {
     topic,
     payload: Buffer.from(payload),
@@ -122,7 +150,7 @@ export function toRequest(topic: string, payload: Payload, options: PublishOptio
     ...(options.retain && { retain: true }),
     ...(options.correlationId && { correlationId: options.correlationId }),
     ...(options.ttlMs && { ttlMs: fromNumber(Math.ceil(options.ttlMs)) }),
-    ...(options.headers && { headers: { ...options.headers } }),
+    ...(headers && { headers }),
     ...(options.awaitDeliveryMs && {
       waitFor: sidecar.WaitFor.WAIT_DELIVERED,
       waitTimeoutMs: options.awaitDeliveryMs,
@@ -139,6 +167,7 @@ export function toReceipt(response: sidecar.IPublishResponse): PublishReceipt {
     dropped: response.subscribersDropped ?? 0,
     copies: response.copies ?? 0,
     ...(response.missedGroups?.length ? { missedGroups: response.missedGroups } : {}),
+    ...(response.duplicate && { duplicate: true }),
     nodes: (response.receipts ?? []).map((node) => ({
       nodeId: node.nodeId ?? '',
       nodeName: node.nodeName ?? '',

@@ -1,8 +1,10 @@
+import { randomUUID } from 'node:crypto';
 import type { StatusObject } from '@grpc/grpc-js';
 import * as checks from './checks.js';
 import type { Connector } from './connector.js';
 import { type Element, Encoder, joined } from './encoder.js';
 import { NexusdError, isDraining, isPassing, isUnprocessed, lacksCopies, textOf } from './errors.js';
+import { guard } from './job-guard.js';
 import type { Link } from './link.js';
 import { Outbox, type OutboxLimits, type PendingPublish, isLarge } from './outbox.js';
 import { type Payload, type PublishReceipt, type PublishStatistics, checkPayload, toReceipt } from './publish.js';
@@ -28,6 +30,7 @@ type BatchStream = Exchange<Buffer, Buffer>;
 export class Publisher {
   readonly #outbox: Outbox;
   readonly #encoder = new Encoder();
+  readonly #resendPrefix = randomUUID();
   /** A recent time of `performance.now()`, which is too slow to be read for each message. */
   #nowMs = 0;
   /** The batches that were sent and are not answered, in order. */
@@ -61,6 +64,10 @@ export class Publisher {
   }
 
   publish(request: sidecar.IPublishRequest, resend: boolean, timeoutMs: number): Promise<PublishReceipt> {
+    guard(request);
+    if (resend) {
+      request.resendId = `${this.#resendPrefix}-${this.#published}`;
+    }
     const alone = request.waitFor === sidecar.WaitFor.WAIT_DELIVERED ? request : undefined;
     return this.#add(this.#encoder.request(request), alone, resend, timeoutMs, request.requireJob === true);
   }
@@ -243,7 +250,7 @@ export class Publisher {
     this.#outbox.settled(publish);
     if (outcome instanceof NexusdError) {
       this.#fail(publish, outcome);
-    } else if (publish.requiresJob && outcome.copies === 0) {
+    } else if (publish.requiresJob && outcome.copies === 0 && !outcome.duplicate) {
       this.#fail(publish, new NexusdError('REFUSED', NO_JOB));
     } else {
       if (outcome.missedGroups !== undefined) {

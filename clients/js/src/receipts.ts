@@ -18,7 +18,7 @@ export function receiptsOf(bytes: Buffer): (PublishReceipt | NexusdError)[] {
     }
     const receipt = { messageId: '', receivers: 0, waiting: 0, dropped: 0, copies: 0, nodes: NO_NODES };
     let isAccepted = false;
-    let isMissed = false;
+    let isUnusual = false;
     for (field.enter(responses); field.next(); ) {
       if (field.number === 1) {
         isAccepted = field.integer !== 0;
@@ -32,11 +32,11 @@ export function receiptsOf(bytes: Buffer): (PublishReceipt | NexusdError)[] {
         receipt.waiting = field.integer;
       } else if (field.number === 10) {
         receipt.copies = field.integer;
-      } else if (field.number === 11) {
-        isMissed = true;
+      } else if (field.number === 11 || field.number === 12) {
+        isUnusual = true;
       }
     }
-    outcomes.push(isAccepted && !isMissed ? receipt : outcomeOf(bytes.subarray(responses.start, responses.end)));
+    outcomes.push(isAccepted && !isUnusual ? receipt : outcomeOf(bytes.subarray(responses.start, responses.end)));
   }
   return outcomes;
 }

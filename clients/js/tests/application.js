@@ -50,8 +50,17 @@ class Role {
 
   async job() {
     try {
-      const options = { awaitDeliveryMs: this.options.awaits && 60_000, requireJob: 'required' in this.options };
-      const { copies, missedGroups } = await this.client.publish(this.options.topic, '0 sleep 0', options);
+      const { topic, text = '0,sleep,0', awaits, delay, due, id, key } = this.options;
+      const { copies, missedGroups, duplicate, messageId } = await this.client.publish(topic, text.replaceAll(',', ' '), {
+        awaitDeliveryMs: awaits && 60_000,
+        requireJob: 'required' in this.options,
+        resend: 'resends' in this.options,
+        delayMs: delay && Number(delay),
+        deliverAt: due && new Date(Number(due)),
+        dedupId: id,
+        orderKey: key,
+      });
+      this.#print(duplicate ? 'duplicate' : 'accepted', messageId);
       this.#print('outcome', missedGroups ? `missed ${missedGroups.join(' ')}` : `copies ${copies}`);
     } catch (error) {
       this.#print('outcome', `${error.isTemporary && error.code === 'REFUSED' ? 'TEMPORARY' : error.code} ${error.message}`);

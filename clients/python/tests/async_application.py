@@ -14,7 +14,9 @@ import nexusd
 class Role(BaseRole):
     def __init__(self, name: str, words: list[str]) -> None:
         super().__init__(name, words)
-        self._client = nexusd.AsyncClient(self.options["at"], token_file=self.options.get("token"))
+        self._client = nexusd.AsyncClient(
+            self.options["at"], token_file=self.options.get("token"), resend_unconfirmed="resends" in self.options
+        )
         self._pending: asyncio.Queue[nexusd.AsyncPendingPublish | None] = asyncio.Queue()
         self._publishing: list[asyncio.Task[None]] = []
 
@@ -46,7 +48,7 @@ class Role(BaseRole):
 
     async def job(self) -> None:
         try:
-            receipt = await self._client.publish(self.topic, "0 sleep 0", **self.job_options())
+            receipt = await self._client.publish(self.topic, self.job_text, **self.job_options())
             self.on_job(receipt)
         except nexusd.NexusdError as error:
             self.on_failed_job(error)

@@ -15,7 +15,9 @@ import nexusd
 class Role(BaseRole):
     def __init__(self, name: str, words: list[str]) -> None:
         super().__init__(name, words)
-        self._client = nexusd.Client(self.options["at"], token_file=self.options.get("token"))
+        self._client = nexusd.Client(
+            self.options["at"], token_file=self.options.get("token"), resend_unconfirmed="resends" in self.options
+        )
         self._pending: queue.SimpleQueue[nexusd.PendingPublish | None] = queue.SimpleQueue()
         self._confirming: threading.Thread | None = None
 
@@ -41,7 +43,7 @@ class Role(BaseRole):
 
     def job(self) -> None:
         try:
-            receipt = self._client.publish(self.topic, "0 sleep 0", **self.job_options())
+            receipt = self._client.publish(self.topic, self.job_text, **self.job_options())
             self.on_job(receipt)
         except nexusd.NexusdError as error:
             self.on_failed_job(error)

@@ -3,6 +3,7 @@
 import os
 import signal
 import time
+from datetime import datetime, timedelta, timezone
 
 import nexusd
 
@@ -14,6 +15,7 @@ class BaseRole:
         self.name = name
         self.options = dict(word.split("=", 1) for word in words)
         self.topic = self.options["topic"]
+        self.job_text = self.options.get("text", "0,sleep,0").replace(",", " ")
         self.is_closing = False
         self._fault_end: float | None = None
 
@@ -38,9 +40,18 @@ class BaseRole:
         }
 
     def job_options(self) -> nexusd.PublishOptions:
-        return {"await_delivery": 60 if "awaits" in self.options else None, "require_job": "required" in self.options}
+        delay_ms, due_ms = self._number("delay"), self._number("due")
+        return {
+            "await_delivery": 60 if "awaits" in self.options else None,
+            "require_job": "required" in self.options,
+            "delay": timedelta(milliseconds=delay_ms) if delay_ms else None,
+            "deliver_at": datetime.fromtimestamp(due_ms / 1000, timezone(timedelta(hours=2))) if due_ms else None,
+            "dedup_id": self.options.get("id"),
+            "order_key": self.options.get("key"),
+        }
 
     def on_job(self, receipt: nexusd.Receipt) -> None:
+        self.print("duplicate" if receipt.duplicate else "accepted", receipt.message_id)
         missed = " ".join(receipt.missed_groups)
         self.print("outcome", f"missed {missed}" if missed else f"copies {receipt.copies}")
 

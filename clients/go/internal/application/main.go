@@ -3,6 +3,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -48,7 +49,7 @@ func newRole(name string, words []string) *role {
 		key, value, _ := strings.Cut(word, "=")
 		options[key] = value
 	}
-	client, err := nexusd.New(nexusd.Config{Address: options["at"], TokenFile: options["token"]})
+	client, err := nexusd.New(nexusd.Config{Address: options["at"], TokenFile: options["token"], ResendUnconfirmed: options["resends"] != ""})
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -184,8 +185,26 @@ func (r *role) request(ctx context.Context, topic string) string {
 	}
 }
 
+func (r *role) jobMessage(topic string) nexusd.Message {
+	text := strings.ReplaceAll(cmp.Or(r.options["text"], "0,sleep,0"), ",", " ")
+	job := nexusd.Message{Topic: topic, Payload: []byte(text)}
+	if ms, err := strconv.Atoi(r.options["delay"]); err == nil {
+		job = job.WithDelay(time.Duration(ms) * time.Millisecond)
+	}
+	if ms, err := strconv.ParseInt(r.options["due"], 10, 64); err == nil {
+		job = job.WithDeliverAt(time.UnixMilli(ms))
+	}
+	if id, ok := r.options["id"]; ok {
+		job = job.WithDedupID(id)
+	}
+	if key, ok := r.options["key"]; ok {
+		job = job.WithOrderKey(key)
+	}
+	return job
+}
+
 func (r *role) job(ctx context.Context, topic string) string {
-	job := nexusd.Message{Topic: topic, Payload: []byte("0 sleep 0")}
+	job := r.jobMessage(topic)
 	publish, deliver := r.client.Publish, r.client.Deliver
 	if r.options["required"] != "" {
 		publish, deliver = r.client.PublishJob, r.client.DeliverJob
@@ -196,6 +215,11 @@ func (r *role) job(ctx context.Context, topic string) string {
 		receipt.Receipt, err = publish(ctx, job)
 	} else {
 		receipt, err = deliver(ctx, job, time.Minute)
+	}
+	if receipt.Duplicate {
+		r.print("duplicate", receipt.MessageID)
+	} else if err == nil {
+		r.print("accepted", receipt.MessageID)
 	}
 	switch {
 	case errors.Is(err, nexusd.ErrRefused) && errors.Is(err, nexusd.ErrUnavailable):

@@ -382,7 +382,8 @@ type PublishRequest struct {
 	CorrelationId string `protobuf:"bytes,5,opt,name=correlation_id,json=correlationId,proto3" json:"correlation_id,omitempty"`
 	// The lifetime of the message: it is not delivered afterwards. 0: the default of the daemon (delivery.default-message-ttl-ms).
 	TtlMs int64 `protobuf:"varint,6,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
-	// Extension: passed on to subscribers unchanged.
+	// Extension: passed on to subscribers unchanged. The job options are nexusd-delay-ms, nexusd-deliver-at (RFC 3339), nexusd-dedup-id and
+	// nexusd-order-key.
 	Headers map[string]string `protobuf:"bytes,7,rep,name=headers,proto3" json:"headers,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// Extension: the event after which the response is sent.
 	WaitFor WaitFor `protobuf:"varint,8,opt,name=wait_for,json=waitFor,proto3,enum=nexusd.client.WaitFor" json:"wait_for,omitempty"`
@@ -390,7 +391,13 @@ type PublishRequest struct {
 	WaitTimeoutMs int32 `protobuf:"varint,9,opt,name=wait_timeout_ms,json=waitTimeoutMs,proto3" json:"wait_timeout_ms,omitempty"`
 	// Extension: the publish fails, and reaches nobody, unless it becomes a job of every group of workers for its topic. The status is
 	// FAILED_PRECONDITION if there is no such group, and RESOURCE_EXHAUSTED if one is full.
-	RequireJob    bool `protobuf:"varint,10,opt,name=require_job,json=requireJob,proto3" json:"require_job,omitempty"`
+	RequireJob bool `protobuf:"varint,10,opt,name=require_job,json=requireJob,proto3" json:"require_job,omitempty"`
+	// Extension: replaces topic, unless it is empty. Daemons before version 0.4 ignore the job options in headers. To have them refuse
+	// such a message, put its topic here, and the invalid name `$needs-daemon-0.4` in topic. Their error quotes that name.
+	JobTopic string `protobuf:"bytes,11,opt,name=job_topic,json=jobTopic,proto3" json:"job_topic,omitempty"`
+	// Extension: at most 64 characters that are unique to this publish, and equal in each attempt to send it. A node that gets several
+	// attempts makes one job of them.
+	ResendId      string `protobuf:"bytes,12,opt,name=resend_id,json=resendId,proto3" json:"resend_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -493,6 +500,20 @@ func (x *PublishRequest) GetRequireJob() bool {
 		return x.RequireJob
 	}
 	return false
+}
+
+func (x *PublishRequest) GetJobTopic() string {
+	if x != nil {
+		return x.JobTopic
+	}
+	return ""
+}
+
+func (x *PublishRequest) GetResendId() string {
+	if x != nil {
+		return x.ResendId
+	}
+	return ""
 }
 
 // Extension: the outcome of a message on one node.
@@ -598,7 +619,9 @@ type PublishResponse struct {
 	Copies int32 `protobuf:"varint,10,opt,name=copies,proto3" json:"copies,omitempty"`
 	// Extension: the groups, as name/filter, that did not get the message because their backlogs are full. Other receivers have it.
 	// At most 16 are named.
-	MissedGroups  []string `protobuf:"bytes,11,rep,name=missed_groups,json=missedGroups,proto3" json:"missed_groups,omitempty"`
+	MissedGroups []string `protobuf:"bytes,11,rep,name=missed_groups,json=missedGroups,proto3" json:"missed_groups,omitempty"`
+	// Extension: an earlier publish has made this job already, and message_id is the id of that one.
+	Duplicate     bool `protobuf:"varint,12,opt,name=duplicate,proto3" json:"duplicate,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -708,6 +731,13 @@ func (x *PublishResponse) GetMissedGroups() []string {
 		return x.MissedGroups
 	}
 	return nil
+}
+
+func (x *PublishResponse) GetDuplicate() bool {
+	if x != nil {
+		return x.Duplicate
+	}
+	return false
 }
 
 type SubscribeRequest struct {
@@ -2740,7 +2770,7 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"stream_ids\x18\x01 \x03(\tR\tstreamIds\"5\n" +
 	"\x12RenewTokenResponse\x12\x1f\n" +
 	"\vnot_renewed\x18\x01 \x03(\tR\n" +
-	"notRenewed\"\xb7\x03\n" +
+	"notRenewed\"\xf1\x03\n" +
 	"\x0ePublishRequest\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x18\n" +
 	"\apayload\x18\x02 \x01(\fR\apayload\x12!\n" +
@@ -2753,7 +2783,9 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\x0fwait_timeout_ms\x18\t \x01(\x05R\rwaitTimeoutMs\x12\x1f\n" +
 	"\vrequire_job\x18\n" +
 	" \x01(\bR\n" +
-	"requireJob\x1a:\n" +
+	"requireJob\x12\x1b\n" +
+	"\tjob_topic\x18\v \x01(\tR\bjobTopic\x12\x1b\n" +
+	"\tresend_id\x18\f \x01(\tR\bresendId\x1a:\n" +
 	"\fHeadersEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xb8\x01\n" +
@@ -2762,7 +2794,7 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\tnode_name\x18\x02 \x01(\tR\bnodeName\x127\n" +
 	"\aoutcome\x18\x03 \x01(\x0e2\x1d.nexusd.client.ReceiptOutcomeR\aoutcome\x12 \n" +
 	"\vsubscribers\x18\x04 \x01(\x05R\vsubscribers\x12\x18\n" +
-	"\adropped\x18\x05 \x01(\x05R\adropped\"\xc1\x03\n" +
+	"\adropped\x18\x05 \x01(\x05R\adropped\"\xdf\x03\n" +
 	"\x0fPublishResponse\x12\x18\n" +
 	"\asuccess\x18\x01 \x01(\bR\asuccess\x12\x1d\n" +
 	"\n" +
@@ -2777,7 +2809,8 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"error_code\x18\t \x01(\x05R\terrorCode\x12\x16\n" +
 	"\x06copies\x18\n" +
 	" \x01(\x05R\x06copies\x12#\n" +
-	"\rmissed_groups\x18\v \x03(\tR\fmissedGroups\"\x93\x05\n" +
+	"\rmissed_groups\x18\v \x03(\tR\fmissedGroups\x12\x1c\n" +
+	"\tduplicate\x18\f \x01(\bR\tduplicate\"\x93\x05\n" +
 	"\x10SubscribeRequest\x12\x16\n" +
 	"\x06topics\x18\x01 \x03(\tR\x06topics\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12)\n" +

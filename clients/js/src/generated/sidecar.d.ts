@@ -37,6 +37,8 @@ export namespace nexusd {
             waitFor?: (nexusd.sidecar.WaitFor|null);
             waitTimeoutMs?: (number|null);
             requireJob?: (boolean|null);
+            jobTopic?: (string|null);
+            resendId?: (string|null);
         }
 
         class PublishRequest implements IPublishRequest {
@@ -51,6 +53,8 @@ export namespace nexusd {
             public waitFor: nexusd.sidecar.WaitFor;
             public waitTimeoutMs: number;
             public requireJob: boolean;
+            public jobTopic: string;
+            public resendId: string;
             public static encode(message: nexusd.sidecar.IPublishRequest, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.PublishRequest;
         }
@@ -98,6 +102,7 @@ export namespace nexusd {
             errorCode?: (number|null);
             copies?: (number|null);
             missedGroups?: (string[]|null);
+            duplicate?: (boolean|null);
         }
 
         class PublishResponse implements IPublishResponse {
@@ -113,6 +118,7 @@ export namespace nexusd {
             public errorCode: number;
             public copies: number;
             public missedGroups: string[];
+            public duplicate: boolean;
             public static encode(message: nexusd.sidecar.IPublishResponse, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.PublishResponse;
         }

@@ -175,6 +175,8 @@ $root.nexusd = (function() {
             PublishRequest.prototype.waitFor = 0;
             PublishRequest.prototype.waitTimeoutMs = 0;
             PublishRequest.prototype.requireJob = false;
+            PublishRequest.prototype.jobTopic = "";
+            PublishRequest.prototype.resendId = "";
 
             PublishRequest.encode = function encode(message, writer, q) {
                 if (!writer)
@@ -204,6 +206,10 @@ $root.nexusd = (function() {
                     writer.uint32(72).int32(message.waitTimeoutMs);
                 if (message.requireJob != null && Object.hasOwnProperty.call(message, "requireJob"))
                     writer.uint32(80).bool(message.requireJob);
+                if (message.jobTopic != null && Object.hasOwnProperty.call(message, "jobTopic"))
+                    writer.uint32(90).string(message.jobTopic);
+                if (message.resendId != null && Object.hasOwnProperty.call(message, "resendId"))
+                    writer.uint32(98).string(message.resendId);
                 return writer;
             };
 
@@ -295,6 +301,14 @@ $root.nexusd = (function() {
                         }
                     case 10: {
                             message.requireJob = reader.bool();
+                            break;
+                        }
+                    case 11: {
+                            message.jobTopic = reader.string();
+                            break;
+                        }
+                    case 12: {
+                            message.resendId = reader.string();
                             break;
                         }
                     default:
@@ -445,6 +459,7 @@ $root.nexusd = (function() {
             PublishResponse.prototype.errorCode = 0;
             PublishResponse.prototype.copies = 0;
             PublishResponse.prototype.missedGroups = $util.emptyArray;
+            PublishResponse.prototype.duplicate = false;
 
             PublishResponse.encode = function encode(message, writer, q) {
                 if (!writer)
@@ -477,6 +492,8 @@ $root.nexusd = (function() {
                 if (message.missedGroups != null && message.missedGroups.length)
                     for (var i = 0; i < message.missedGroups.length; ++i)
                         writer.uint32(90).string(message.missedGroups[i]);
+                if (message.duplicate != null && Object.hasOwnProperty.call(message, "duplicate"))
+                    writer.uint32(96).bool(message.duplicate);
                 return writer;
             };
 
@@ -549,6 +566,10 @@ $root.nexusd = (function() {
                             if (!(message.missedGroups && message.missedGroups.length))
                                 message.missedGroups = [];
                             message.missedGroups.push(reader.string());
+                            break;
+                        }
+                    case 12: {
+                            message.duplicate = reader.bool();
                             break;
                         }
                     default:

@@ -5,6 +5,7 @@ import threading
 from collections.abc import Sequence
 
 from ._errors import DeniedError, NexusdError, RefusedError, TemporaryRefusalError, fresh
+from ._job_options import explain
 from ._jobs import refuse_plain
 from ._message import Receipt, receipt_of
 from ._waiting import Signal, Steps, Wait
@@ -82,4 +83,4 @@ class Batch:
         response = self._outcome[index - bisect.bisect_left(self._withdrawn, index)]
         if response.success:
             return response
-        return _REFUSALS.get(response.error_code, RefusedError)(response.error_message)
+        return _REFUSALS.get(response.error_code, RefusedError)(explain(response.error_message))

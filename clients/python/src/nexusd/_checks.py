@@ -4,6 +4,7 @@ import inspect
 import math
 import os
 from collections.abc import Callable, Mapping
+from datetime import datetime, timedelta
 
 Rule = Callable[[str, object], None]
 
@@ -87,6 +88,17 @@ def seconds(low: float, high: float = 1e12) -> Rule:
 # A time that the daemon measures, and one that the client applies itself.
 duration = seconds(0)
 limit = seconds(0, math.inf)
+
+
+def delay(name: str, value: object) -> None:
+    duration(name, value.total_seconds() if isinstance(value, timedelta) else value)
+
+
+def aware_time(name: str, value: object) -> None:
+    if not isinstance(value, datetime):
+        raise wrong_type(name, value, "a datetime")
+    if value.utcoffset() is None:
+        raise ValueError(f"{name} is {value}, which has no time zone; set tzinfo, or call astimezone() for local time")
 
 
 def one_of(*choices: str) -> Rule:

@@ -66,7 +66,7 @@ class Core:
             checks.options(options, PUBLISH_RULES)
             if headers := _tracing.with_context(options.get("headers")):
                 options = {**options, "headers": headers}
-        return encode(topic, payload, options)
+        return encode(topic, payload, options, self.outbox.resends)
 
     def encode_enqueued(self, topic: str, payload: Payload, options: PublishOptions) -> bytes:
         if options.get("await_delivery") is not None:

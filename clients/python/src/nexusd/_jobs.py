@@ -25,7 +25,7 @@ def refuse_plain(elements: list[bytes], responses: Iterable[pb.PublishResponse])
     """Turns the confirmations of required jobs that have no copy into refusals. Empty elements were not sent."""
     if RequiredJob in map(type, elements):
         for element, response in zip(filter(None, elements), responses, strict=False):
-            if type(element) is RequiredJob and response.success and not response.copies:
+            if type(element) is RequiredJob and response.success and not (response.copies or response.duplicate):
                 response.success, response.error_message = False, NO_JOB
 
 

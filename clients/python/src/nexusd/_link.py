@@ -12,6 +12,7 @@ from . import _host
 from ._credentials import Credentials, Metadata
 from ._direct import DirectCall
 from ._errors import DeniedError, NexusdError, RefusedError, UnavailableError
+from ._job_options import explain
 from ._renewal import Renewal
 
 _SERVICE = "/nexusd.sidecar.SidecarService/"
@@ -84,7 +85,7 @@ class Status(NamedTuple):
     def error(self) -> NexusdError:
         if self.code in (StatusCode.UNAUTHENTICATED, StatusCode.PERMISSION_DENIED):
             return DeniedError(str(self))
-        return UnavailableError(str(self)) if self.is_passing else RefusedError(str(self))
+        return UnavailableError(str(self)) if self.is_passing else RefusedError(explain(str(self)))
 
     def __str__(self) -> str:
         return f"{self.text or 'the call has ended'} ({self.code.name})"

@@ -10,6 +10,7 @@ from datetime import datetime, timezone
 from typing import Any, Literal, Protocol
 
 from . import _checks as checks
+from ._job_options import GUARD_TOPIC, headers_of, need_guard, new_resend_id
 from ._jobs import RequiredJob
 from ._options import PUBLISH_RULES, PublishOptions
 from .generated import sidecar_pb2 as pb
@@ -52,6 +53,8 @@ class Receipt:
     """The nodes that had the job when it was confirmed, 1 or 2; 0 for other messages, and before daemon 0.3."""
     missed_groups: tuple[str, ...] = ()
     """The groups, as name/filter, that did not get the message because they are full."""
+    duplicate: bool = False
+    """Whether an earlier publish has made this job already. `message_id` is then the id of that one."""
 
 
 _NODE_OUTCOMES = {
@@ -76,6 +79,7 @@ def receipt_of(answer: pb.PublishResponse) -> Receipt:
         tuple(nodes),
         answer.copies,
         tuple(answer.missed_groups),
+        answer.duplicate,
     )
 
 
@@ -267,7 +271,7 @@ def is_unreadable(message: Message, error: BaseException) -> bool:
     return getattr(error, "_nexusd_unreadable", None) == message.id
 
 
-def encode(topic: str, payload: Payload, options: PublishOptions) -> bytes:
+def encode(topic: str, payload: Payload, options: PublishOptions, resends: bool = False) -> bytes:
     """Checks a message, and returns it as an element of a PublishBatch. Joined elements are a batch."""
     if type(topic) is not str or not topic.isascii():
         checks.text("the topic", topic)
@@ -278,14 +282,20 @@ def encode(topic: str, payload: Payload, options: PublishOptions) -> bytes:
         name = topic.encode()
         if len(name) + len(payload) < _SHORT_BYTES:
             start = _FIRST_HEADS[len(name)] + name + _SECOND_HEADS[len(payload)]
+            if resends:
+                start = _RESEND_ID_HEAD + new_resend_id() + start
             return _FIRST_HEADS[len(start) + len(payload)] + start + payload
     checks.options(options, PUBLISH_RULES)
+    headers = headers_of(options)
+    is_guarded = need_guard(topic, headers)
     body = pb.PublishRequest(
-        topic=topic,
+        topic=GUARD_TOPIC if is_guarded else topic,
+        job_topic=topic if is_guarded else None,
+        resend_id=new_resend_id().decode() if resends else None,
         payload=payload,
         content_type=options.get("content_type"),
         correlation_id=options.get("correlation_id"),
-        headers=dict(options.get("headers") or {}),
+        headers=headers,
         retain=bool(options.get("retain")),
         require_job=bool(options.get("require_job")),
         ttl_ms=checks.milliseconds(options.get("ttl")),
@@ -321,5 +331,7 @@ def varint(number: int) -> bytes:
 
 # Field 1 is the topic of a request, and a request of a batch. Field 2 is the payload. Their heads add up to 6 bytes.
 _SHORT_BYTES = 4096
-_FIRST_HEADS = [_head(1, size) for size in range(_SHORT_BYTES + 6)]
+_RESEND_ID_BYTES = len(new_resend_id())
+_RESEND_ID_HEAD = _head(12, _RESEND_ID_BYTES)
+_FIRST_HEADS = [_head(1, size) for size in range(_SHORT_BYTES + 6 + len(_RESEND_ID_HEAD) + _RESEND_ID_BYTES)]
 _SECOND_HEADS = [_head(2, size) for size in range(_SHORT_BYTES)]

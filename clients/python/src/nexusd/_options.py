@@ -4,6 +4,7 @@ import math
 import os
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
+from datetime import datetime, timedelta
 from typing import Literal, TypedDict
 
 from . import _checks as checks
@@ -47,7 +48,10 @@ class ClientOptions(TypedDict, total=False):
     when_outbox_full: Literal["wait", "fail"] | None
     """Whether a further message waits for up to `timeout` (the default), or fails at once."""
     resend_unconfirmed: bool | None
-    """Sends messages again whose connection broke before the answer. Subscribers may get them twice."""
+    """Sends messages again whose connection broke before the answer. Subscribers may get them twice.
+
+    A job that reaches the same node again runs once; across nodes that takes `dedup_id`.
+    """
     reply_topic: str | None
     """The topic below which replies come; `replies`."""
     tracing: bool | None
@@ -67,6 +71,14 @@ class PublishOptions(RequestOptions, total=False):
     """Keeps the message for later subscriptions. An empty payload removes the kept one."""
     require_job: bool | None
     """Fails the publish unless the message becomes a job: if its topic has no group of workers, or if one is full."""
+    delay: float | timedelta | None
+    """The job starts no earlier than this, at most 366 days from now. The topic must have a consumer group."""
+    deliver_at: datetime | None
+    """As `delay`, with a time on the clock of the daemon. It needs a time zone."""
+    dedup_id: str | None
+    """Publishes with this id, topic and principal within the daemon's window, by default five minutes, are one job."""
+    order_key: str | None
+    """The jobs with this key run one at a time, in order. It cannot be combined with a delay."""
     await_delivery: float | None
     """For `publish`: the longest wait until each receiver has the message. `nodes` of the receipt has the outcome."""
 
@@ -144,6 +156,10 @@ PUBLISH_RULES: dict[str, checks.Rule] = {
     "correlation_id": checks.text,
     "retain": checks.flag,
     "require_job": checks.flag,
+    "delay": checks.delay,
+    "deliver_at": checks.aware_time,
+    "dedup_id": checks.text,
+    "order_key": checks.text,
     "await_delivery": checks.seconds(0.001, 600),
 }
 

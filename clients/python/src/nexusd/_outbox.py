@@ -33,6 +33,7 @@ class Outbox:
         self.sendable = Signal(self.lock)
         self.refusal: NexusdError | None = None
         self.timeout_s = timeout_s
+        self.resends = bool(options.get("resend_unconfirmed"))
         self._max_messages = options.get("max_outbox_messages") or 10_000
         self._max_bytes = options.get("max_outbox_bytes") or 32 * 1024 * 1024
         self._waits = options.get("when_outbox_full") != "fail"

@@ -33,7 +33,6 @@ class Publisher:
     def __init__(self, connector: Connector, options: ClientOptions, timeout_s: float) -> None:
         self.outbox = Outbox(options, timeout_s, connector.statistics, self._start)
         self._connector = connector
-        self._resends = bool(options.get("resend_unconfirmed"))
         self._closed = Latch()
         self._was_served = False
         self._denial: Status | None = None
@@ -120,7 +119,7 @@ class Publisher:
             outbox.put_back(may_be_published=False)
         elif status.code is StatusCode.RESOURCE_EXHAUSTED and outbox.is_large_sent():
             outbox.fail_sent(status.error())
-        elif self._resends:
+        elif outbox.resends:
             outbox.put_back(may_be_published=True)
         else:
             text = f"no answer from {link.address}: {status}; the message may have been published"

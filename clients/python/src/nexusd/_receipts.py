@@ -51,7 +51,7 @@ class AwaitedPublish:
                     response = link.call("Publish", self._request.SerializeToString(), limit_s)
                     answer = pb.PublishResponse.FromString(response)
                     self._connector.missed.note([answer])
-                    is_plain = self._request.require_job and not answer.copies
+                    is_plain = self._request.require_job and not (answer.copies or answer.duplicate)
                     self._outcome = RefusedError(NO_JOB) if is_plain else receipt_of(answer)
                     return
                 except CALL_ERRORS as error:

@@ -76,7 +76,7 @@ class Requests:
             headers=headers,
             correlation_id=call_id,
         )
-        element = encode(topic, payload, addressed)
+        element = encode(topic, payload, addressed, self._outbox.resends)
         try:
             replies = self._register(call_id, call)
             if not (yield from replies.feed.begun.wait(deadline)):

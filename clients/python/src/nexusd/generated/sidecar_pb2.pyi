@@ -244,7 +244,7 @@ class PublishBatchResponse(_message.Message):
     def __init__(self, responses: _Optional[_Iterable[_Union[PublishResponse, _Mapping]]] = ...) -> None: ...
 
 class PublishRequest(_message.Message):
-    __slots__ = ["content_type", "correlation_id", "headers", "payload", "require_job", "retain", "topic", "ttl_ms", "wait_for", "wait_timeout_ms"]
+    __slots__ = ["content_type", "correlation_id", "headers", "job_topic", "payload", "require_job", "resend_id", "retain", "topic", "ttl_ms", "wait_for", "wait_timeout_ms"]
     class HeadersEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -255,8 +255,10 @@ class PublishRequest(_message.Message):
     CONTENT_TYPE_FIELD_NUMBER: _ClassVar[int]
     CORRELATION_ID_FIELD_NUMBER: _ClassVar[int]
     HEADERS_FIELD_NUMBER: _ClassVar[int]
+    JOB_TOPIC_FIELD_NUMBER: _ClassVar[int]
     PAYLOAD_FIELD_NUMBER: _ClassVar[int]
     REQUIRE_JOB_FIELD_NUMBER: _ClassVar[int]
+    RESEND_ID_FIELD_NUMBER: _ClassVar[int]
     RETAIN_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     TTL_MS_FIELD_NUMBER: _ClassVar[int]
@@ -265,18 +267,21 @@ class PublishRequest(_message.Message):
     content_type: str
     correlation_id: str
     headers: _containers.ScalarMap[str, str]
+    job_topic: str
     payload: bytes
     require_job: bool
+    resend_id: str
     retain: bool
     topic: str
     ttl_ms: int
     wait_for: WaitFor
     wait_timeout_ms: int
-    def __init__(self, topic: _Optional[str] = ..., payload: _Optional[bytes] = ..., content_type: _Optional[str] = ..., retain: bool = ..., correlation_id: _Optional[str] = ..., ttl_ms: _Optional[int] = ..., headers: _Optional[_Mapping[str, str]] = ..., wait_for: _Optional[_Union[WaitFor, str]] = ..., wait_timeout_ms: _Optional[int] = ..., require_job: bool = ...) -> None: ...
+    def __init__(self, topic: _Optional[str] = ..., payload: _Optional[bytes] = ..., content_type: _Optional[str] = ..., retain: bool = ..., correlation_id: _Optional[str] = ..., ttl_ms: _Optional[int] = ..., headers: _Optional[_Mapping[str, str]] = ..., wait_for: _Optional[_Union[WaitFor, str]] = ..., wait_timeout_ms: _Optional[int] = ..., require_job: bool = ..., job_topic: _Optional[str] = ..., resend_id: _Optional[str] = ...) -> None: ...
 
 class PublishResponse(_message.Message):
-    __slots__ = ["copies", "error_code", "error_message", "message_id", "missed_groups", "receipts", "subscriber_count", "subscribers_blocked", "subscribers_dropped", "subscribers_waiting", "success"]
+    __slots__ = ["copies", "duplicate", "error_code", "error_message", "message_id", "missed_groups", "receipts", "subscriber_count", "subscribers_blocked", "subscribers_dropped", "subscribers_waiting", "success"]
     COPIES_FIELD_NUMBER: _ClassVar[int]
+    DUPLICATE_FIELD_NUMBER: _ClassVar[int]
     ERROR_CODE_FIELD_NUMBER: _ClassVar[int]
     ERROR_MESSAGE_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
@@ -288,6 +293,7 @@ class PublishResponse(_message.Message):
     SUBSCRIBER_COUNT_FIELD_NUMBER: _ClassVar[int]
     SUCCESS_FIELD_NUMBER: _ClassVar[int]
     copies: int
+    duplicate: bool
     error_code: int
     error_message: str
     message_id: str
@@ -298,7 +304,7 @@ class PublishResponse(_message.Message):
     subscribers_dropped: int
     subscribers_waiting: int
     success: bool
-    def __init__(self, success: bool = ..., message_id: _Optional[str] = ..., subscriber_count: _Optional[int] = ..., error_message: _Optional[str] = ..., subscribers_dropped: _Optional[int] = ..., subscribers_blocked: _Optional[int] = ..., receipts: _Optional[_Iterable[_Union[NodeReceipt, _Mapping]]] = ..., subscribers_waiting: _Optional[int] = ..., error_code: _Optional[int] = ..., copies: _Optional[int] = ..., missed_groups: _Optional[_Iterable[str]] = ...) -> None: ...
+    def __init__(self, success: bool = ..., message_id: _Optional[str] = ..., subscriber_count: _Optional[int] = ..., error_message: _Optional[str] = ..., subscribers_dropped: _Optional[int] = ..., subscribers_blocked: _Optional[int] = ..., receipts: _Optional[_Iterable[_Union[NodeReceipt, _Mapping]]] = ..., subscribers_waiting: _Optional[int] = ..., error_code: _Optional[int] = ..., copies: _Optional[int] = ..., missed_groups: _Optional[_Iterable[str]] = ..., duplicate: bool = ...) -> None: ...
 
 class RenewTokenRequest(_message.Message):
     __slots__ = ["stream_ids"]

@@ -138,7 +138,7 @@ public final class ClientBuilder {
 
     /**
      * Sends messages again that were not answered when the connection broke, instead of failing them. Subscribers may get some of them
-     * twice, and after later ones.
+     * twice, and after later ones. A job that reaches the same node again runs once; across nodes that takes {@link Message#dedupId}.
      */
     public ClientBuilder resendUnconfirmed() {
         resends = true;

@@ -28,7 +28,7 @@ final class Failures {
         }
         return errorCode == GrpcStatus.UNAVAILABLE.code
                 ? NexusdException.postponed(text)
-                : new NexusdException(Reason.REJECTED, text);
+                : new NexusdException(Reason.REJECTED, JobOptions.explain(text));
     }
 
     /** Whether a daemon that is in order has refused a job, which no node keeps. */

@@ -2,6 +2,7 @@ package io.nexusd.client;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -127,6 +128,42 @@ public final class Message {
     /** Lets the publish fail unless the message becomes a job: if its topic has no group of workers, or if one of them is full. */
     public Message requireJob() {
         return new Message(topic, payload, contentType, correlationId, headers, retained, ttlMs, waitMs, true);
+    }
+
+    /**
+     * Lets the job start no earlier than this long after the daemon has accepted it. The publish fails if the topic has no consumer group.
+     *
+     * @throws IllegalArgumentException unless the delay is from 0 to 366 days
+     */
+    public Message delay(Duration delay) {
+        if (delay.isNegative() || delay.compareTo(Duration.ofDays(366)) > 0) {
+            throw new IllegalArgumentException("the delay is " + delay + "; it must be from 0 to 366 days");
+        }
+        return header(
+                JobOptions.DELAY_MS, Long.toString(delay.plusNanos(999_999).toMillis()));
+    }
+
+    /** As {@link #delay}, with a time on the clock of the daemon. */
+    public Message deliverAt(Instant time) {
+        return header(JobOptions.DELIVER_AT, time.toString());
+    }
+
+    /**
+     * Makes one job of all publishes with this id, topic and principal within the daemon's window, by default five minutes. See {@link Receipt#isDuplicate}.
+     *
+     * @param id 1 to 256 bytes
+     */
+    public Message dedupId(String id) {
+        return header(JobOptions.DEDUP_ID, id);
+    }
+
+    /**
+     * Lets the jobs with this key run one at a time, in order. Cannot be combined with a delay.
+     *
+     * @param key 1 to 256 bytes
+     */
+    public Message orderKey(String key) {
+        return header(JobOptions.ORDER_KEY, key);
     }
 
     public String topic() {

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /**
  * A client of a NexusD daemon: publishes messages, and subscribes to topics. It has one connection, which it opens again whenever it breaks.
@@ -35,6 +36,7 @@ public final class NexusdClient implements AutoCloseable {
     private final Connections connections;
     private final Utf8Encoder texts = new Utf8Encoder();
     private final Outbox outbox;
+    private final Supplier<String> resendIds;
     private final BatchPublisher publisher;
     private final Requests requests;
     private final HandlerThreads threads = new HandlerThreads();
@@ -48,6 +50,7 @@ public final class NexusdClient implements AutoCloseable {
 
     NexusdClient(ClientSettings settings) {
         this.settings = settings;
+        resendIds = settings.resends() ? new ResendIds()::next : () -> "";
         connections = new Connections(loop, settings, counters);
         outbox = new Outbox(settings.outboxMessages(), settings.outboxBytes(), settings.whenFull(), this::discarded);
         publisher = new BatchPublisher(loop, connections, outbox, counters, settings.resends());
@@ -111,7 +114,7 @@ public final class NexusdClient implements AutoCloseable {
      * @param isStage whether the application gets the result; otherwise it completes on the event loop
      */
     CompletionStage<Receipt> send(Message message, int timeoutMs, boolean isStage) {
-        PublishEncoder request = new PublishEncoder(message, texts);
+        PublishEncoder request = new PublishEncoder(message, texts, resendIds.get());
         PendingPublish publish =
                 new PendingPublish(request, message.waitMs() > 0 || settings.failsFast(), outbox.lastCheck(timeoutMs));
         if (isStage) {

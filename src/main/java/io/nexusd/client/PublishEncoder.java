@@ -10,21 +10,32 @@ final class PublishEncoder implements PendingPublish.Request {
     private static final int KEY = 1;
     private static final int VALUE = 2;
     private static final byte[][] NO_HEADERS = {};
+    private static final byte[] NONE = {};
 
     private final Message message;
     private final byte[] topic;
+    private final byte[] jobTopic;
+    private final byte[] resendId;
     private final byte[] contentType;
     private final byte[] correlationId;
     private final byte[][] headers;
     private final int size;
 
     PublishEncoder(Message message, Utf8Encoder texts) {
+        this(message, texts, "");
+    }
+
+    PublishEncoder(Message message, Utf8Encoder texts, String resendId) {
         this.message = message;
-        topic = texts.cached(message.topic());
+        this.resendId = resendId.isEmpty() ? NONE : Utf8Encoder.encode(resendId);
+        boolean isGuarded = JobOptions.needGuard(message);
+        topic = texts.cached(isGuarded ? JobOptions.GUARD_TOPIC : message.topic());
+        jobTopic = isGuarded ? texts.cached(message.topic()) : NONE;
         contentType = texts.cached(message.contentType());
         correlationId = Utf8Encoder.encode(message.correlationId());
         headers = headers(message.headers());
         int bytes = field(topic) + field(message.payload()) + field(contentType) + field(correlationId);
+        bytes += field(jobTopic) + field(this.resendId);
         bytes += message.isRetained() ? 2 : 0;
         bytes += message.requiresJob() ? 2 : 0;
         bytes += message.ttlMs() == 0 ? 0 : 1 + ProtoFieldWriter.varintBytes(message.ttlMs());
@@ -63,7 +74,8 @@ final class PublishEncoder implements PendingPublish.Request {
         if (message.requiresJob()) {
             at = ProtoFieldWriter.number(target, at, PublishRequest.REQUIRE_JOB_FIELD_NUMBER, 1);
         }
-        return at;
+        at = write(target, at, PublishRequest.JOB_TOPIC_FIELD_NUMBER, jobTopic);
+        return write(target, at, PublishRequest.RESEND_ID_FIELD_NUMBER, resendId);
     }
 
     @Override

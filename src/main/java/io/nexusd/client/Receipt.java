@@ -30,8 +30,8 @@ public record Receipt(String messageId, int receivers, int dropped, int waiting,
      */
     public record Node(String id, String name, Outcome outcome, int subscribers, int dropped) {}
 
-    private record Job(int copies, List<String> missedGroups) {
-        static final Job NONE = new Job(0, List.of());
+    private record Job(int copies, List<String> missedGroups, boolean isDuplicate) {
+        static final Job NONE = new Job(0, List.of(), false);
     }
 
     public Receipt {
@@ -40,12 +40,22 @@ public record Receipt(String messageId, int receivers, int dropped, int waiting,
 
     /** Returns this receipt with a number of {@link #copies}. */
     public Receipt withCopies(int copies) {
-        return copies == copies() ? this : with(new Job(copies, missedGroups()));
+        return copies == copies() ? this : with(new Job(copies, missedGroups(), isDuplicate()));
     }
 
     /** Returns this receipt with {@link #missedGroups}. */
     public Receipt withMissedGroups(List<String> groups) {
-        return groups.equals(missedGroups()) ? this : with(new Job(copies(), List.copyOf(groups)));
+        return groups.equals(missedGroups()) ? this : with(new Job(copies(), List.copyOf(groups), isDuplicate()));
+    }
+
+    /** Returns this receipt with {@link #isDuplicate}. */
+    public Receipt withDuplicate(boolean duplicate) {
+        return duplicate == isDuplicate() ? this : with(new Job(copies(), missedGroups(), duplicate));
+    }
+
+    /** Whether an earlier publish has made this job already. {@link #messageId} is then the id of that one. */
+    public boolean isDuplicate() {
+        return TaggedList.tagOf(nodes, Job.class, Job.NONE).isDuplicate();
     }
 
     private Receipt with(Job job) {
@@ -66,7 +76,8 @@ public record Receipt(String messageId, int receivers, int dropped, int waiting,
     public String toString() {
         return "Receipt[messageId=" + messageId + ", receivers=" + receivers + ", dropped=" + dropped + ", waiting="
                 + waiting + ", nodes=" + nodes + (copies() == 0 ? "" : ", copies=" + copies())
-                + (missedGroups().isEmpty() ? "" : ", missedGroups=" + missedGroups()) + "]";
+                + (missedGroups().isEmpty() ? "" : ", missedGroups=" + missedGroups())
+                + (isDuplicate() ? ", duplicate]" : "]");
     }
 
     /** Whether the message has reached every receiver; known only with {@link Message#awaitDelivery}. */

@@ -136,11 +136,12 @@ final class ReceiptDecoder {
                                 parsed.getSubscribersWaiting(),
                                 nodes)
                         .withCopies(parsed.getCopies())
+                        .withDuplicate(parsed.getDuplicate())
                         .withMissedGroups(parsed.getMissedGroupsList()));
     }
 
     private void confirm(PendingPublish publish, Receipt receipt) {
-        if (publish.requiresJob() && receipt.copies() == 0) {
+        if (publish.requiresJob() && receipt.copies() == 0 && !receipt.isDuplicate()) {
             refuse(
                     publish,
                     new NexusdException(

@@ -40,13 +40,21 @@ public final class JobHeaders {
 
     private JobHeaders() {}
 
-    /** The headers of a request that has the option as a field. */
-    public static Map<String, String> requiringJob(Map<String, String> headers, boolean isRequired) {
-        if (!isRequired) {
+    /** The headers of a request that has these options as fields. An empty id is none. */
+    public static Map<String, String> withFields(Map<String, String> headers, boolean requiresJob, String resendId) {
+        if (!requiresJob && resendId.isEmpty()) {
             return headers;
         }
+        if (!requiresJob && headers.isEmpty()) {
+            return Map.of(RESEND_ID, resendId);
+        }
         Map<String, String> all = new LinkedHashMap<>(headers);
-        all.put(REQUIRE_JOB, "true");
+        if (requiresJob) {
+            all.put(REQUIRE_JOB, "true");
+        }
+        if (!resendId.isEmpty()) {
+            all.put(RESEND_ID, resendId);
+        }
         return all;
     }
 }

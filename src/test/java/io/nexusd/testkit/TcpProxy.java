@@ -20,6 +20,8 @@ public final class TcpProxy implements AutoCloseable {
     private final IntSupplier target;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
 
+    private volatile boolean dropsResponses;
+
     public TcpProxy(int target) {
         this(() -> target);
     }
@@ -45,6 +47,11 @@ public final class TcpProxy implements AutoCloseable {
         return listener.getLocalPort();
     }
 
+    /** Discards what the target sends, until the next {@link #cut}. */
+    public void dropResponses() {
+        dropsResponses = true;
+    }
+
     /** Resets all connections. Bytes in transit are lost. */
     public void cut() {
         List<Socket> open = List.copyOf(sockets);
@@ -57,6 +64,7 @@ public final class TcpProxy implements AutoCloseable {
                 // The proxy was closed before the connection was accepted.
             }
         }
+        dropsResponses = false;
     }
 
     @Override
@@ -89,18 +97,20 @@ public final class TcpProxy implements AutoCloseable {
         }
         sockets.add(client);
         sockets.add(server);
-        start(() -> copy(client, server));
-        start(() -> copy(server, client));
+        start(() -> copy(client, server, false));
+        start(() -> copy(server, client, true));
     }
 
-    private static void copy(Socket from, Socket to) {
+    private void copy(Socket from, Socket to, boolean isResponse) {
         byte[] buffer = new byte[BUFFER_BYTES];
         try (from;
                 to) {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
             for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-                out.write(buffer, 0, read);
+                if (!isResponse || !dropsResponses) {
+                    out.write(buffer, 0, read);
+                }
             }
         } catch (IOException e) {
             // The connection was cut.

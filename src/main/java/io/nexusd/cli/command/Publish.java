@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -77,10 +78,8 @@ final class Publish extends Subcommand {
             description = "Wait until every subscriber has the message, up to 5 seconds, and show the nodes.")
     private boolean wait;
 
-    @Option(
-            names = "--require-job",
-            description = "Fail unless every group of workers for the topic takes it as a job.")
-    private boolean requireJob;
+    @Mixin
+    private JobFlags job;
 
     private volatile boolean interrupted;
 
@@ -132,9 +131,13 @@ final class Publish extends Subcommand {
             columns.add("waiting");
             cells.add(receipt.waiting());
         }
-        if (receipt.copies() > 0) {
+        if (receipt.copies() > 0 || receipt.isDuplicate()) {
             columns.add("copies");
             cells.add(receipt.copies());
+        }
+        if (job.hasDedupId() || receipt.isDuplicate()) {
+            columns.add("duplicate");
+            cells.add(receipt.isDuplicate());
         }
         Table row = new Table(columns.toArray(String[]::new)).row(cells.toArray());
         if (first || output().isJson()) {
@@ -148,6 +151,9 @@ final class Publish extends Subcommand {
     }
 
     private void showNodes(Receipt receipt) {
+        if (receipt.isDuplicate()) {
+            output().note("duplicate of " + receipt.messageId() + "; no new job was made");
+        }
         boolean isJob = receipt.copies() > 0;
         Table table = isJob
                 ? new Table("id", "node", "outcome", "subscribers", "dropped", "copies")
@@ -186,9 +192,7 @@ final class Publish extends Subcommand {
         if (retain) {
             message = message.retained();
         }
-        if (requireJob) {
-            message = message.requireJob();
-        }
+        message = job.applyTo(message);
         if (ttlMs != 0) {
             message = message.expiresAfter(Duration.ofMillis(ttlMs));
         }

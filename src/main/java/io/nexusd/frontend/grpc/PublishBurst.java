@@ -42,6 +42,7 @@ final class PublishBurst implements Publisher.Accepted {
         private int blocked;
         private int waiting;
         private int copies;
+        private int duplicate;
         /** The encoded fields with the receipts and the missed groups, which most responses lack. */
         private byte[] receipts = NONE;
 
@@ -65,6 +66,13 @@ final class PublishBurst implements Publisher.Accepted {
             append(PublishResponse.newBuilder().addAllReceipts(newReceipts));
         }
 
+        private void repeat(Routing.Repeat repeat) {
+            if (errorCode == 0) {
+                messageId = repeat.messageId();
+                duplicate = repeat.isDuplicate() ? 1 : 0;
+            }
+        }
+
         private void append(PublishResponse.Builder fields) {
             receipts = ByteString.copyFrom(receipts)
                     .concat(fields.build().toByteString())
@@ -82,6 +90,7 @@ final class PublishBurst implements Publisher.Accepted {
                     + numberBytes(waiting)
                     + numberBytes(errorCode)
                     + numberBytes(copies)
+                    + numberBytes(duplicate)
                     + receipts.length;
         }
 
@@ -103,7 +112,8 @@ final class PublishBurst implements Publisher.Accepted {
             }
             at = number(target, at, PublishResponse.SUBSCRIBERS_WAITING_FIELD_NUMBER, waiting);
             at = number(target, at, PublishResponse.ERROR_CODE_FIELD_NUMBER, errorCode);
-            return number(target, at, PublishResponse.COPIES_FIELD_NUMBER, copies);
+            at = number(target, at, PublishResponse.COPIES_FIELD_NUMBER, copies);
+            return number(target, at, PublishResponse.DUPLICATE_FIELD_NUMBER, duplicate);
         }
 
         /** The number of receivers that get the message at once. */
@@ -234,6 +244,9 @@ final class PublishBurst implements Publisher.Accepted {
                     };
             result.errorCode = status.code;
             routerRefusal = routerRefusal.or(() -> Optional.of(new GrpcStatusException(status, refused.reason())));
+        }
+        for (Routing.Repeat repeat : published.repeats()) {
+            result(first + repeat.index()).repeat(repeat);
         }
         for (Routing.Missed missed : published.missed()) {
             result(first + missed.index()).append(PublishResponse.newBuilder().addMissedGroups(missed.declaration()));

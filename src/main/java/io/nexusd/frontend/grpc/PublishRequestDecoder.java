@@ -39,6 +39,8 @@ public final class PublishRequestDecoder implements Publication {
     private boolean retain;
     private String correlationId;
     private boolean requiresJob;
+    private Utf8String jobTopic;
+    private String resendId;
     private long ttlMs;
     private int waitFor;
     private int waitTimeoutMs;
@@ -74,7 +76,10 @@ public final class PublishRequestDecoder implements Publication {
             HeaderDecoder.check(message, PublishRequest.HEADERS_FIELD_NUMBER);
             copy(message.parsed(PublishRequest.parser()));
         }
-        headers = JobHeaders.requiringJob(headers, requiresJob);
+        headers = JobHeaders.withFields(headers, requiresJob, resendId);
+        if (!jobTopic.string().isEmpty()) {
+            topic = jobTopic;
+        }
     }
 
     @Override
@@ -179,6 +184,8 @@ public final class PublishRequestDecoder implements Publication {
         contentType = Utf8String.EMPTY;
         retain = false;
         requiresJob = false;
+        jobTopic = Utf8String.EMPTY;
+        resendId = "";
         correlationId = "";
         ttlMs = 0;
         waitFor = 0;
@@ -234,9 +241,21 @@ public final class PublishRequestDecoder implements Publication {
                 return delimited && headerReader.add(bytes, start, end);
             }
             default -> {
-                return true;
+                return decodeJobField(start, end, delimited);
             }
         }
+    }
+
+    private boolean decodeJobField(int start, int end, boolean delimited) {
+        if (fields.number() == PublishRequest.JOB_TOPIC_FIELD_NUMBER) {
+            jobTopic = texts.get(bytes, start, end);
+            return delimited && jobTopic != null;
+        }
+        if (fields.number() == PublishRequest.RESEND_ID_FIELD_NUMBER) {
+            resendId = Utf8StringCache.decode(bytes, start, end);
+            return delimited && resendId != null;
+        }
+        return true;
     }
 
     private void copy(PublishRequest request) {
@@ -247,6 +266,8 @@ public final class PublishRequestDecoder implements Publication {
         contentType = Utf8String.of(request.getContentType());
         retain = request.getRetain();
         requiresJob = request.getRequireJob();
+        jobTopic = Utf8String.of(request.getJobTopic());
+        resendId = request.getResendId();
         correlationId = request.getCorrelationId();
         ttlMs = request.getTtlMs();
         waitFor = request.getWaitForValue();

@@ -91,6 +91,9 @@ public final class ApplicationCalls {
         if (!published.jobs().isEmpty() && published.copies() > 0) {
             response.setCopies(published.copies());
         }
+        published
+                .repeats()
+                .forEach(repeat -> response.setMessageId(repeat.messageId()).setDuplicate(repeat.isDuplicate()));
         published.missed().forEach(missed -> response.addMissedGroups(missed.declaration()));
         outcome.receipts().forEach(receipt -> response.addReceipts(PublishRules.receipt(receipt)));
         return ProtoJson.write(response.build());

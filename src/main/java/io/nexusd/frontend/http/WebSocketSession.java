@@ -262,13 +262,13 @@ final class WebSocketSession implements OpenCall {
     private static HttpPublish request(PublishRequest.Builder stated, byte[] payload) {
         return new HttpPublish(
                 new PlainPublication(
-                        stated.getTopic(),
+                        stated.getJobTopic().isEmpty() ? stated.getTopic() : stated.getJobTopic(),
                         Bytes.wrap(payload),
                         stated.getContentType(),
                         stated.getRetain(),
                         stated.getCorrelationId(),
                         stated.getTtlMs(),
-                        JobHeaders.requiringJob(stated.getHeadersMap(), stated.getRequireJob())),
+                        JobHeaders.withFields(stated.getHeadersMap(), stated.getRequireJob(), stated.getResendId())),
                 stated.getWaitFor() == WaitFor.WAIT_DELIVERED,
                 stated.getWaitTimeoutMs());
     }

@@ -87,6 +87,18 @@ final class PacketWriter {
                 new MqttPubReplyMessageVariableHeader(packetId, (byte) reason.code, problem(text, 0))));
     }
 
+    /** Acknowledges a publish that has made no new job. User properties are subject to the same limits as a reason string. */
+    void duplicate(MqttMessageType type, int packetId, String originalId) {
+        String name = "nexusd-duplicate-of";
+        MqttProperties properties = new MqttProperties();
+        if (!problem(name + originalId, Short.BYTES).isEmpty()) {
+            properties.add(new MqttProperties.UserProperty(name, originalId));
+        }
+        wire.answer(new MqttMessage(
+                header(type, 0),
+                new MqttPubReplyMessageVariableHeader(packetId, (byte) Reason.SUCCESS.code, properties)));
+    }
+
     void release(PacketIds.Packet packet) {
         reply(MqttMessageType.PUBREL, packet.id, Reason.SUCCESS, "");
     }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * The PUBLISH packets of one connection. Those that arrive together go to the router together, and are acknowledged in order when it has
@@ -35,7 +36,11 @@ final class Publishes {
     private static final long MAX_RATE_WAIT_NS = 10_000_000_000L;
 
     /** The answer to a packet; for an accepted one, {@code index} is that of its message in the burst. */
-    private record Answer(int packetId, int qos, int index, Reason reason, String text) {}
+    private record Answer(int packetId, int qos, int index, Reason reason, String text) {
+        MqttMessageType type() {
+            return qos == 1 ? MqttMessageType.PUBACK : MqttMessageType.PUBREC;
+        }
+    }
 
     /** The packets between two flushes. */
     private static final class Burst {
@@ -238,9 +243,9 @@ final class Publishes {
         if (sent == null) {
             return;
         }
-        Future<List<Routing.Refused>> routed = sent.messages.isEmpty()
-                ? Future.succeededFuture(List.of())
-                : route(sent.messages).map(Routing.Published::refused);
+        Future<Routing.Published> routed = sent.messages.isEmpty()
+                ? Future.succeededFuture(new Routing.Published(List.of(), List.of()))
+                : route(sent.messages);
         answered = answered.transform(earlier -> routed)
                 .andThen(result -> sent.spans.forEach(Spans.Span::end))
                 .andThen(result -> {
@@ -267,9 +272,10 @@ final class Publishes {
         return node.bus().request(Routing.PUBLISH, new Routing.Publish(messages));
     }
 
-    private void answer(Burst sent, List<Routing.Refused> refused) {
+    private void answer(Burst sent, Routing.Published published) {
+        Map<Integer, String> originals = originals(published);
         Map<Integer, String> full = new HashMap<>();
-        refused.forEach(one -> full.put(one.index(), one.reason()));
+        published.refused().forEach(one -> full.put(one.index(), one.reason()));
         for (Answer answer : sent.answers) {
             String problem = full.remove(answer.index());
             if (problem != null && answer.qos() == 2) {
@@ -280,10 +286,13 @@ final class Publishes {
                 store(sent, answer, problem == null);
             }
             unacknowledged -= answer.qos() == 1 ? 1 : 0;
-            reply(
-                    answer,
-                    problem == null ? answer.reason() : Reason.QUOTA_EXCEEDED,
-                    problem == null ? answer.text() : problem);
+            if (problem != null) {
+                reply(answer, Reason.QUOTA_EXCEEDED, problem);
+            } else if (originals.containsKey(answer.index())) {
+                connection.writer().duplicate(answer.type(), answer.packetId(), originals.get(answer.index()));
+            } else {
+                reply(answer, answer.reason(), answer.text());
+            }
         }
         full.values().stream().findAny().ifPresent(problem -> connection.fail(Reason.QUOTA_EXCEEDED, problem));
         unroutedBytes -= sent.bytes;
@@ -293,6 +302,16 @@ final class Publishes {
         if (unroutedBytes <= MAX_UNROUTED_BYTES / 2 && !connection.wire().isReading()) {
             node.later(() -> connection.wire().resume(Wire.Pause.PUBLISHES));
         }
+    }
+
+    /** By the index of each duplicate, the id of the first publish. */
+    private static Map<Integer, String> originals(Routing.Published published) {
+        return published.repeats().isEmpty()
+                ? Map.of()
+                : published.repeats().stream()
+                        .filter(Routing.Repeat::isDuplicate)
+                        .collect(Collectors.toMap(
+                                Routing.Repeat::index, Routing.Repeat::messageId, (first, second) -> first));
     }
 
     /** Makes the answer to a QoS 2 packet wait until its id is stored, unless that was committed with its message. */
@@ -317,8 +336,7 @@ final class Publishes {
             if (reason != Reason.SUCCESS) {
                 session.warn("a message is refused: " + text);
             }
-            MqttMessageType type = answer.qos() == 1 ? MqttMessageType.PUBACK : MqttMessageType.PUBREC;
-            connection.writer().reply(type, answer.packetId(), reason, text);
+            connection.writer().reply(answer.type(), answer.packetId(), reason, text);
         }
     }
 }

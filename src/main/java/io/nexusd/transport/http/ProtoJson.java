@@ -185,7 +185,8 @@ public final class ProtoJson {
     private static boolean isStated(Message message, FieldDescriptor field) {
         boolean isOptional = field.getJavaType() == JavaType.MESSAGE
                 || field.getName().equals("error_code")
-                || field.getName().equals("copies");
+                || field.getName().equals("copies")
+                || field.getName().equals("duplicate");
         return isOptional ? message.hasField(field) : !"".equals(message.getField(field));
     }
 

@@ -17,6 +17,7 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executors;
@@ -43,6 +44,9 @@ final class JavaApplication {
         this.name = name;
         this.options = options;
         ClientBuilder builder = NexusdClient.builder(options.get("at"));
+        if (options.containsKey("resends")) {
+            builder.resendUnconfirmed();
+        }
         if (options.containsKey("patient")) {
             builder.closeTimeout(Duration.ofMinutes(2));
         }
@@ -165,11 +169,19 @@ final class JavaApplication {
     }
 
     private String job() {
-        Message job = Message.of(options.get("topic"), "0 sleep 0");
+        Message job = Message.of(
+                options.get("topic"), options.getOrDefault("text", "0,sleep,0").replace(',', ' '));
+        job = options.containsKey("delay") ? job.delay(Duration.ofMillis(number("delay", 0))) : job;
+        job = options.containsKey("due")
+                ? job.deliverAt(Instant.ofEpochMilli(Long.parseLong(options.get("due"))))
+                : job;
+        job = options.containsKey("id") ? job.dedupId(options.get("id")) : job;
+        job = options.containsKey("key") ? job.orderKey(options.get("key")) : job;
         try {
             job = options.containsKey("required") ? job.requireJob() : job;
             Receipt receipt =
                     client.publish(options.containsKey("awaits") ? job.awaitDelivery(Duration.ofMinutes(1)) : job);
+            print(receipt.isDuplicate() ? "duplicate" : "accepted", receipt.messageId());
             return receipt.missedGroups().isEmpty()
                     ? "copies " + receipt.copies()
                     : "missed " + String.join(" ", receipt.missedGroups());

@@ -3,6 +3,7 @@ package io.nexusd.client.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.client.NexusdClient;
+import io.nexusd.client.Subscribe;
 import io.nexusd.testkit.Baseline;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LongRun;
@@ -11,6 +12,7 @@ import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TcpProxy;
 import io.nexusd.testkit.TestDaemon;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -71,6 +73,25 @@ class ReleasedDaemonIT {
             List.of(worker, own).forEach(Role::close);
             assertThat(worker.events("done")).hasSize(51).doesNotHaveDuplicates();
             assertThat(own.events("problem")).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Language.class)
+    void shouldNotLetTheDaemonIgnoreJobOptions(Language language) {
+        String address = "127.0.0.1:" + daemon.appPort();
+        String job = "job topic=options at=" + address + " ";
+        try (Application application = new Application(language);
+                NexusdClient subscriber = NexusdClient.connect(address)) {
+            List<String> received = new CopyOnWriteArrayList<>();
+            subscriber.subscribe(Subscribe.to("options"), message -> received.add(message.text() + message.headers()));
+            for (String option : List.of("delay=1", "due=1", "id=a", "key=a", "id=a awaits=1")) {
+                assertThat(application.start(job + option).events("outcome").get(0))
+                        .contains("older than version 0.4");
+            }
+            application.start(job + "resends=1 text=plain");
+            application.expect("the plain message", () -> !received.isEmpty());
+            assertThat(received).containsExactly("plain{}");
         }
     }
 }

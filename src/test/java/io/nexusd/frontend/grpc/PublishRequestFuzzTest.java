@@ -18,13 +18,13 @@ class PublishRequestFuzzTest extends ProtobufTarget<PublishRequest> {
     @Override
     protected Object expected(PublishRequest message) {
         return List.of(
-                message.getTopic(),
+                message.getJobTopic().isEmpty() ? message.getTopic() : message.getJobTopic(),
                 Bytes.wrap(message.getPayload().toByteArray()),
                 message.getContentType(),
                 message.getRetain(),
                 message.getCorrelationId(),
                 message.getTtlMs(),
-                JobHeaders.requiringJob(message.getHeadersMap(), message.getRequireJob()),
+                JobHeaders.withFields(message.getHeadersMap(), message.getRequireJob(), message.getResendId()),
                 message.getWaitForValue(),
                 message.getWaitTimeoutMs());
     }

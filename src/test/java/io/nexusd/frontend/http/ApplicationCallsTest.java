@@ -56,7 +56,7 @@ class ApplicationCallsTest {
     void shouldReportNoCopiesOfAMessageThatIsNoJob(Vertx vertx) {
         assertThat(publish(vertx, new Published(List.of(1), List.of(), List.of(), List.of(), 2, List.of(), List.of())))
                 .succeedsWithin(PATIENCE)
-                .satisfies(json -> assertThat(json.getMap()).doesNotContainKeys("copies", "error_code"));
+                .satisfies(json -> assertThat(json.getMap()).doesNotContainKeys("copies", "error_code", "duplicate"));
     }
 
     @Test
@@ -70,6 +70,16 @@ class ApplicationCallsTest {
                 .withMessage("the backlog is full")
                 .isInstanceOfSatisfying(
                         GrpcStatusException.class, e -> assertThat(e.status()).isEqualTo(GrpcStatus.UNAVAILABLE));
+    }
+
+    @Test
+    void shouldAnswerADuplicateWithTheFirstId(Vertx vertx) {
+        List<Routing.Repeat> repeats = List.of(new Routing.Repeat(0, "first", true));
+        assertThat(publish(vertx, new Published(List.of(0), List.of(), List.of(), List.of(), 0, List.of(), repeats)))
+                .succeedsWithin(PATIENCE)
+                .satisfies(json -> assertThat(json.getMap())
+                        .containsEntry("message_id", "first")
+                        .containsEntry("duplicate", true));
     }
 
     private static CompletableFuture<JsonObject> publish(Vertx vertx, Published answer) {

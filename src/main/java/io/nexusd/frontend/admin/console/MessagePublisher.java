@@ -89,12 +89,16 @@ final class MessagePublisher {
             throw new ApiException(503, published.refused().get(0).reason());
         }
         List<OverflowCount> counts = published.overflows();
-        return new JsonObject()
+        JsonObject answer = new JsonObject()
                 .put("message_id", envelope.messageId())
                 .put("receivers", published.receivers().get(0))
                 .put("waiting", counts.stream().mapToInt(OverflowCount::waiting).sum())
                 .put("dropped", counts.stream().mapToInt(OverflowCount::dropped).sum())
                 .put("blocked", counts.stream().mapToInt(OverflowCount::blocked).sum());
+        published
+                .repeats()
+                .forEach(repeat -> answer.put("message_id", repeat.messageId()).put("duplicate", repeat.isDuplicate()));
+        return answer;
     }
 
     private static JsonObject confirmed(Envelope envelope, Confirmed confirmed) {

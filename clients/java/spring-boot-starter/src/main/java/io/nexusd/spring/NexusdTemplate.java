@@ -6,6 +6,7 @@ import io.nexusd.client.NexusdClient;
 import io.nexusd.client.Receipt;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 
 /** Publishes objects: a {@code String} or {@code byte[]} as it is, and anything else as JSON. Thread-safe. */
 public final class NexusdTemplate {
@@ -25,6 +26,11 @@ public final class NexusdTemplate {
     /** As {@link #publish}, and fails unless the message becomes a job; see {@link Message#requireJob}. */
     public Receipt publishJob(String topic, Object payload) {
         return client.publish(message(topic, payload).requireJob());
+    }
+
+    /** Publishes a job with options, such as {@code job -> job.dedupId(id).orderKey(customer)}. */
+    public Receipt publishJob(String topic, Object payload, UnaryOperator<Message> options) {
+        return client.publish(options.apply(message(topic, payload)).requireJob());
     }
 
     /** Publishes as {@link NexusdClient#publishAsync} does. */

@@ -1,0 +1,68 @@
+package nexusd
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"time"
+)
+
+const (
+	delayHeader     = "nexusd-delay-ms"
+	deliverAtHeader = "nexusd-deliver-at"
+	dedupIDHeader   = "nexusd-dedup-id"
+	orderKeyHeader  = "nexusd-order-key"
+
+	// guardTopic is the topic that an older daemon sees and refuses. A current one reads the field job_topic.
+	guardTopic  = "$needs-daemon-0.4"
+	olderDaemon = "the daemon is older than version 0.4 and would ignore a delay, a deduplication id or an order key;" +
+		" the message was not published; upgrade the daemon"
+)
+
+var jobHeaders = []string{delayHeader, deliverAtHeader, dedupIDHeader, orderKeyHeader}
+
+// WithDelay returns a message whose job starts no earlier than this long after the daemon has accepted it. The publish
+// fails unless the delay is from 0 to 366 days and the topic has a consumer group.
+func (m Message) WithDelay(delay time.Duration) Message {
+	ms := milliseconds(delay)
+	if delay < 0 {
+		ms = min(-1, delay.Milliseconds())
+	}
+	return m.withHeader(delayHeader, strconv.FormatInt(ms, 10))
+}
+
+// WithDeliverAt is like [Message.WithDelay], with a time on the clock of the daemon.
+func (m Message) WithDeliverAt(due time.Time) Message {
+	return m.withHeader(deliverAtHeader, due.UTC().Format(time.RFC3339Nano))
+}
+
+// WithDedupID returns a message with an id of 1 to 256 bytes. All publishes with this id, topic and principal within the
+// daemon's window, by default five minutes, are one job. See [Receipt.Duplicate].
+func (m Message) WithDedupID(id string) Message { return m.withHeader(dedupIDHeader, id) }
+
+// WithOrderKey returns a message with a key of 1 to 256 bytes. The jobs with this key run one at a time, in order.
+// It cannot be combined with a delay.
+func (m Message) WithOrderKey(key string) Message { return m.withHeader(orderKeyHeader, key) }
+
+func (m Message) withHeader(name, value string) Message {
+	headers := make(map[string]string, len(m.Headers)+1)
+	maps.Copy(headers, m.Headers)
+	headers[name] = value
+	m.Headers = headers
+	return m
+}
+
+// wireTopics returns the fields topic and job_topic of a request.
+func (m *Message) wireTopics() (topic, jobTopic string) {
+	if len(m.Headers) > 0 && m.hasJobOptions() {
+		return guardTopic, m.Topic
+	}
+	return m.Topic, ""
+}
+
+func (m *Message) hasJobOptions() bool {
+	return m.Topic != "" && slices.ContainsFunc(jobHeaders, func(name string) bool {
+		_, ok := m.Headers[name]
+		return ok
+	})
+}

@@ -1,0 +1,96 @@
+package io.nexusd.cli.command;
+
+import io.nexusd.client.Message;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** The options of PUBLISH that apply to jobs. */
+final class JobFlags {
+    @Option(
+            names = "--require-job",
+            description = "Fail unless every group of workers for the topic takes it as a job.")
+    private boolean requireJob;
+
+    @Option(
+            names = {"--delay", "--delay-ms"},
+            paramLabel = "TIME",
+            converter = Delay.class,
+            description = "Start the job after this time: milliseconds, or a number with s, m, h or d.")
+    private Duration delay;
+
+    @Option(
+            names = "--deliver-at",
+            paramLabel = "TIME",
+            converter = Time.class,
+            description = "Start the job at this time, such as 2030-01-31T09:00:00Z.")
+    private Instant deliverAt;
+
+    @Option(
+            names = "--dedup-id",
+            paramLabel = "ID",
+            description = "Make one job of all recent publishes with this id and topic.")
+    private String dedupId;
+
+    @Option(
+            names = "--order-key",
+            paramLabel = "KEY",
+            description = "Run the jobs with this key one at a time, in order.")
+    private String orderKey;
+
+    Message applyTo(Message plain) {
+        Message job = requireJob ? plain.requireJob() : plain;
+        job = delay == null ? job : job.delay(delay);
+        job = deliverAt == null ? job : job.deliverAt(deliverAt);
+        job = dedupId == null ? job : job.dedupId(dedupId);
+        return orderKey == null ? job : job.orderKey(orderKey);
+    }
+
+    boolean hasDedupId() {
+        return dedupId != null;
+    }
+
+    static final class Delay implements ITypeConverter<Duration> {
+        private static final Pattern FORM = Pattern.compile("(\\d{1,12})(ms|[smhd]|)");
+
+        @Override
+        public Duration convert(String text) {
+            Matcher parts = FORM.matcher(text);
+            if (parts.matches()) {
+                long number = Long.parseLong(parts.group(1));
+                Duration delay =
+                        switch (parts.group(2)) {
+                            case "s" -> Duration.ofSeconds(number);
+                            case "m" -> Duration.ofMinutes(number);
+                            case "h" -> Duration.ofHours(number);
+                            case "d" -> Duration.ofDays(number);
+                            default -> Duration.ofMillis(number);
+                        };
+                if (delay.compareTo(Duration.ofDays(366)) <= 0) {
+                    return delay;
+                }
+            }
+            throw new TypeConversionException(
+                    "'" + text + "' is not a delay from 0 to 366 days; write it as 1500, 30s, 10m, 2h or 7d");
+        }
+    }
+
+    static final class Time implements ITypeConverter<Instant> {
+        @Override
+        public Instant convert(String text) {
+            try {
+                return OffsetDateTime.parse(text.replace(' ', 'T')).toInstant();
+            } catch (DateTimeParseException e) {
+                throw new TypeConversionException(
+                        "'" + text
+                                + "' is not a time with an offset; write it as 2030-01-31T09:00:00Z or 2030-01-31T10:00:00+01:00");
+            }
+        }
+    }
+}
