@@ -1,4 +1,4 @@
-# Gives each daemon of compose.yaml a volume for its data directory, see docs/docker.md:
+# Gives each daemon of compose.yaml a volume for its data directory, see docs/operating/docker.md:
 #   docker compose -f compose.yaml -f deploy/compose/data.yaml up --build --wait
 services:
   node-1:

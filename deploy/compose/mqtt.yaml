@@ -1,4 +1,4 @@
-# Adds MQTT to the three daemons of compose.yaml, on the ports 1883 to 1885 of the Docker host, see docs/mqtt.md:
+# Adds MQTT to the three daemons of compose.yaml, on the ports 1883 to 1885 of the Docker host, see docs/clients/mqtt.md:
 #   docker compose -f compose.yaml -f deploy/compose/mqtt.yaml up --build --wait
 services:
   node-1:

@@ -244,7 +244,7 @@
 
   <profiles>
     <profile>
-      <!-- target/nexusd_VERSION_all.deb, see docs/debian.md. -->
+      <!-- target/nexusd_VERSION_all.deb, see docs/operating/debian.md. -->
       <id>deb</id>
       <properties>
         <deb.directory>${project.build.directory}/deb</deb.directory>
@@ -365,7 +365,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Sources, documentation of the code and bill of materials beside the jar; scripts/nexusd-release calls it, see docs/release.md. -->
+      <!-- Sources, documentation of the code and bill of materials beside the jar; scripts/nexusd-release calls it, see docs/internals/release.md. -->
       <id>release</id>
       <properties>
         <!-- Archives of classes fit one JVM, and no file of a release has them. -->

@@ -1,4 +1,4 @@
-# A bridge between the mesh and engines that store messages, see docs/bridges.md. To add it to an overlay:
+# A bridge between the mesh and engines that store messages, see docs/operating/bridges.md. To add it to an overlay:
 #   components: [../k8s/components/bridge]
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component

@@ -1,4 +1,4 @@
-# Serves MQTT on port 1883 of every pod and of the Service nexusd-lb, see docs/mqtt.md. To add it to an overlay:
+# Serves MQTT on port 1883 of every pod and of the Service nexusd-lb, see docs/clients/mqtt.md. To add it to an overlay:
 #   components: [../k8s/components/mqtt]
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component

@@ -1,5 +1,5 @@
 # To change a running mesh from plain to TLS, begin with the mode optional for mesh and app, and set required when the metric
-# nexusd_mesh_links{tls="false"} is 0 on all nodes. docs/security.md describes the steps.
+# nexusd_mesh_links{tls="false"} is 0 on all nodes. docs/operating/security.md describes the steps.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,4 +1,4 @@
-// The program of the shared scenarios. docs/client-contract.md describes its commands.
+// The program of the shared scenarios. docs/reference/client-contract.md describes its commands.
 package main
 
 import (

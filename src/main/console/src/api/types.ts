@@ -1,4 +1,4 @@
-/** Answers of /api/v1; docs/api.md describes the fields. */
+/** Answers of /api/v1; docs/reference/api.md describes the fields. */
 
 export interface Caller {
   principal?: string;

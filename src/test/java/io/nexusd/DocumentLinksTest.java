@@ -20,7 +20,7 @@ class DocumentLinksTest {
     @Test
     void shouldFindTheTargetOfEveryLink() throws IOException {
         List<Path> pages = new ArrayList<>(pagesIn(".", 1));
-        pages.addAll(pagesIn("docs", 2));
+        pages.addAll(pagesIn("docs", 3));
         pages.addAll(pagesIn("clients", 2));
         pages.addAll(pagesIn("deploy", 3));
         pages.addAll(pagesIn("examples", 2));

@@ -57,7 +57,7 @@ class TutorialIT {
 
     @Test
     void shouldShowWhatTheTutorialSays() throws Exception {
-        List<MatchResult> blocks = BLOCK.matcher(Files.readString(Path.of("docs", "tutorial.md")))
+        List<MatchResult> blocks = BLOCK.matcher(Files.readString(Path.of("docs/start/tutorial.md")))
                 .results()
                 .toList();
         assertThat(blocks).hasSizeGreaterThan(15);

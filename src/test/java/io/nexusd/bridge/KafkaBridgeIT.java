@@ -213,7 +213,7 @@ class KafkaBridgeIT {
         }
     }
 
-    /** The headers are those of docs/bridges.md. */
+    /** The headers are those of docs/operating/bridges.md. */
     @Test
     void shouldWriteRecordsThatAForeignProgramReads() {
         Needs.KCAT.require();

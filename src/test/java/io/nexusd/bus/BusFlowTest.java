@@ -13,11 +13,11 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares the declared senders and receivers of each address of the bus with the compiled code, and docs/bus.md with the
+ * Compares the declared senders and receivers of each address of the bus with the compiled code, and docs/internals/bus.md with the
  * declarations. A new address, sender or receiver makes this test fail until it is declared and the page is written again.
  */
 class BusFlowTest {
-    private static final Path PAGE = Path.of("docs", "bus.md");
+    private static final Path PAGE = Path.of("docs/internals/bus.md");
     private static final String INTRODUCTION = """
             # The bus
 

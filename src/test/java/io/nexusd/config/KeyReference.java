@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /** Writes the tables of keys at the end of the page about the configuration. */
 final class KeyReference {
-    static final Path FILE = Path.of("docs", "configuration.md");
+    static final Path FILE = Path.of("docs/reference/configuration.md");
 
     private static final String MARK = "<!-- scripts/nexusd-keys writes the rest of this page. -->\n";
 

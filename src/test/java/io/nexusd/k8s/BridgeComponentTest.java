@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the bridge on Kubernetes: the component of the kustomization, the example in the documentation, and the Helm chart. */
 class BridgeComponentTest {
-    private static final Path DOCUMENTATION = Path.of("docs", "bridges.md");
+    private static final Path DOCUMENTATION = Path.of("docs/operating/bridges.md");
     private static final Pattern EXAMPLE = Pattern.compile("(?s)```yaml\n# my-nexusd/(\\S+)\n(.*?)```");
     private static final String ENABLED = "bridge: {enabled: true}";
 

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Translates between a PUBLISH and a message of the mesh. What the mesh has no field for travels in headers; docs/mqtt.md lists them. */
+/** Translates between a PUBLISH and a message of the mesh. What the mesh has no field for travels in headers; docs/clients/mqtt.md lists them. */
 final class MessageMapping {
     private static final String QOS = "mqtt-qos";
     private static final String UTF8 = "mqtt-utf8";

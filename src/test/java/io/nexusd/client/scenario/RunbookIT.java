@@ -76,7 +76,7 @@ class RunbookIT {
 
     @Test
     void shouldBillAllOrdersButTheDeletedOne(@TempDir Path dir) throws IOException {
-        Iterator<String> steps = Files.readAllLines(Path.of("docs/jobs-operations.md")).stream()
+        Iterator<String> steps = Files.readAllLines(Path.of("docs/operating/jobs.md")).stream()
                 .filter(line -> line.startsWith("nexusd-cli "))
                 .iterator();
         Path badRelease = Files.writeString(

@@ -117,9 +117,9 @@ class MessageTapTest {
         assertThat(shown).as("at most four unanswered bursts").hasSize(unanswered);
         answers.forEach(answer -> answer.tryComplete());
         await().atMost(LIMIT).until(() -> shown.size() > unanswered);
-TappedMessages held = shown.get(unanswered);
-assertThat(held.messages()).hasSizeBetween(5, 5000);
-assertThat(held.messages().size() + held.missed()).isGreaterThanOrEqualTo(10_005);
+        TappedMessages held = shown.get(unanswered);
+        assertThat(held.messages()).hasSizeBetween(5, 5000);
+        assertThat(held.messages().size() + held.missed()).isGreaterThanOrEqualTo(10_005);
     }
 
     @Test

@@ -22,7 +22,7 @@ class HttpDocsIT {
     @Test
     void shouldRunEveryCommandOfTheDocumentation(@TempDir Path dir) throws Exception {
         List<String> commands = new ArrayList<>();
-        for (Path document : List.of(Path.of("docs", "http.md"), Path.of("README.md"))) {
+        for (Path document : List.of(Path.of("docs/clients/http.md"), Path.of("README.md"))) {
             Files.readAllLines(document).stream()
                     .filter(line -> line.startsWith("curl ") && line.contains("localhost:5672"))
                     .forEach(commands::add);

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A daemon and a bridge behind nginx, with the configuration of docs/http.md. */
+/** A daemon and a bridge behind nginx, with the configuration of docs/clients/http.md. */
 @LongRun
 class ProxyIT {
     private final int port = FreePort.tcp();
@@ -71,7 +71,7 @@ class ProxyIT {
     }
 
     private Process startNginx(TestDaemon daemon, TestDaemon bridge) throws IOException {
-        String documented = Files.readString(Path.of("docs/http.md"))
+        String documented = Files.readString(Path.of("docs/clients/http.md"))
                 .replaceFirst("(?s).*```nginx(.*?)```.*", "$1")
                 .replace("5672", String.valueOf(daemon.appPort()));
         Path file = Files.writeString(directory.resolve("nginx.conf"), """

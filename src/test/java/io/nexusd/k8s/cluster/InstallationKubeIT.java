@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of the documentation as they are written there. */
 class InstallationKubeIT {
-    private static final String PAGE = "docs/kubernetes.md";
+    private static final String PAGE = "docs/operating/kubernetes.md";
 
     @Test
     void shouldRunTheExamplesOfTheMeshAndOfSidecars() throws IOException {
@@ -21,7 +21,7 @@ class InstallationKubeIT {
             mesh.awaitOutput(Kube.documented(PAGE, "MESH PEERS"), "nexusd-1", "nexusd-2", "alive");
             assertThat(mesh.run(Kube.documented(PAGE, "PUB greetings"))).contains("hello from nexusd-0");
 
-            shop.run(Kube.documented("docs/sidecar.md", "kubectl apply"));
+            shop.run(Kube.documented("docs/operating/sidecar.md", "kubectl apply"));
             shop.awaitOutput("kubectl logs deployment/display", "prices/apple", "0.40");
             assertThat(shop.run("kubectl logs job/set-price -c nexusd"))
                     .contains("listener=app address=127.0.0.1:")

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** The recipe for service accounts in docs/security.md, with the tokens and keys of the API server. */
+/** The recipe for service accounts in docs/operating/security.md, with the tokens and keys of the API server. */
 class ServiceAccountsKubeIT {
     @Test
     void shouldAcceptTokensOfServiceAccountsForItsAudience() throws IOException {
         try (Kube kube = new Kube(Workloads.SMALL)) {
             Workloads.installMesh(kube);
             kube.run("kubectl scale statefulset nexusd --replicas=0; kubectl create serviceaccount billing");
-            kube.run(Kube.documented("docs/security.md", "NEXUSD_AUTH_JWT_TOKEN_FILE")
+            kube.run(Kube.documented("docs/operating/security.md", "NEXUSD_AUTH_JWT_TOKEN_FILE")
                     .replace("-n nexusd ", ""));
             kube.run("kubectl delete pods --all --now; kubectl scale statefulset nexusd --replicas=1");
             kube.awaitPods("nexusd", 1);

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Measures the first section of docs/benchmarks.md: daemons as {@code bin/nexusd} starts them, beside NATS and Zenoh. All servers run
+ * Measures the first section of docs/reference/benchmarks.md: daemons as {@code bin/nexusd} starts them, beside NATS and Zenoh. All servers run
  * throughout, and in each round the candidates take their turns directly after each other, with new connections.
  */
 @Command(name = "nexusd-compare --summary")

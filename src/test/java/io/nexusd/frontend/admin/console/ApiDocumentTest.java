@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The methods of the API, their requirements, and their description in {@code docs/api.md}. */
+/** The methods of the API, their requirements, and their description in {@code docs/reference/api.md}. */
 class ApiDocumentTest {
     private final Vertx vertx = Vertx.vertx();
 
@@ -38,7 +38,7 @@ class ApiDocumentTest {
                 .forEach(path -> routes.methods(path)
                         .keySet()
                         .forEach(method -> methods.add(method + " " + path.substring(ApiRoutes.PREFIX.length()))));
-        List<String> described = Files.readAllLines(Path.of("docs/api.md")).stream()
+        List<String> described = Files.readAllLines(Path.of("docs/reference/api.md")).stream()
                 .filter(line -> line.matches("## [A-Z]+ /.*"))
                 .map(line -> line.substring("## ".length()))
                 .toList();
