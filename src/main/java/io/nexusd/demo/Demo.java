@@ -12,7 +12,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.io.PrintStream;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * Starts a mesh of three daemons in this process, sends messages from an application at one to an application at another, and prints
- * each step. At the end it restarts a node under traffic. The applications use the Java client. With {@link DemoSecurity}, all connections
+ * each step. It restarts a node under traffic, and ends with {@link DemoJobs}. The applications use the Java client. With {@link DemoSecurity}, all connections
  * use TLS, the applications have certificates and few rights, and the certificates of the nodes are replaced while messages flow.
  */
 public final class Demo {
@@ -32,7 +31,7 @@ public final class Demo {
     public static final String SUBSCRIBER = "subscriber";
 
     private static final int MESSAGES = 1_000;
-    private static final int SHOWN = 3;
+    private static final int SHOWN = 1;
     private static final String TOPIC = "demo/greetings";
     static final int STEP_TIMEOUT_MS = 60_000;
     private static final int POLL_MS = 20;
@@ -48,9 +47,8 @@ public final class Demo {
     /** Whether to publish another message after the given number has arrived. */
     private IntPredicate isMore = count -> count < MESSAGES;
 
-    private final long[] latenciesUs = new long[MESSAGES];
     private final long startedNs = System.nanoTime();
-    private long sentNs;
+
     private int received;
 
     private Demo(Vertx vertx, DemoNode.Starter starter, Optional<DemoSecurity> security, PrintStream out) {
@@ -65,10 +63,15 @@ public final class Demo {
      *
      * @param vertx runs the steps; it is not closed
      * @param security empty for a mesh without TLS
+     * @param tools empty to leave out the jobs
      * @return whether all messages arrived; fails with the name of the step if a step timed out
      */
     public static Future<Boolean> run(
-            Vertx vertx, DemoNode.Starter starter, Optional<DemoSecurity> security, PrintStream out) {
+            Vertx vertx,
+            DemoNode.Starter starter,
+            Optional<DemoSecurity> security,
+            Optional<DemoTools> tools,
+            PrintStream out) {
         Demo demo = new Demo(vertx, starter, security, out);
         return demo.mesh
                 .start()
@@ -79,6 +82,9 @@ public final class Demo {
                         ? Future.succeededFuture(complete)
                         : demo.showSecurity(security.get()).map(complete))
                 .compose(complete -> demo.showRestart().map(isExact -> complete && isExact))
+                .compose(complete -> tools.map(demo::showJobs)
+                        .orElseGet(Future::succeededFuture)
+                        .map(complete))
                 .transform(result -> demo.stop()
                         .transform(stopped -> Future.future(promise -> {
                             if (result.succeeded()) {
@@ -101,7 +107,7 @@ public final class Demo {
         return security.map(files -> files.application(application, addresses))
                 .orElseGet(() -> NexusdClient.builder(addresses))
                 .clientId("demo")
-                // The handler does not block, and a change of thread would add to the latency.
+                // The handlers do not block.
                 .handlerExecutor(Runnable::run)
                 .connect();
     }
@@ -121,13 +127,9 @@ public final class Demo {
     }
 
     private void onMessage(ReceivedMessage message) {
-        long latencyUs = (System.nanoTime() - sentNs) / 1_000;
-        if (received < MESSAGES) {
-            latenciesUs[received] = latencyUs;
-        }
         received++;
         if (received <= SHOWN) {
-            print("   received at node 3 after " + latencyUs + " µs: \"" + message.text() + "\" on " + message.topic());
+            print("   received at node 3: \"" + message.text() + "\" on " + message.topic());
         }
         if (isMore.test(received)) {
             publishNext();
@@ -147,7 +149,7 @@ public final class Demo {
     private void publishNext() {
         int number = received + 1;
         Message message = Message.of(TOPIC, "hello number " + number);
-        sentNs = System.nanoTime();
+
         publisher.publishAsync(message).whenComplete((receipt, failure) -> {
             if (failure != null) {
                 allReceived.tryFail(failure);
@@ -158,11 +160,9 @@ public final class Demo {
     }
 
     private boolean summarize() {
-        long[] sorted = latenciesUs.clone();
-        Arrays.sort(sorted);
+
         print("published " + MESSAGES + ", received " + received + ", lost " + (MESSAGES - received));
-        print("latency from publish call to received event, two hops through two daemons: median "
-                + sorted[received / 2] + " µs, 99% within " + sorted[received * 99 / 100] + " µs");
+
         return received == MESSAGES;
     }
 
@@ -202,6 +202,13 @@ public final class Demo {
         NexusdClient subscriber = connect(SUBSCRIBER, mesh.node(3), mesh.node(2));
         return step("the restart failed", new DemoRestart(vertx, mesh, publisher, this::print).run(subscriber))
                 .eventually(() -> Future.fromCompletionStage(subscriber.closeAsync()));
+    }
+
+    private Future<Void> showJobs(DemoTools tools) {
+        return vertx.executeBlocking(() -> {
+            new DemoJobs(mesh, tools, this::print).run();
+            return null;
+        });
     }
 
     private int renewedLinks() {

@@ -39,6 +39,8 @@ final class DemoMesh {
     /** Starts the last node again; null until the nodes were started. */
     private Supplier<Future<Void>> startLast;
 
+    private String clusterId = "";
+
     /**
      * Creates a mesh without nodes.
      *
@@ -77,6 +79,14 @@ final class DemoMesh {
     /** The client of an application at the node with a number from 1. */
     NexusdClient client(int number) {
         return clients.get(number - 1);
+    }
+
+    /** The flags with which a further node joins. */
+    List<String> flagsOfGuest() {
+        return List.of(
+                ("--name node4 --cluster " + clusterId + " --bind 127.0.0.1 --mesh-port 0 --app-port 0 --admin-port 0"
+                                + " --multicast false --peers 127.0.0.1:" + node(1).meshPort())
+                        .split(" ", -1));
     }
 
     /** Closes the client of the last node, which has to precede {@link #restartLast}. */
@@ -135,6 +145,7 @@ final class DemoMesh {
 
     private Future<Void> startNodes(int multicastPort) {
         String cluster = "demo-" + UUID.randomUUID().toString().substring(0, 8);
+        clusterId = cluster;
         startLast = () -> startNode(SIZE, cluster, multicastPort);
         Future<Void> started = Future.succeededFuture();
         for (int i = 1; i <= SIZE; i++) {

@@ -24,12 +24,13 @@ import java.util.Set;
 /** The command {@code demo}. It provides the demo with daemons and ends the process with an exit code. */
 public final class DemoCommand {
     private static final String USAGE = """
-            Usage: nexusd demo [--secure | --stay]
-            Starts three daemons in this process, on free ports of the loopback interface, waits until they have formed a mesh,
-            sends messages from one to another, restarts a node under traffic, prints what arrived, and stops them.
-            It needs no configuration and leaves no files.
+            Usage: nexusd demo [--quick | --secure | --stay]
+            Starts three daemons in this process, on free ports of the loopback interface, and restarts one while messages
+            flow. Then it kills a fourth that has waiting jobs, and finds and retries a failed job. It prints what arrived,
+            needs no configuration and leaves no files.
 
-              --secure   Uses TLS, certificates and access rules, which it creates in a temporary directory. Also shows a call that
+              --quick    Leaves out the jobs.
+              --secure   Uses TLS, certificates and access rules, which it creates in a temporary directory. In place of jobs, shows a call that
                          the rules forbid, and new certificates for all nodes while messages flow.
               --stay     Keeps the daemons running, with a little traffic, and prints the address of the web console. Ctrl-C stops
                          them.
@@ -45,23 +46,33 @@ public final class DemoCommand {
         }
         boolean isSecure = args.length == 1 && args[0].equals("--secure");
         boolean isStaying = args.length == 1 && args[0].equals("--stay");
-        if (args.length > 0 && !isSecure && !isStaying) {
+        boolean isQuick = args.length == 1 && args[0].equals("--quick");
+        if (args.length > 0 && !isSecure && !isStaying && !isQuick) {
             System.err.println("nexusd demo: unexpected argument '" + args[args.length - 1] + "'; see --help");
             Main.exit(Main.USAGE);
         }
-        Logging.configure(load("--log-level", "WARN").settings());
+        logOnlyWarnings();
         Vertx vertx = Vertx.vertx(new VertxOptions().setFileSystemOptions(FileAccess.withoutCache()));
         if (isStaying) {
             stay(vertx);
             return;
         }
-        Demo.run(vertx, DemoCommand::start, isSecure ? Optional.of(files()) : Optional.empty(), System.out)
+        Demo.run(
+                        vertx,
+                        DemoCommand::start,
+                        isSecure ? Optional.of(files()) : Optional.empty(),
+                        isSecure || isQuick ? Optional.empty() : Optional.of(new DemoProcesses()),
+                        System.out)
                 .onComplete(result -> {
                     if (result.failed()) {
                         System.err.println("nexusd demo: " + result.cause().getMessage());
                     }
                     Main.exit(result.succeeded() && result.result() ? 0 : Main.FAILED);
                 });
+    }
+
+    static void logOnlyWarnings() {
+        Logging.configure(load("--log-level", "WARN").settings());
     }
 
     /** Runs until a signal. The first one stops the daemons and exits with 0; a second one ends the process at once. */

@@ -49,6 +49,7 @@ public final class Main {
         String[] rest = args.length == 0 ? args : Arrays.copyOfRange(args, 1, args.length);
         switch (command) {
             case "demo" -> DemoCommand.run(rest);
+            case DemoProcesses.COMMAND -> exit(DemoProcesses.serve(rest));
             case "bench" -> exit(BenchCommand.run(rest, System.out, System.err));
             case "certs" -> exit(CertsCommand.run(rest, System.out, System.err));
             case "cli" -> exit(Cli.run(rest, System.in, OUT, System.err));

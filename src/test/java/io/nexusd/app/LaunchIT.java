@@ -182,7 +182,7 @@ class LaunchIT {
                 .quickWith(option)
                 .arguments("demo")
                 .start()) {
-            assertThat(demo.exitCode(LIMIT)).isZero();
+            assertThat(demo.exitCode(Duration.ofMinutes(3))).isZero();
         }
         assertThat(files(directory)).isEmpty();
     }
@@ -207,11 +207,15 @@ class LaunchIT {
     @Test
     void shouldRunTheDemo() {
         try (TestDaemon demo = TestDaemon.builder("demo").arguments("demo").start()) {
-            assertThat(demo.exitCode(Duration.ofSeconds(60))).isZero();
+            assertThat(demo.exitCode(Duration.ofMinutes(3))).isZero();
             assertThat(String.join("\n", demo.outputLines()))
                     .contains("every node knows the other two")
                     .contains("published 1000, received 1000, lost 0")
-                    .contains("median")
+                    .containsSubsequence(
+                            "killed node 4",
+                            "99 jobs are done",
+                            "no template for this customer",
+                            "100 jobs confirmed, 100 done, 0 lost")
                     .containsSubsequence(
                             "a subscriber at node 3", "node 3 has stopped", "the subscriber is now at node 2")
                     .containsPattern("confirmed (\\d{3,}), received \\1, lost 0, repeated 0, out of order 0")

@@ -26,7 +26,7 @@ class BusFlowTest {
             Records are deeply immutable and passed by reference. A one-way address has any number of senders and receivers; a query is
             answered by one component. Calls in shared packages count for the component that makes them.
 
-            Each address is a constant in [`io.nexusd.bus`](../src/main/java/io/nexusd/bus), whose comment states order and possible loss.
+            Each address is a constant in [`io.nexusd.bus`](../../src/main/java/io/nexusd/bus), whose comment states order and possible loss.
             `BusFlowTest` holds its `@Flow` declaration to the byte code, and this page to the declarations.
 
             | from | to | one way | queries |
