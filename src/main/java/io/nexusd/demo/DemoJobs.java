@@ -2,17 +2,13 @@ package io.nexusd.demo;
 
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
-import io.nexusd.client.NexusdException;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscribe;
 import io.nexusd.client.Subscription;
 import java.io.BufferedReader;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,6 +23,7 @@ final class DemoJobs {
     private static final String BAD_JOB = "mail 13";
     private static final String BUG = "no template for this customer";
     private static final int POLL_MS = 100;
+    private static final int MAX_ATTEMPTS = 20;
     private static final Subscribe WORKERS = Subscribe.to("demo/mail")
             .group("mailers")
             .acknowledged()
@@ -68,39 +65,29 @@ final class DemoJobs {
                 + " lost");
     }
 
-    private void publishAndKill() throws IOException, InterruptedException, TimeoutException {
+    private void publishAndKill() throws IOException, InterruptedException {
         output.accept("starting node 4 in a process of its own");
-        List<String> flags = new ArrayList<>(mesh.flagsOfGuest());
-        flags.addAll(List.of("--jobs-min-copies", "2"));
-        Process node = tools.spawn(flags);
+        Process node = tools.spawn(mesh.flagsOfGuest());
+        int replicated = 0;
         try (BufferedReader lines = node.inputReader(StandardCharsets.UTF_8)) {
             String port = lines.lines()
                     .filter(line -> line.matches("\\d+"))
                     .findFirst()
                     .orElseThrow(() -> new IOException("node 4 did not start"));
             try (NexusdClient publisher = NexusdClient.connect("127.0.0.1:" + port)) {
+                // This returns when node 4 has links to the others.
+                publisher.subscribe(Subscribe.to("demo/mesh").awaitInterest(DemoMesh.INTEREST_TIMEOUT), message -> {});
                 for (int number = 1; number <= JOBS; number++) {
                     Message job = Message.of("demo/mail", "mail " + number).requireJob();
-                    await("node 4 found no node for its replicas", () -> isConfirmed(publisher, job));
+                    replicated += publisher.publish(job).copies() - 1;
                 }
             }
-            output.accept("node 4 has confirmed " + JOBS + " jobs, each with a replica; no worker is running");
+            output.accept(
+                    "node 4 has confirmed " + JOBS + " jobs, " + replicated + " with a replica; no worker is running");
         } finally {
             node.destroyForcibly().waitFor();
         }
         output.accept("killed node 4 (kill -9 " + node.pid() + ")");
-    }
-
-    private static boolean isConfirmed(NexusdClient publisher, Message job) {
-        try {
-            publisher.publish(job);
-            return true;
-        } catch (NexusdException e) {
-            if (e.isTemporary()) {
-                return false;
-            }
-            throw e;
-        }
     }
 
     private void work(ReceivedMessage job) {
@@ -112,18 +99,19 @@ final class DemoJobs {
     }
 
     /** Repeats a command until it succeeds with the expected text, and shows that run. */
-    private void operate(String command, String expected) throws InterruptedException, TimeoutException {
+    private void operate(String command, String expected) throws IOException, InterruptedException, TimeoutException {
         output.accept("$ nexusd-cli " + command);
         List<String> arguments = List.of(("-h 127.0.0.1 -p " + mesh.node(2).appPort() + " " + command).split(" ", -1));
-        ByteArrayOutputStream shown = new ByteArrayOutputStream();
-        try {
-            await(command + " did not succeed", () -> {
-                shown.reset();
-                return tools.cli(arguments, new PrintStream(shown, true, StandardCharsets.UTF_8)) == 0
-                        && shown.toString(StandardCharsets.UTF_8).contains(expected);
-            });
-        } finally {
-            shown.toString(StandardCharsets.UTF_8).lines().forEach(line -> output.accept("   " + line));
+        for (int attempt = 1; ; attempt++) {
+            Process client = tools.cli(arguments);
+            String shown = new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            if (client.waitFor() == 0 && shown.contains(expected)) {
+                shown.lines().forEach(line -> output.accept("   " + line));
+                return;
+            }
+            if (attempt == MAX_ATTEMPTS) {
+                throw new TimeoutException(command + " did not succeed: " + shown);
+            }
         }
     }
 

@@ -1,7 +1,6 @@
 package io.nexusd.demo;
 
 import java.io.IOException;
-import java.io.PrintStream;
 import java.util.List;
 
 /** What the demo of jobs needs from the launcher, on which this package must not depend. */
@@ -9,6 +8,6 @@ public interface DemoTools {
     /** Starts a daemon in a process that ends with this one. It prints its application port as a line. */
     Process spawn(List<String> flags) throws IOException;
 
-    /** Runs the command line client, and returns its exit code. */
-    int cli(List<String> arguments, PrintStream output);
+    /** Starts the command line client, with its errors in its output. */
+    Process cli(List<String> arguments) throws IOException;
 }

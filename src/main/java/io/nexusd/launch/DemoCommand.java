@@ -51,7 +51,8 @@ public final class DemoCommand {
             System.err.println("nexusd demo: unexpected argument '" + args[args.length - 1] + "'; see --help");
             Main.exit(Main.USAGE);
         }
-        logOnlyWarnings();
+        // The failures that the demo causes would fill its output with warnings.
+        logFrom(args.length == 0 ? "ERROR" : "WARN");
         Vertx vertx = Vertx.vertx(new VertxOptions().setFileSystemOptions(FileAccess.withoutCache()));
         if (isStaying) {
             stay(vertx);
@@ -71,8 +72,8 @@ public final class DemoCommand {
                 });
     }
 
-    static void logOnlyWarnings() {
-        Logging.configure(load("--log-level", "WARN").settings());
+    static void logFrom(String level) {
+        Logging.configure(load("--log-level", level).settings());
     }
 
     /** Runs until a signal. The first one stops the daemons and exits with 0; a second one ends the process at once. */

@@ -1,12 +1,9 @@
 package io.nexusd.launch;
 
-import io.nexusd.cli.shell.Cli;
 import io.nexusd.demo.DemoNode;
 import io.nexusd.demo.DemoTools;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,27 +15,35 @@ final class DemoProcesses implements DemoTools {
 
     @Override
     public Process spawn(List<String> flags) throws IOException {
+        return program(COMMAND, flags)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+    }
+
+    @Override
+    public Process cli(List<String> arguments) throws IOException {
+        ProcessBuilder client = program("cli", arguments).redirectErrorStream(true);
+        // The credentials of the user are for other daemons, so the profile is looked for where there is none.
+        client.environment().keySet().removeIf(name -> name.startsWith("NEXUSD_"));
+        client.environment().put("XDG_CONFIG_HOME", System.getProperty("java.home"));
+        return client.start();
+    }
+
+    private static ProcessBuilder program(String name, List<String> arguments) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:-UsePerfData",
                 "-jar",
                 System.getProperty("java.class.path"),
-                COMMAND));
-        command.addAll(flags);
-        return new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-    }
-
-    @Override
-    public int cli(List<String> arguments, PrintStream output) {
-        return Cli.run(arguments.toArray(String[]::new), InputStream.nullInputStream(), output, output);
+                name));
+        command.addAll(arguments);
+        return new ProcessBuilder(command);
     }
 
     /** Runs the daemon of {@link #spawn} until standard input ends, as it does when the demo ends in any way. */
     static int serve(String[] flags) {
-        DemoCommand.logOnlyWarnings();
+        DemoCommand.logFrom("ERROR");
         try {
             DemoNode node = DemoCommand.start(flags)
                     .toCompletionStage()
