@@ -3,11 +3,13 @@ package io.nexusd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Checks that the links of the manual lead to a file and a heading, and that the index of decisions is complete. */
 class DocumentLinksTest {
     private static final Pattern CODE_BLOCK = Pattern.compile("```.*?```", Pattern.DOTALL);
+    private static final Pattern PAGE_NAME = Pattern.compile("(docs/[\\w/-]+\\.md)(?:#([\\w-]+))?");
     private static final Pattern RELATIVE_LINK = Pattern.compile("]\\((?![a-z]+:)([^)\\s]+)\\)");
 
     @Test
@@ -36,6 +39,55 @@ class DocumentLinksTest {
             }
         }
         assertThat(broken).isEmpty();
+    }
+
+    @Test
+    void shouldFindThePagesThatErrorsAlertsAndCommentsName() throws IOException {
+        List<String> broken = new ArrayList<>();
+        for (Path file : sources()) {
+            for (MatchResult name : PAGE_NAME
+                    .matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+                    .results()
+                    .toList()) {
+                Path page = Path.of(name.group(1));
+                if (!Files.exists(page)
+                        || (name.group(2) != null && !anchorsOf(page).contains(name.group(2)))) {
+                    broken.add(file + ": " + name.group());
+                }
+            }
+        }
+        assertThat(broken).isEmpty();
+    }
+
+    @Test
+    void shouldListEveryPageInTheContents() throws IOException {
+        List<String> pages = pagesIn("docs", 2).stream()
+                .filter(page -> page.getNameCount() == 3 && !page.startsWith("docs/adr"))
+                .map(page -> page.getName(1) + "/" + page.getFileName())
+                .toList();
+        assertThat(linksOf(Path.of("docs/README.md"))).containsAll(pages);
+    }
+
+    private static List<Path> sources() throws IOException {
+        List<Path> sources = new ArrayList<>();
+        for (String directory : List.of(
+                "src/main/java",
+                "src/main/proto",
+                "src/main/resources",
+                "src/main/console/src",
+                "clients/go",
+                "clients/js/src",
+                "clients/python/src",
+                "bin",
+                "conf",
+                "deploy",
+                "k8s",
+                ".ci")) {
+            try (Stream<Path> files = Files.walk(Path.of(directory))) {
+                files.filter(Files::isRegularFile).forEach(sources::add);
+            }
+        }
+        return sources;
     }
 
     @Test

@@ -70,7 +70,7 @@ public enum Needs {
             "the last release: -Dnexusd.baseline=$(scripts/nexusd-baseline)",
             () -> System.getProperty(Baseline.PROPERTY) != null),
     KUBERNETES(
-            "a Kubernetes cluster that is named to them, see docs/operating/kubernetes.md",
+            "a Kubernetes cluster that is named to them, see docs/internals/deployment-tests.md",
             () -> !System.getProperty("nexusd.kube.context", "").isBlank()),
     TIME(
             "time: -Dnexusd.lab=required, or its name in -Dit.test",
