@@ -5,7 +5,7 @@
 
   <groupId>io.nexusd</groupId>
   <artifactId>nexusd</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <packaging>jar</packaging>
   <name>NexusD</name>
   <description>Brokerless publish/subscribe daemon: gRPC to the application, straight links between nodes.</description>
