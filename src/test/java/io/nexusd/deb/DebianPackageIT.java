@@ -127,7 +127,8 @@ class DebianPackageIT {
         deb.unpack(root);
         assertThat(completed(root, "nexusd-cli", "PU")).containsExactlyInAnyOrder("PUB", "PUBLISH", "PUBSUB");
         assertThat(completed(root, "nexusd-cli", "MESH", "")).contains("PEERS", "STATUS", "TOPOLOGY");
-        assertThat(completed(root, "nexusd-cli", "PUBLISH", "--re")).containsExactly("--retain");
+        assertThat(completed(root, "nexusd-cli", "PUBLISH", "--re"))
+                .containsExactlyInAnyOrder("--retain", "--require-job");
         assertThat(completed(root, "nexusd", "--mesh")).containsExactly("--mesh-port");
     }
 

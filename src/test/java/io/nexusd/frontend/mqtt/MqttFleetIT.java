@@ -177,6 +177,8 @@ class MqttFleetIT {
                     .isEqualTo("90000101");
             IntStream.range(0, 132).forEach(i -> publisher.publish("uneven", String.valueOf(i), 1));
             assertThat(here.take(100)).doesNotHaveDuplicates();
+            stuck.close();
+            assertThat(here.take(32)).doesNotHaveDuplicates();
         }
     }
 
