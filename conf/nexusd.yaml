@@ -424,6 +424,13 @@ jobs:
   # Time for which a failed job stays in its group.
   # Value: an integer from 0 to 315360000000.
   failed-retention-ms: 1209600000
+  # Time after a publish in which another one with its deduplication id is a duplicate. Use one value on all nodes.
+  # Value: an integer from 1 to 31622400000.
+  dedup-window-ms: 300000
+  # After a restart of all nodes, the time to wait for those whose data directories have a group's deduplication ids and ordered
+  # jobs.
+  # Value: an integer from 0 to 315360000000.
+  holder-wait-ms: 600000
   # Groups that collect jobs even without a worker, each as name/filter.
   # Value: a list of groups, each as its name, a slash and a topic filter, such as workers/jobs/#. Not set: none.
   groups:

@@ -51,6 +51,14 @@ public final class Storage {
         SPILLED_JOBS(4),
         /** The failed jobs for which its memory was full, by group. */
         FAILED_JOBS(8),
+        /** The delayed jobs for which its memory was full, by group and due time. */
+        DELAYED_JOBS(10),
+        /** The count of all rows that {@link #DELAYED_JOBS} has had. */
+        DELAYED_COUNT(11),
+        /** The deduplication ids, by the name of their group and their end. */
+        JOB_IDS(12),
+        /** Which node holds the keys of a group. */
+        KEY_HOLDERS(13),
         GROUPS(5),
         /** The pauses of groups. */
         PAUSES(9),
@@ -124,7 +132,10 @@ public final class Storage {
     public record Share(Table table, String group) {
         /** The share to which a row belongs. */
         public static Share of(Table table, String key) {
-            return table == Table.JOBS || table == Table.SPILLED_JOBS || table == Table.FAILED_JOBS
+            return table == Table.JOBS
+                            || table == Table.SPILLED_JOBS
+                            || table == Table.FAILED_JOBS
+                            || table == Table.DELAYED_JOBS
                     ? new Share(Table.JOBS, key)
                     : new Share(table, "");
         }

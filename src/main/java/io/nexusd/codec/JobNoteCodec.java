@@ -29,6 +29,7 @@ import io.nexusd.model.note.JobNote.Result;
 import io.nexusd.model.note.JobNote.Roster;
 import io.nexusd.model.note.JobNote.TakeOver;
 import io.nexusd.model.note.JobNote.TookOver;
+import io.nexusd.proto.jobs.KeyNote;
 import io.nexusd.proto.notes.Wire;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +74,7 @@ final class JobNoteCodec {
                     .setFirst(copy.isFirst())
                     .setComplete(copy.isComplete())
                     .setStoredThrough(copy.storedThrough())
+                    .addAllIds(copy.ids())
                     .setJobs(toWire(copy.jobs(), nowNs))
                     .addAllOutcomes(outcomesToWire(copy.outcomes(), nowNs));
         } else if (note instanceof Copied copied) {
@@ -112,6 +114,8 @@ final class JobNoteCodec {
                             counted.groups().stream().map(JobNoteCodec::toWire).toList());
         } else if (note instanceof JobNote.Control control) {
             out.setJobControl(control.message());
+        } else if (note instanceof JobNote.Keys keys) {
+            out.getKeysBuilder().setNote(keys.message()).setJobs(toWire(keys.jobs(), nowNs));
         } else if (note instanceof Discard) {
             out.setDiscard(true);
         } else {
@@ -153,10 +157,12 @@ final class JobNoteCodec {
                         copy.getComplete(),
                         fromWire(copy.getJobs(), nowNs),
                         fromWire(copy.getOutcomesList(), nowNs),
-                        copy.getStoredThrough());
+                        copy.getStoredThrough(),
+                        copy.getIdsList());
             }
             case COPIED -> new Copied(in.getCopied().getSerial(), in.getCopied().getAccepted());
             case JOB_CONTROL -> new JobNote.Control(in.getJobControl());
+            case KEYS -> keys(in.getKeys().getNote(), fromWire(in.getKeys().getJobs(), nowNs));
             case DISCARD -> new Discard();
             case HANDED ->
                 new JobNote.Handed(
@@ -199,6 +205,18 @@ final class JobNoteCodec {
                                 .toList());
             default -> null;
         };
+    }
+
+    private static JobNote keys(KeyNote note, List<JobCopy> jobs) {
+        if (note.getHolder().getEpoch() != 0 || !note.getHolder().getNode().isEmpty()) {
+            NoteCodec.origin(note.getHolder().getNode());
+        }
+        note.getHolder().getDirectoriesMap().keySet().forEach(NoteCodec::origin);
+        note.getState().getSourcesList().forEach(NoteCodec::origin);
+        if (note.hasSubmissions() && note.getSubmissions().getJobsCount() != jobs.size()) {
+            throw new IllegalArgumentException("submissions and jobs differ in number");
+        }
+        return new JobNote.Keys(note, jobs);
     }
 
     private static Wire.Jobs toWire(List<JobCopy> jobs, long nowNs) {

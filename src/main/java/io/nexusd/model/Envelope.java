@@ -18,7 +18,7 @@ import java.util.Map;
  * @param publishedNs approximate time of the publish on the same clock, or {@link #UNKNOWN}
  * @param encoded the cached encoded form, or {@link EncodedForm#NONE}. It has no information beyond the other components
  * @param number its number in the log of its source, 0 for none. Numbers ascend with the clock of the mesh
- * @param sender known for a retained message, and for one whose publisher has a limit for jobs
+ * @param sender known for a retained message, one with a deduplication id, and one whose publisher has a limit for jobs
  */
 public record Envelope(
         String messageId,
@@ -172,8 +172,22 @@ public record Envelope(
 
     /** The message without a header. Only before it is numbered. */
     public Envelope without(String header) {
+        if (!headers.containsKey(header)) {
+            return this;
+        }
         Map<String, String> others = new LinkedHashMap<>(headers);
         others.remove(header);
+        return withHeaders(others);
+    }
+
+    /** The message with a further header, or with another value of one. */
+    public Envelope with(String header, String value) {
+        Map<String, String> all = new HashMap<>(headers);
+        all.put(header, value);
+        return withHeaders(all);
+    }
+
+    private Envelope withHeaders(Map<String, String> others) {
         return new Envelope(
                 messageId,
                 topic,

@@ -23,6 +23,9 @@ public final class JobHeaders {
     /** Identifies the attempts of a client to send one publish. Receivers do not see this header. */
     public static final String RESEND_ID = "nexusd-resend-id";
 
+    /** The place of a job among those with its order key, which the daemon sets. Later jobs have higher numbers. */
+    public static final String ORDER_NUMBER = "nexusd-order-number";
+
     /** The names of all headers that a dead letter has beyond those of its message begin with this. */
     public static final String DEAD_LETTER = "nexusd-dead-letter-";
 

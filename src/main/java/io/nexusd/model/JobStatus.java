@@ -63,6 +63,11 @@ public record JobStatus(Phase phase, int deliveries, long atNs, String error) {
         return phase == Phase.DELAYED ? Math.max(0, (atNs - nowNs + 999_999) / 1_000_000) : 0;
     }
 
+    /** Whether the job has never run, and is not due. */
+    public boolean isScheduled(long nowNs) {
+        return deliveries == 0 && delayMs(nowNs) > 0;
+    }
+
     /** The time since a failed job was given up. */
     public long failedMs(long nowNs) {
         return Math.max(0, nowNs - atNs) / 1_000_000;

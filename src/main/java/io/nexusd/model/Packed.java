@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -147,6 +148,29 @@ public record Packed(String source, String topic, Bytes records, long shiftNs) {
         int tailAt = tailAt(array, at);
         long stated = tailAt == at + lengthAt(array, at) ? Envelope.NEVER : (long) LONG.get(array, tailAt);
         return stated == Envelope.NEVER ? stated : stated + shiftNs;
+    }
+
+    /** The value of a header of the first message; empty if it has none. */
+    public String header(Bytes name) {
+        byte[] array = records.array();
+        int end = records.offset() + lengthAt(array, records.offset());
+        int next = tailAt(array, records.offset()) + FIXED_TAIL_BYTES;
+        // The first two texts are the content type and the correlation id.
+        for (boolean isHeader = false; next < end; isHeader = true) {
+            int valueAt = afterText(array, next, end);
+            if (isHeader
+                    && Arrays.equals(
+                            array,
+                            next + Integer.BYTES,
+                            valueAt,
+                            name.array(),
+                            name.offset(),
+                            name.offset() + name.size())) {
+                return new String(array, valueAt + Integer.BYTES, lengthAt(array, valueAt), StandardCharsets.UTF_8);
+            }
+            next = afterText(array, valueAt, end);
+        }
+        return "";
     }
 
     /** Decodes the first message. Its payload is not copied. */

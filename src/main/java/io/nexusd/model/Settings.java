@@ -318,6 +318,8 @@ public record Settings(
             int minCopies,
             long groupLingerMs,
             long failedRetentionMs,
+            long dedupWindowMs,
+            long holderWaitMs,
             List<String> groups,
             List<String> retries,
             BacklogPolicy whenFull,

@@ -8,7 +8,8 @@ import java.util.Map;
 /** The rows of a data directory. Every method blocks, and all are called on one thread. */
 public interface Database {
     /** The tables whose rows are counted at the start, and read later. */
-    List<Storage.Table> JOB_TABLES = List.of(Storage.Table.JOBS, Storage.Table.SPILLED_JOBS, Storage.Table.FAILED_JOBS);
+    List<Storage.Table> JOB_TABLES = List.of(
+            Storage.Table.JOBS, Storage.Table.SPILLED_JOBS, Storage.Table.FAILED_JOBS, Storage.Table.DELAYED_JOBS);
 
     /** A row in its stored form. Without a message, that array is empty. */
     @SuppressWarnings("ArrayRecordComponent") // It is passed on, and never compared.

@@ -26,7 +26,7 @@ final class AimedFaults {
         nodes = new ArrayList<>(sim.nodes().stream().filter(SimNode::isUp).toList());
     }
 
-    /** Runs all sequences in a random order; only one in a sparse mesh, which costs more. */
+    /** Runs all sequences in a random order; only one and that of the keys in a sparse mesh, which costs more. */
     void run() {
         List<Runnable> sequences = new ArrayList<>(List.of(
                 this::endHoldersOfJobs,
@@ -36,11 +36,15 @@ final class AimedFaults {
                 this::killOrigin,
                 this::replaceName,
                 this::endNodeAfterAction));
+        if (!sim.isSparse()) {
+            sequences.add(this::endHoldersOfKeys);
+        }
         if (sim.hasDisks()) {
             sequences.add(this::losePower);
         }
         Collections.shuffle(sequences, random);
-        for (Runnable sequence : sim.isSparse() ? sequences.subList(0, 1) : sequences) {
+        for (Runnable sequence :
+                sim.isSparse() ? List.<Runnable>of(sequences.get(0), this::endHoldersOfKeys) : sequences) {
             Collections.shuffle(nodes, random);
             sequence.run();
             sim.heal();
@@ -130,6 +134,38 @@ final class AimedFaults {
         sim.run(between(0, 8000));
         restart();
         sim.awaitMesh().run(Checker.SETTLE);
+        jobs.check();
+    }
+
+    /** The holder of ids and order keys ends, or another node, or all, while jobs with options are in each stage. */
+    void endHoldersOfKeys() {
+        JobsWithOptions jobs = new JobsWithOptions(sim, random);
+        for (int left = 2; left > 0; left--) {
+            SimNode holder = jobs.holder();
+            sim.run(between(0, 2000));
+            Collections.shuffle(nodes, random);
+            jobs.burst();
+            switch (random.nextInt(sim.hasDisks() ? 8 : 6)) {
+                case 0 -> end(nodes.get(0));
+                case 1 -> others(holder).forEach(other -> sim.resetConnections(holder, other));
+                case 2 ->
+                    nodes.subList(0, 3).forEach(node -> {
+                        node.stop().start();
+                        sim.awaitMesh();
+                        jobs.burst();
+                    });
+                case 6 -> nodes.forEach(SimNode::vanish);
+                case 7 -> nodes.forEach(random.nextBoolean() ? SimNode::stop : SimNode::drain);
+                default -> end(holder);
+            }
+            sim.await("the end of the drains", () -> nodes.stream().noneMatch(SimNode::isDraining));
+            Collections.shuffle(nodes, random);
+            nodes.stream().filter(node -> !node.isUp()).forEach(node -> {
+                sim.run(between(0, 8000));
+                node.start();
+            });
+            sim.awaitMesh().run(Checker.SETTLE.plusSeconds(1));
+        }
         jobs.check();
     }
 

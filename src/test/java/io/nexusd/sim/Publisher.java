@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** An application that publishes numbered messages, and records the answers for the checker. */
 public final class Publisher {
@@ -16,11 +17,18 @@ public final class Publisher {
     private final List<Publication> publications = new ArrayList<>();
     private int answered;
     private int stops;
+    private UnaryOperator<Message> options = message -> message;
 
     Publisher(Simulation sim, Application application) {
         this.sim = sim;
         this.application = application;
         sim.ledger.publishers.add(this);
+    }
+
+    /** Changes each later message. */
+    Publisher with(UnaryOperator<Message> changes) {
+        options = changes;
+        return this;
     }
 
     /** Publishes small messages, and returns at once. */
@@ -49,7 +57,7 @@ public final class Publisher {
         byte[] text = publication.text().getBytes(StandardCharsets.US_ASCII);
         byte[] payload = Arrays.copyOf(text, Math.max(text.length, publication.bytes));
         Arrays.fill(payload, text.length, payload.length, (byte) ' ');
-        Message message = Message.of(publication.topic, payload);
+        Message message = options.apply(Message.of(publication.topic, payload));
         application.call(client -> client.publishAsync(publication.isRetained ? message.retained() : message)
                 .whenComplete((receipt, failure) -> {
                     answered++;

@@ -2,6 +2,7 @@ package io.nexusd.sim;
 
 import static java.time.Duration.ofMillis;
 
+import io.nexusd.client.Message;
 import io.nexusd.core.memory.Heap;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,6 +59,7 @@ final class RandomRun {
     private final List<Application> receivers = new ArrayList<>();
     private final int backlogPercent;
     private final int minCopies;
+    private Publisher withOptions;
     private Worker worker;
     private MqttSubscriber device;
     private Duration lastChange = Duration.ZERO;
@@ -119,6 +121,7 @@ final class RandomRun {
         List<Publisher> all = new ArrayList<>(publishers.subList(0, 2));
         IntStream.range(0, sim.nodes().size()).filter(i -> sim.node(i).isUp()).forEach(i -> all.add(sim.publisher(i)));
         long sinceNs = sim.world.nowNs();
+        withOptions.publish("jobs/options", 6).publish(UNATTENDED, 6);
         all.forEach(
                 publisher -> publisher.publish("news/0", 1).publish("jobs/0", 1).publish(UNATTENDED, 1));
         Supplier<Stream<Publication>> open = () -> Stream.of(
@@ -166,11 +169,20 @@ final class RandomRun {
         }
         publishers.add(sim.publisher(anyOrder()));
         publishers.add(sim.publisher(anyOrder()));
+        withOptions = sim.publisher(anyOrder()).with(this::addOption);
         // A sidecar.
         publishers.add(sim.publisher(size - 1));
         sim.run(Checker.SETTLE.multipliedBy(random.nextInt(3) / 2));
         lastChange = sim.now();
         publishSteadily();
+    }
+
+    private Message addOption(Message job) {
+        return switch (random.nextInt(3)) {
+            case 0 -> job.orderKey("key" + random.nextInt(2));
+            case 1 -> job.dedupId(String.valueOf(random.nextLong()));
+            default -> job.delay(ofMillis(random.nextInt(3000)));
+        };
     }
 
     private void startWorker() {
@@ -191,6 +203,7 @@ final class RandomRun {
 
     private void burst() {
         publish(random.nextInt(20));
+        withOptions.publish("jobs/options", 4).publish(UNATTENDED, 2);
         publishers
                 .get(random.nextInt(publishers.size()))
                 .retain(STATE + random.nextInt(4))

@@ -61,6 +61,22 @@ public final class JobKeys {
             .defaultsTo(Duration.ofDays(14).toMillis())
             .in("ms");
 
+    static final Key<Long> DEDUP_WINDOW_MS = Key.of(
+                    "jobs.dedup-window-ms",
+                    longInteger(1, Duration.ofDays(366).toMillis()),
+                    "core.routing",
+                    "Time after a publish in which another one with its deduplication id is a duplicate. Use one value on all nodes.")
+            .defaultsTo(Duration.ofMinutes(5).toMillis())
+            .in("ms");
+
+    static final Key<Long> HOLDER_WAIT_MS = Key.of(
+                    "jobs.holder-wait-ms",
+                    longInteger(0, TEN_YEARS),
+                    "core.routing",
+                    "After a restart of all nodes, the time to wait for those whose data directories have a group's deduplication ids and ordered jobs.")
+            .defaultsTo(Duration.ofMinutes(10).toMillis())
+            .in("ms");
+
     public static final Key<List<String>> GROUPS = Key.of(
                     "jobs.groups",
                     HttpKeys.list(

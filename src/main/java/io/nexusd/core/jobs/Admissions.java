@@ -2,14 +2,20 @@ package io.nexusd.core.jobs;
 
 import io.nexusd.core.jobs.GroupTable.Group;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobOptions;
+import io.nexusd.model.JobStatus;
 import io.nexusd.model.Sender;
 import io.nexusd.model.Settings.BacklogPolicy;
+import io.nexusd.model.note.JobNote.JobCopy;
+import io.nexusd.telemetry.SafeText;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Decides which groups take a message as a job, which miss it, and whether it is refused. Does no I/O. Not thread-safe. */
@@ -65,7 +71,7 @@ public final class Admissions {
     }
 
     /** Whether one of some groups has the name and the workers of this one: a worker with two matching filters gets a message once. */
-    public boolean hasTwin(String key, List<String> others) {
+    private boolean hasTwin(String key, List<String> others) {
         Group group = groups.get(key);
         return groups.named(group.shared.group()).size() > 1
                 && others.stream().anyMatch(other -> groups.get(other).isTwinOf(group));
@@ -74,14 +80,15 @@ public final class Admissions {
     /**
      * Plans a message, and makes room for its jobs.
      *
-     * @param isRequired whether its publisher would rather be refused than have a group miss it
      * @param hasOtherReceivers whether anybody wants it besides the given groups
      */
     public JobPlan plan(
             Envelope message,
-            boolean isRequired,
+            JobOptions options,
             Predicate<String> hasOlderMembers,
             Predicate<List<String>> hasOtherReceivers) {
+        boolean isRequired = options.isRequired();
+        boolean isDelayed = options.dueMs() > 0;
         int bytes = Job.bytes(message);
         Sender sender = message.sender();
         long allowed = sender.jobs().bytes() - (sender.jobs().isLimited() ? backlog.bytesOf(sender.principal()) : 0);
@@ -91,7 +98,7 @@ public final class Admissions {
         List<GroupIndex.OfFilter> matching = groups.matching(message.topic());
         for (GroupIndex.OfFilter of : matching) {
             for (Group group : of.singles()) {
-                if (!isPulled(group, isRequired, hasOlderMembers)) {
+                if (!isPulled(group, options.needsGroup(), hasOlderMembers)) {
                     continue;
                 }
                 boolean isTwin = !pulling.isEmpty() && hasTwin(group.key, pulling);
@@ -103,11 +110,12 @@ public final class Admissions {
                 if (needed > allowed) {
                     return JobPlan.refused(effects.refusedForLimit(sender));
                 }
-                if (diskRoom.reserve(group, bytes) && hasRoom(group, needed, isRequired)) {
+                if (isDelayed && !maySchedule(needed)) {
+                    return JobPlan.refused(tooManyDelayed());
+                }
+                if (diskRoom.reserve(group, bytes) && hasRoom(group, needed, options.needsGroup())) {
                     takers.add(group.key);
-                } else if (isRequired
-                        || room.policy(group) != BacklogPolicy.KEEP
-                        || (disk.isFailing() && group.isWanted())) {
+                } else if (isRequired || !mayMiss(group)) {
                     return refusal(group, needed);
                 } else {
                     missed.add(group.key);
@@ -131,7 +139,7 @@ public final class Admissions {
                 missedCount += crowd.size();
             }
         }
-        if (missedCount > 0 && (isRequired || (takers.isEmpty() && !hasOtherReceivers.test(pulling)))) {
+        if (missedCount > 0 && (isRequired || (takers.isEmpty() && (isDelayed || !hasOtherReceivers.test(pulling))))) {
             return refusal(groups.get(missed.get(0)), bytes);
         }
         return new JobPlan(
@@ -140,6 +148,74 @@ public final class Admissions {
                 missedCount,
                 pulling,
                 Optional.empty());
+    }
+
+    /** Plans a message that takes no room here, because the holders of its groups decide on it or it repeats a publish. */
+    public JobPlan planWithoutRoom(String topic, Predicate<String> hasOlderMembers) {
+        List<String> pulling = new ArrayList<>(1);
+        List<String> missed = new ArrayList<>(0);
+        int missedCount = 0;
+        for (GroupIndex.OfFilter of : groups.matching(topic)) {
+            for (Group group : of.singles()) {
+                if (isPulled(group, true, hasOlderMembers)) {
+                    pulling.add(group.key);
+                }
+            }
+            if (!of.crowd().isEmpty()) {
+                missed.add(of.crowd().get(0).key);
+                missedCount += of.crowd().size();
+            }
+        }
+        Collections.sort(pulling);
+        return new JobPlan(
+                pulling.size() > 1 ? distinct(pulling) : pulling, missed, missedCount, pulling, Optional.empty());
+    }
+
+    /** Those of these groups that get a job of their own. */
+    public List<String> distinct(List<String> keys) {
+        return IntStream.range(0, keys.size())
+                .filter(i -> !hasTwin(keys.get(i), keys.subList(0, i)))
+                .mapToObj(keys::get)
+                .toList();
+    }
+
+    /** Makes room for a job with an id or an order key, which may be empty; returns why there is none. */
+    Optional<String> refusalOfKeyed(Group group, JobCopy job, boolean hasId, String key) {
+        int bytes = Job.bytes(job.message());
+        long idLimit = rules.get().keys().limitBytes();
+        // The last eighth is for the groups that have few.
+        long ofGroup = (long) backlog.ids().table().of(group.shared.group()).size() * IdTable.ENTRY_BYTES;
+        if (hasId && backlog.ids().table().bytes() + ofGroup / 7 >= idLimit) {
+            return Optional.of(
+                    "the group '" + group.shared.group() + "' has " + ofGroup / IdTable.ENTRY_BYTES
+                            + " deduplication ids, and no room for more; publish later, lower jobs.dedup-window-ms, or give the nodes more memory");
+        }
+        if (job.status().phase() == JobStatus.Phase.DELAYED && !maySchedule(bytes)) {
+            return Optional.of(tooManyDelayed());
+        }
+        if (!key.isEmpty() && room.isKeyFull(group, key)) {
+            return Optional.of("the jobs with the order key '" + SafeText.excerpt(key)
+                    + "' have their share of jobs.backlog-bytes; publish later, or see with JOBS LIST "
+                    + group.shared.group() + " what holds them up");
+        }
+        return diskRoom.reserve(group, bytes) && room.reserveKeyed(group, bytes, !key.isEmpty())
+                ? Optional.empty()
+                : refusal(group, bytes).refusal();
+    }
+
+    /** Whether a full group lets a message pass to its other receivers. */
+    boolean mayMiss(Group group) {
+        return room.policy(group) == BacklogPolicy.KEEP && !(disk.isFailing() && group.isWanted());
+    }
+
+    private boolean maySchedule(long bytes) {
+        return room.spills() || room.maySchedule(bytes);
+    }
+
+    private String tooManyDelayed() {
+        return "delayed and failed jobs fill three quarters of the "
+                + rules.get().backlogBytes()
+                + " bytes for jobs (jobs.backlog-bytes), which is their limit; raise it, or use data.dir";
     }
 
     private boolean hasRoom(Group group, long bytes, boolean isRequired) {

@@ -3,6 +3,7 @@ package io.nexusd.core.jobs;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Capability;
+import io.nexusd.model.JobOptions;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.model.note.JobNote;
@@ -14,6 +15,7 @@ import io.nexusd.model.note.JobNote.Returned;
 import io.nexusd.model.note.JobNote.Succeeded;
 import io.nexusd.model.note.JobNote.TakeOver;
 import io.nexusd.model.note.JobNote.TookOver;
+import io.nexusd.proto.jobs.KeyParcel;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The jobs of other owners. This node keeps copies as their standby, and becomes the owner when one dies or hands its jobs over. Does no
@@ -69,12 +72,25 @@ final class Adoption {
         if (!peers.isMember(owner)) {
             return;
         }
-        long allowed = (long) (backlogBytes * COPIED_BACKLOGS);
-        boolean isKept = copies.apply(owner, note, copies.bytes() + Math.min(roomBytes, allowed - copies.bytes()));
+        long allowed = (long) (backlogBytes * COPIED_BACKLOGS) + copies.idBytes();
+        boolean isKept = copies.apply(
+                owner,
+                note,
+                copies.bytes() + Math.min(roomBytes, allowed - copies.bytes()),
+                peers.clock().nowNs());
         if (isKept && note.isComplete()) {
             giveBack(owner);
         }
         peers.send(owner, new Copied(note.serial(), isKept));
+    }
+
+    List<NodeId> ownersOfKeys() {
+        return copies.ownersOfKeys();
+    }
+
+    /** To be called about once a second. */
+    void tick() {
+        copies.expireIds(peers.clock().nowNs());
     }
 
     long copyBytes() {
@@ -110,6 +126,7 @@ final class Adoption {
 
     private void adoptCopies(NodeId owner) {
         long through = copies.storedThrough(owner);
+        List<IdTable> ids = copies.ids(owner);
         Collection<JobCopy> jobs = copies.take(owner);
         if (through > 0 && peers.isDraining(owner) && peers.isDraining(peers.self())) {
             // Both stop, and the owner has its jobs on disk.
@@ -119,6 +136,7 @@ final class Adoption {
             presumedDead.add(owner);
         }
         adopt(jobs, true, owner);
+        ids.forEach(table -> table.groups().forEach(group -> backlog.ids().adopt(group, table.of(group))));
         backlog.takeovers().add(owner, through);
     }
 
@@ -150,10 +168,7 @@ final class Adoption {
     /** Takes jobs of a draining owner if they fit into {@code roomBytes}, if need be in the place of second copies. */
     void onHanded(NodeId owner, Handed parcel, long roomBytes) {
         boolean spills = parcel.isForDisk() && !parcel.mayRun() && room.spills();
-        long bytes = parcel.jobs().stream()
-                .filter(job -> !copies.has(owner, job.id()) && backlog.get(job.id()) == null)
-                .mapToLong(job -> Job.bytes(job.message()))
-                .sum();
+        long bytes = unknownBytes(owner, parcel.jobs());
         if (peers.isDraining(peers.self())
                 || disk.isRefusing()
                 || !peers.isMember(owner)
@@ -166,10 +181,46 @@ final class Adoption {
                 parcel.jobs().stream().map(job -> copies.take(owner, job)).toList();
         if (spills) {
             jobs.forEach(this::store);
+        } else if (room.spills() && !room.maySchedule(0)) {
+            // Otherwise each rollout would add to the delayed jobs in memory, until there is none left for jobs that
+            // are due.
+            Map<Boolean, List<JobCopy>> byDelay = jobs.stream()
+                    .collect(Collectors.partitioningBy(
+                            job -> job.status().isScheduled(peers.clock().nowNs())));
+            byDelay.get(true).forEach(this::store);
+            adopt(byDelay.get(false), parcel.mayRun(), null);
         } else {
             adopt(jobs, parcel.mayRun(), null);
         }
         confirm(owner, parcel.serial());
+    }
+
+    private long unknownBytes(NodeId owner, List<JobCopy> jobs) {
+        return jobs.stream()
+                .filter(job -> !copies.has(owner, job.id()) && backlog.get(job.id()) == null)
+                .mapToLong(job -> Job.bytes(job.message()))
+                .sum();
+    }
+
+    /** Takes ids and ordered jobs as the holder of their group. The reply is whether disk and standby have them. */
+    void onKeys(NodeId owner, KeyParcel parcel, List<JobCopy> jobs, long roomBytes, Consumer<Boolean> reply) {
+        long nowNs = peers.clock().nowNs();
+        List<IdTable.Entry> ids = IdTable.decode(parcel.getIds(), 0, nowNs);
+        long bytes = unknownBytes(owner, jobs)
+                + IdTable.ENTRY_BYTES
+                        * ids.stream()
+                                .filter(id -> !copies.has(owner, id, nowNs))
+                                .count();
+        if (!peers.isMember(owner)
+                || disk.isFailing()
+                || (parcel.getToDisk() && !disk.isOn())
+                || !makeRoom(bytes, roomBytes, owner)) {
+            reply.accept(false);
+            return;
+        }
+        adopt(jobs.stream().map(job -> copies.take(owner, job)).toList(), parcel.getMayRun(), null);
+        backlog.ids().adopt(parcel.getIds().getGroup(), ids);
+        disk.whenCommitted(failure -> backlog.replication().whenCopied(nodes -> reply.accept(failure.isEmpty())));
     }
 
     private boolean hasDiskFor(Handed parcel) {
@@ -182,7 +233,7 @@ final class Adoption {
     private void store(JobCopy job) {
         GroupTable.Group group = groups.obtain(job.group(), peers.clock().next(), 0);
         int bytes = Job.bytes(job.message());
-        if (backlog.get(job.id()) != null || (group != null && room.fitsInMemory(group, bytes))) {
+        if (backlog.get(job.id()) != null || (group != null && room.fitsInMemory(group, job))) {
             adopt(List.of(job), false, null);
         } else {
             spilledBytes = bytes + (backlog.spill().isEmpty() ? 0 : spilledBytes);
@@ -241,7 +292,11 @@ final class Adoption {
      */
     private void adopt(Collection<JobCopy> jobs, boolean mayRun, NodeId presumed) {
         for (JobCopy copy : jobs) {
-            boolean isProvisional = presumed != null && copy.message().source().equals(presumed.value());
+            // A job with a key is not given back: this node may confirm duplicates of it, or become the holder of its
+            // group.
+            boolean isProvisional = presumed != null
+                    && copy.message().source().equals(presumed.value())
+                    && !JobOptions.of(copy.message().unpack()).isKeyed();
             Job known = backlog.get(copy.id());
             if (known == null) {
                 groups.obtain(copy.group(), peers.clock().next(), 0);

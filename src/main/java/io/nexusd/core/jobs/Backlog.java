@@ -29,6 +29,8 @@ final class Backlog {
     private final JobRows rows;
     private final Spill spill;
     private final Takeovers takeovers;
+    private final KeyQueues keyQueues;
+    private final OwnedIds ids;
     private final ErrorTexts errors = new ErrorTexts();
     private final PrincipalBytes byPrincipal = new PrincipalBytes();
 
@@ -42,9 +44,11 @@ final class Backlog {
     private long bytes;
     private long inheritedBytes;
     private long failedBytes;
+    private long scheduledBytes;
+    private long chargedBytes;
     private int expiring;
 
-    Backlog(NotePeers peers, JobEffects effects, JobDisk disk) {
+    Backlog(NotePeers peers, GroupTable groups, JobEffects effects, JobDisk disk) {
         this.self = peers.self();
         this.clock = peers.clock();
 
@@ -52,7 +56,18 @@ final class Backlog {
         rows = new JobRows(disk, clock);
         spill = new Spill(disk, rows, effects, (job, row) -> insert(job, State.WAITING, row));
         takeovers = new Takeovers(disk);
-        replication = new Replication(peers, jobs.values(), rows, () -> spill.hasFound() ? 0 : rows.last());
+        IdTable idTable = new IdTable();
+        replication = new Replication(peers, jobs.values(), idTable, rows, () -> spill.hasFound() ? 0 : rows.last());
+        ids = new OwnedIds(clock, idTable, replication, disk);
+        keyQueues = new KeyQueues(groups, this, disk);
+    }
+
+    KeyQueues keyQueues() {
+        return keyQueues;
+    }
+
+    OwnedIds ids() {
+        return ids;
     }
 
     JobRows rows() {
@@ -102,6 +117,21 @@ final class Backlog {
         return bytes;
     }
 
+    /** The memory of the jobs and of all that belongs to them. */
+    long memory() {
+        return bytes + errors.bytes() + keyQueues.indexBytes() + ids.table().bytes() + chargedBytes;
+    }
+
+    /** Adds to the {@link #memory}, or subtracts from it. */
+    void charge(long change) {
+        chargedBytes += change;
+    }
+
+    /** The part of the {@link #bytes} that is delayed at the request of publishers. */
+    long scheduledBytes() {
+        return scheduledBytes;
+    }
+
     /** The part of the {@link #bytes} that failed jobs have. */
     long failedBytes() {
         return failedBytes;
@@ -125,7 +155,7 @@ final class Backlog {
     /** Whether this node has a job of a group, in any state. */
     boolean has(String group) {
         GroupQueue queue = queues.get(group);
-        return (queue != null && queue.bytes > 0) || spill.jobs(group) + failed(group) > 0;
+        return (queue != null && queue.bytes > 0) || spill.jobs(group) + failed(group) + spill.delayed(group) > 0;
     }
 
     /** The part of the {@link #bytes} that was published on other nodes. */
@@ -137,6 +167,17 @@ final class Backlog {
     Job add(JobCopy copy, State state) {
         effects.entered(1);
         return insert(copy, state, 0);
+    }
+
+    /** Adds a held job whose row has a number, which the standby learns, but is written by the caller. */
+    Job addUnwritten(JobCopy copy) {
+        effects.entered(1);
+        return insert(copy, State.HELD, rows.reserve());
+    }
+
+    /** Adds a job whose row a visitor is about to remove. */
+    void addSpilled(JobCopy copy) {
+        insert(copy, State.WAITING, 0);
     }
 
     /** Adds a job that is in the ledger already. It gets a row unless it has one. */
@@ -155,7 +196,8 @@ final class Backlog {
             rows.store(job);
         }
         jobs.put(job.id, job);
-        queues.computeIfAbsent(copy.group(), group -> new GroupQueue(group, clock.nowNs()));
+        queues.computeIfAbsent(
+                copy.group(), group -> new GroupQueue(group, clock.nowNs(), change -> scheduledBytes += change));
         count(job, 1);
         if (state == State.WAITING || job.status.isFailed()) {
             release(job);
@@ -187,7 +229,7 @@ final class Backlog {
             failedBytes += change;
             queue.failedBytes += change;
         }
-        queue.move(job, state, node, dueNs);
+        queue.move(job, job.order == null ? state : keyQueues.admit(job, state), node, dueNs);
     }
 
     /** Makes a job waiting, delayed or failed, as its status says. */
@@ -215,6 +257,7 @@ final class Backlog {
                 || job.state == State.DELAYED
                 || job.state == State.AVOIDING
                 || job.state == State.FAILED
+                || job.state == State.BLOCKED
                 || job.state == State.HELD) {
             release(job);
         }
@@ -295,7 +338,7 @@ final class Backlog {
         effects.dropped(reason, group, spill.remove(group));
         GroupQueue queue = queues.get(group);
         if (queue != null) {
-            Stream.of(State.WAITING, State.DELAYED, State.UNCERTAIN, State.HELD)
+            Stream.of(State.WAITING, State.DELAYED, State.BLOCKED, State.UNCERTAIN, State.HELD)
                     .forEach(state -> List.copyOf(queue.jobs(state)).forEach(job -> drop(job, reason)));
         }
     }

@@ -6,6 +6,8 @@ import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Polls;
 import io.nexusd.core.jobs.GroupTable.Group;
 import io.nexusd.model.Capability;
+import io.nexusd.model.Envelope;
+import io.nexusd.model.JobOptions;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.note.JobNote.Action;
 import io.nexusd.model.note.JobNote.Census;
@@ -143,15 +145,14 @@ public final class GroupCensus {
     private List<Figures> figures(Collection<Group> named) {
         boolean isSingle = !backlog.isEmpty() && backlog.replication().copies() == 1;
         List<Figures> figures = new ArrayList<>();
-        GroupQueue none = new GroupQueue("", 0);
+        GroupQueue none = new GroupQueue("", 0, change -> {});
         for (Group group : named) {
             GroupQueue queue = Objects.requireNonNullElse(backlog.queue(group.key), none);
-            long spilled = backlog.spill().jobs(group.key);
+            long spilled = backlog.spill().jobs(group.key) + backlog.spill().delayed(group.key);
             GroupState own = group.nodes.get(peers.self());
             long running = queue.jobs(Job.State.LEASED).size();
-            long ageMs = queue.oldest() == null
-                    ? 0
-                    : Math.max(0, peers.clock().next() - queue.oldest().id.number()) / 1_000_000;
+            long ageMs =
+                    queue.oldest() == null ? 0 : ageMs(queue.oldest().message.unpack());
             figures.add(new Figures(
                     group.key,
                     queue.queued() + spilled,
@@ -171,7 +172,7 @@ public final class GroupCensus {
                                                     + queue.failed().size()
                                             : 0),
                     group.isDeclared,
-                    queue.delayed(),
+                    queue.delayed() + backlog.spill().delayed(group.key),
                     backlog.failed(group.key),
                     queue.done,
                     own == null ? 0 : own.plainMembers(),
@@ -179,5 +180,9 @@ public final class GroupCensus {
                     pauses.pausedMs(group)));
         }
         return figures;
+    }
+
+    private long ageMs(Envelope message) {
+        return Math.max(0, (peers.clock().next() - message.number()) / 1_000_000 - JobOptions.delayMs(message));
     }
 }

@@ -1,7 +1,9 @@
 package io.nexusd.core.jobs;
 
 import io.nexusd.core.jobs.Job.State;
+import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.SharedFilter;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -10,6 +12,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 
 /** The jobs of one group that this node owns, by state. Not thread-safe. */
 final class GroupQueue {
@@ -20,6 +23,9 @@ final class GroupQueue {
             Comparator.<Job>comparingLong(job -> job.dueNs).thenComparing(Job.OLDEST_FIRST);
 
     final String group;
+
+    /** The name of the group, without its filter. */
+    final String name;
     /** The nodes that will pull when they have credit. */
     final Set<NodeId> offered = new HashSet<>();
     /** Those of them that have not answered the offer yet, and since when. */
@@ -32,9 +38,14 @@ final class GroupQueue {
     private final Set<Job> uncertain = new LinkedHashSet<>();
     private final Set<Job> leased = new LinkedHashSet<>();
     private final Set<Job> held = new LinkedHashSet<>();
+    private final Set<Job> blocked = new LinkedHashSet<>();
+
+    /** Gets each change of {@link #scheduledBytes}. */
+    private final LongConsumer onScheduled;
 
     long bytes;
     long failedBytes;
+    long scheduledBytes;
     long done;
     long redelivered;
     long deadLetters;
@@ -43,8 +54,10 @@ final class GroupQueue {
     /** In a group that spreads: the jobs that each worker of this node has got beyond each of the others. */
     double lead;
 
-    GroupQueue(String group, long nowNs) {
+    GroupQueue(String group, long nowNs, LongConsumer onScheduled) {
         this.group = group;
+        this.onScheduled = onScheduled;
+        name = SharedFilter.of(group).map(SharedFilter::group).orElse("");
         progressNs = nowNs;
     }
 
@@ -55,6 +68,14 @@ final class GroupQueue {
         }
         if (job.state == State.AVOIDING) {
             avoiding.computeIfPresent(job.node, (avoided, jobs) -> jobs.remove(job) && jobs.isEmpty() ? null : jobs);
+        }
+        boolean isDelayed =
+                state == State.DELAYED || (state == State.HELD && job.status.phase() == JobStatus.Phase.DELAYED);
+        if (job.isScheduled != (isDelayed && job.status.deliveries() == 0)) {
+            job.isScheduled = !job.isScheduled;
+            long change = job.isScheduled ? Job.bytes(job.message) : -Job.bytes(job.message);
+            scheduledBytes += change;
+            onScheduled.accept(change);
         }
         job.state = state;
         job.node = node;
@@ -74,6 +95,7 @@ final class GroupQueue {
             case DELAYED, AVOIDING -> timed;
             case UNCERTAIN -> uncertain;
             case HELD -> held;
+            case BLOCKED -> blocked;
             case LEASED -> leased;
             case FAILED -> failed;
             case CLOSED -> Set.of();
@@ -113,7 +135,10 @@ final class GroupQueue {
 
     /** The job that is dropped first, or null if workers may have all of them. */
     Job oldest() {
-        return !waiting.isEmpty() ? waiting.first() : timed.isEmpty() ? null : timed.first();
+        if (!waiting.isEmpty()) {
+            return waiting.first();
+        }
+        return !blocked.isEmpty() ? blocked.iterator().next() : timed.isEmpty() ? null : timed.first();
     }
 
     /** The failed jobs, in the order of their failures. */
@@ -132,6 +157,6 @@ final class GroupQueue {
 
     /** The number of jobs that are neither leased nor failed. */
     int queued() {
-        return waiting.size() + timed.size() + uncertain.size() + held.size();
+        return waiting.size() + timed.size() + uncertain.size() + held.size() + blocked.size();
     }
 }

@@ -120,6 +120,7 @@ final class GroupTable {
 
     private Runnable onFull = () -> {};
     private long bytes;
+    private long revision;
     /** When groups ended here, so that one that returns gets no message twice. */
     private final Map<String, Long> ended = new BoundedMap<>(MAX_GROUPS);
 
@@ -145,6 +146,11 @@ final class GroupTable {
         List<String> names = List.copyOf(changedNames);
         changedNames.clear();
         return names;
+    }
+
+    /** It grows whenever the workers of a group change. */
+    long revision() {
+        return revision;
     }
 
     long bytes() {
@@ -198,6 +204,7 @@ final class GroupTable {
             group.membersHash =
                     states.stream().mapToLong(GroupState::membersHash).sum();
         }
+        revision++;
         changedNames.add(group.shared.group());
         group.isExpired &= !group.isWanted();
         if (!group.isExpired) {

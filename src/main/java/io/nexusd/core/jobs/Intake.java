@@ -17,6 +17,9 @@ import java.util.function.Supplier;
 
 /** Turns messages into jobs as {@link Admissions} has planned, and decides how long their publishers wait. Does no I/O. Not thread-safe. */
 public final class Intake {
+    public static final String NO_STANDBY =
+            "no second node can keep a copy of the job, and jobs.min-copies is 2; publish again later, or start another node with free memory";
+
     /** A group without a completed job in this time does not slow its publishers. */
     private static final long STALLED_NS = 1_000_000_000L;
 
@@ -57,6 +60,9 @@ public final class Intake {
     /** Whether a job was spilled since then. */
     private boolean hasSpilled;
 
+    /** Whether one was delayed. */
+    private boolean hasDelayed;
+
     Intake(
             MeshClock clock,
             GroupTable groups,
@@ -84,13 +90,17 @@ public final class Intake {
     }
 
     /** Adds a job whose publish was confirmed before its group was known. It cannot be refused, so only the memory limits it. */
-    void addLate(String key, Packed message) {
-        if (room.spills() || room.hasMemory(Job.bytes(message))) {
-            add(new JobCopy(key, message, JobStatus.NEW), false, false);
+    void addLate(JobCopy job) {
+        if (room.spills() || room.hasMemory(Job.bytes(job.message()))) {
+            add(job, false, false);
         } else {
-            effects.entered(1);
-            effects.dropped(Removal.UNADMITTED, new JobCopy(key, message, JobStatus.NEW));
+            dropLate(job);
         }
+    }
+
+    void dropLate(JobCopy job) {
+        effects.entered(1);
+        effects.dropped(Removal.UNADMITTED, job);
     }
 
     /** Whether a new job can be expected to get the required copies. */
@@ -103,7 +113,7 @@ public final class Intake {
         Packed message = job.message();
         BacklogPolicy policy = room.policy(group);
         Admission admission = group.workers == 0 ? Admission.UNATTENDED : Admission.QUEUED;
-        if (room.spills() && !room.fitsInMemory(group, Job.bytes(message))) {
+        if (room.spills() && !room.fitsInMemory(group, job)) {
             effects.entered(1);
             backlog.spill().add(job);
             hasSpilled = true;
@@ -116,6 +126,7 @@ public final class Intake {
             effects.dropped(Removal.POLICY, job);
             return displacing;
         }
+        hasDelayed |= job.status().phase() == JobStatus.Phase.DELAYED;
         Job added = backlog.add(job, awaitsCopy ? Job.State.HELD : Job.State.WAITING);
         if (awaitsCopy) {
             unconfirmed.add(added);
@@ -153,7 +164,10 @@ public final class Intake {
         JobRules present = rules.get();
         boolean isOnDiskAlone = hasSpilled;
         hasSpilled = false;
-        disk.whenCommitted(failure -> backlog.replication().whenCopied(nodes -> {
+        boolean hasOptions = hasDelayed;
+        hasDelayed = false;
+        disk.whenCommitted(failure -> backlog.replication().whenCopied(reached -> {
+            int nodes = hasOptions && !backlog.replication().keepsOptions() ? 1 : reached;
             boolean isWithdrawn = failure.isPresent() || (nodes == 1 && present.needsStandby() && !held.isEmpty());
             held.forEach(job -> settle(job, isWithdrawn));
             int copies = present.isDiskACopy() ? 2 : isOnDiskAlone ? 1 : nodes;
@@ -166,7 +180,17 @@ public final class Intake {
         }));
     }
 
-    private void settle(Job job, boolean isWithdrawn) {
+    /** Runs an action, perhaps at once, when the workers of these groups have freed room or make no progress. */
+    void pace(Set<Group> takers, Runnable proceed) {
+        if (takers.stream().anyMatch(this::isSlowing)) {
+            slowed.add(new Slowed(takers, clock.nowNs() + rules.get().blockTimeoutNs(), proceed));
+        } else {
+            proceed.run();
+        }
+    }
+
+    /** Gives a held job to the workers, or takes it back. */
+    void settle(Job job, boolean isWithdrawn) {
         if (job.state == Job.State.HELD && isWithdrawn) {
             backlog.drop(job, Removal.UNCONFIRMED);
         } else if (job.state == Job.State.HELD) {

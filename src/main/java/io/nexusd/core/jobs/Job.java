@@ -1,5 +1,6 @@
 package io.nexusd.core.jobs;
 
+import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.memory.Heap;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobStatus;
@@ -14,7 +15,7 @@ import java.util.Deque;
 import java.util.List;
 
 /** A job that this node owns. */
-final class Job {
+final class Job implements Replica {
     static final Comparator<Job> OLDEST_FIRST = (one, other) -> one.id.number() == other.id.number()
             ? one.id.source().compareTo(other.id.source())
             : Long.compare(one.id.number(), other.id.number());
@@ -30,6 +31,8 @@ final class Job {
         DELAYED,
         /** It waits for a moment for any node but the one that has returned it. */
         AVOIDING,
+        /** It waits for an earlier job with its order key, or for the holder of its group. */
+        BLOCKED,
         /** It was taken over, and may be running somewhere. */
         UNCERTAIN,
         /** No worker gets it, because it waits for its second copy or is on its way to another owner. */
@@ -42,6 +45,15 @@ final class Job {
 
     final JobId id;
     final String principal;
+
+    /** Null unless it is ordered. */
+    final OrderKey order;
+
+    /** Null unless it is ordered, open and not failed. */
+    KeyQueues.KeyQueue keyQueue;
+
+    /** Whether it is delayed at the request of its publisher. */
+    boolean isScheduled;
     /** Null once the job is closed, because a queue of the standby may still refer to it. */
     Packed message;
 
@@ -80,6 +92,12 @@ final class Job {
         principal = copy.principal();
         message = copy.message();
         status = copy.status();
+        order = OrderKey.of(message);
+    }
+
+    /** Whether a node before 0.4 would run it too early. */
+    boolean hasOptions(MeshClock clock) {
+        return order != null || (status.phase() == JobStatus.Phase.DELAYED && status.isScheduled(clock.nowNs()));
     }
 
     JobCopy copy() {

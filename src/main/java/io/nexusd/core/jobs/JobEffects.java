@@ -43,6 +43,11 @@ public interface JobEffects {
     /** The table of groups was full, and this many idle ones have ended early. With 0, a new group has found no room. */
     void groupsEvicted(int groups);
 
+    /** This node has become the holder of the groups with a name. */
+    void holding(String name);
+
+    void warn(String text);
+
     /** Counts a publish that is refused because the memory of the node is full, and returns the reason. */
     String refusedForMemory();
 

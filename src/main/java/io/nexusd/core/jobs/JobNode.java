@@ -1,8 +1,11 @@
 package io.nexusd.core.jobs;
 
 import io.nexusd.bus.Jobs;
+import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.GroupTable.Group;
+import io.nexusd.model.Envelope;
+import io.nexusd.model.JobOptions;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.model.RemovalReason;
@@ -58,6 +61,10 @@ public final class JobNode {
 
     private final GroupCensus census;
     private final Restoration restoration;
+    private final KeyedJobs keyed;
+    private final Resends resends;
+    private final DueJobs dueJobs;
+    private final JobDisk disk;
     private final Deque<JobNote> toSelf = new ArrayDeque<>();
     private JobRules rules;
     private long roomBytes = Long.MAX_VALUE;
@@ -65,7 +72,8 @@ public final class JobNode {
     public JobNode(NotePeers peers, JobRules rules, JobEffects effects, JobDisk disk) {
         this.peers = peers;
         groups = new GroupTable(peers.clock(), disk);
-        backlog = new Backlog(peers, effects, disk);
+        this.disk = disk;
+        backlog = new Backlog(peers, groups, effects, disk);
         room = new Room(peers, groups, backlog, effects, disk, () -> this.rules);
         diskRoom = new DiskRoom(peers.clock(), groups, backlog, effects, disk);
         admissions = new Admissions(groups, backlog, room, diskRoom, effects, disk, () -> this.rules);
@@ -78,7 +86,8 @@ public final class JobNode {
                 groups,
                 disk,
                 key -> Optional.ofNullable(backlog.queue(key)).ifPresent(backlog.changed()::add));
-        operations = new JobOperations(new JobTask.Parts(peers, groups, backlog, effects, disk), pauses);
+        JobTask.Parts parts = new JobTask.Parts(peers, groups, backlog, effects, disk);
+        operations = new JobOperations(parts, pauses);
         intake = new Intake(peers.clock(), groups, backlog, room, effects, disk, () -> this.rules);
         workers = new Workers(peers.clock(), this::post);
         leases = new Leases(peers, workers, attempts, effects);
@@ -105,6 +114,16 @@ public final class JobNode {
         parcels = new JobParcels(peers, backlog, grants, effects);
         census = new GroupCensus(peers, groups, backlog, pauses, disk, () -> this.rules.isDiskACopy());
         restoration = new Restoration(peers, disk, groups, backlog, effects);
+        keyed = new KeyedJobs(
+                parts,
+                room,
+                grants,
+                adoption,
+                new KeyedIntake(parts, room, admissions, intake, () -> this.rules),
+                () -> this.rules,
+                this::post);
+        resends = new Resends(peers.clock(), backlog, () -> this.rules);
+        dueJobs = new DueJobs(parts, room);
         setRules(rules);
     }
 
@@ -140,6 +159,14 @@ public final class JobNode {
         return intake;
     }
 
+    public KeyedJobs keyed() {
+        return keyed;
+    }
+
+    public Resends resends() {
+        return resends;
+    }
+
     public GroupMembers members() {
         return members;
     }
@@ -168,8 +195,25 @@ public final class JobNode {
                             && other.isTwinOf(group)
                             && Topic.matches(other.shared.filter(), message.topic()));
             if (isNew && !hasTwin) {
-                intake.addLate(group.key, message);
+                addLate(group.key, message);
             }
+        }
+    }
+
+    private void addLate(String group, Packed message) {
+        Envelope envelope = message.unpack();
+        JobOptions options = JobOptions.of(envelope);
+        JobCopy job = new JobCopy(
+                group, message, options.status(disk.wallMs(), peers.clock().nowNs()));
+        if (options.isKeyed()) {
+            keyed.submit(
+                    envelope,
+                    options,
+                    List.of(group),
+                    false,
+                    outcome -> outcome.refusal().ifPresent(any -> intake.dropLate(job)));
+        } else {
+            intake.addLate(job);
         }
     }
 
@@ -183,6 +227,7 @@ public final class JobNode {
         if (note instanceof Offer offer) {
             workers.onOffer(from, offer.group());
         } else if (note instanceof Pull pull) {
+            backlog.keyQueues().advance();
             grants.onPull(from, pull);
         } else if (note instanceof Grant grant) {
             workers.onGrant(from, grant);
@@ -194,6 +239,8 @@ public final class JobNode {
             adoption.onCopy(from, copy, rules.backlogBytes(), roomBytes);
         } else if (note instanceof Copied copied) {
             backlog.replication().onCopied(from, copied);
+        } else if (note instanceof JobNote.Keys keys) {
+            keyed.onNote(from, keys, roomBytes);
         } else if (note instanceof Groups stated) {
             members.onGroups(from, stated);
         } else if (note instanceof JobNote.Confused) {
@@ -235,6 +282,7 @@ public final class JobNode {
     /** A member was added to the table of peers. */
     public void onUp(NodeId peer) {
         members.onUp(peer);
+        keyed.onUp(peer);
         restoration.onMet();
     }
 
@@ -246,6 +294,7 @@ public final class JobNode {
         grants.onReset(peer);
         backlog.replication().onReset(peer);
         parcels.onReset(peer);
+        keyed.onReset(peer);
         restoration.onMet();
     }
 
@@ -255,6 +304,7 @@ public final class JobNode {
         workers.onDown(peer);
         adoption.onDown(peer, reason);
         grants.onDown(peer);
+        keyed.onDown(peer);
     }
 
     /** Hands over the running jobs too. The others leave a draining node as soon as a member takes them. */
@@ -265,6 +315,8 @@ public final class JobNode {
     /** The directory of this node will be deleted, so that its jobs go to the disks of the others. */
     public void retire() {
         parcels.retire();
+        keyed.retire();
+        dueJobs.retire();
     }
 
     /** Takes the jobs of owners that are out of reach, because this draining node will not be there when they count as dead. */
@@ -275,7 +327,9 @@ public final class JobNode {
     /** Whether this node has no job and no copy left, and its standby knows that. */
     public boolean isHandedOver() {
         return backlog.isEmpty()
-                && backlog.spill().isEmpty()
+                && backlog.spill().hasOnlyDelayed()
+                && dueJobs.isIdle()
+                && keyed.isEmpty()
                 && !backlog.replication().isBehind()
                 && copyBytes() == 0;
     }
@@ -287,6 +341,14 @@ public final class JobNode {
 
     /** Does what the last inputs allow; returns whether something waits for a timeout. */
     public boolean advance() {
+        boolean waits;
+        do {
+            waits = step();
+        } while (!toSelf.isEmpty() || backlog.keyQueues().hasChanged());
+        return waits || !backlog.changed().isEmpty();
+    }
+
+    private boolean step() {
         members.relay();
         leases.flush();
         // Jobs that have got their second copy are offered in the same turn.
@@ -298,8 +360,9 @@ public final class JobNode {
             while (!toSelf.isEmpty()) {
                 onNote(peers.self(), toSelf.remove());
             }
+            waits = keyed.advance();
             grants.offerHere();
-            waits = workers.pull(pauses::holds);
+            waits |= workers.pull(pauses::holds);
         } while (!toSelf.isEmpty());
         leases.flush();
         waits |= grants.offerElsewhere();
@@ -307,11 +370,12 @@ public final class JobNode {
         waits |= backlog.replication().advance();
         waits |= intake.advance();
         room.advance();
+        waits |= dueJobs.advance(group -> restoration.isCleared() && !operations.pins(Table.DELAYED_JOBS, group));
         backlog.spill()
                 .advance(
                         (table, group) -> restoration.isCleared()
                                 && !operations.pins(table, group)
-                                && room.hasRoomForPage(table, group),
+                                && (room.hasRoomForPage(table, group) || keyed.needsRows(table, group)),
                         room.pageBytes());
         if (peers.isDraining(peers.self()) && backlog.isEmpty()) {
             adoption.passOnTakeovers();
@@ -330,13 +394,20 @@ public final class JobNode {
         room.tick();
         diskRoom.tick();
         grants.tick();
+        keyed.tick();
+        resends.trim();
+        adoption.tick();
     }
 
     /** Removes up to this many jobs of groups that have no worker, but members on nodes of release 0.1. They stay in the ledger. */
     public List<JobCopy> takeStranded(Predicate<String> isPushed, int limit) {
         List<JobCopy> taken = new ArrayList<>();
         for (GroupQueue queue : backlog.queues()) {
-            while (taken.size() < limit && queue.oldest() != null && !hasWorkers(queue) && isPushed.test(queue.group)) {
+            while (taken.size() < limit
+                    && queue.oldest() != null
+                    && !queue.oldest().hasOptions(peers.clock())
+                    && !hasWorkers(queue)
+                    && isPushed.test(queue.group)) {
                 taken.add(queue.oldest().copy());
                 backlog.close(queue.oldest());
             }
@@ -353,7 +424,7 @@ public final class JobNode {
     public long attended() {
         return backlog.queues().stream()
                 .filter(queue -> hasWorkers(queue) && !pauses.holds(queue.group))
-                .mapToLong(GroupQueue::queued)
+                .mapToLong(queue -> queue.queued() - (queue.scheduledBytes > 0 ? queue.delayed() : 0))
                 .sum();
     }
 
@@ -368,12 +439,12 @@ public final class JobNode {
 
     /** The memory of the jobs that this node owns. */
     public long bytes() {
-        return backlog.bytes() + backlog.errors().bytes();
+        return backlog.memory();
     }
 
     /** The memory of the table of groups. */
     public long groupBytes() {
-        return groups.bytes() + pauses.bytes();
+        return groups.bytes() + pauses.bytes() + keyed.bytes();
     }
 
     /** The memory of the copies that this node keeps for others. */

@@ -19,6 +19,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The jobs of a draining owner as cargo. Those that wait leave as soon as a member takes them; running ones follow when their workers have
@@ -72,28 +73,36 @@ final class JobParcels implements Transfer.Cargo<List<Job>> {
         }
         transfer.advance();
         if (!backlog.isEmpty()) {
-            transfer.place(this::nextParcel);
+            // Ordered jobs go to the holder of their group instead.
+            transfer.place(this::keepsOptions, () -> nextParcel(job -> job.keyQueue == null));
+            transfer.place(
+                    member -> !keepsOptions(member) && suits(member),
+                    () -> nextParcel(job -> !job.hasOptions(peers.clock())));
         }
         return !backlog.isEmpty();
     }
 
+    private boolean keepsOptions(NodeId member) {
+        return peers.has(member, Capability.JOB_STATUS);
+    }
+
     /** Null if no job can leave at present. */
-    private List<Job> nextParcel() {
-        List<Job> parcel = collect(List.of(State.WAITING, State.DELAYED, State.FAILED));
+    private List<Job> nextParcel(Predicate<Job> mayLeave) {
+        List<Job> parcel = collect(List.of(State.WAITING, State.DELAYED, State.FAILED), mayLeave);
         if (parcel.isEmpty() && isFinal && !grants.awaitsAnswers()) {
-            parcel = collect(List.of(State.LEASED, State.UNCERTAIN));
+            parcel = collect(List.of(State.LEASED, State.UNCERTAIN), mayLeave);
         }
         parcel.forEach(job -> backlog.setLeaving(job, true));
         return parcel.isEmpty() ? null : parcel;
     }
 
-    private List<Job> collect(List<State> states) {
+    private List<Job> collect(List<State> states, Predicate<Job> mayLeave) {
         List<Job> parcel = new ArrayList<>();
         int room = PARCEL_BYTES;
         for (GroupQueue queue : backlog.queues()) {
             for (State state : states) {
                 for (Job job : queue.jobs(state)) {
-                    if (job.isLeaving) {
+                    if (job.isLeaving || !mayLeave.test(job)) {
                         continue;
                     }
                     room -= job.noteBytes();
@@ -140,7 +149,7 @@ final class JobParcels implements Transfer.Cargo<List<Job>> {
         List<Note> notes = List.of(new Handed(id, jobs, mayRun, isRetiring));
         if (!peers.has(receiver, Capability.TRANSFER)) {
             backlog.replication().leave(receiver);
-            notes = List.of(new Copy(id, true, true, jobs, List.of(), 0), new TakeOver(id));
+            notes = List.of(new Copy(id, true, true, jobs, List.of(), 0, List.of()), new TakeOver(id));
         }
         int bytes = jobs.stream().mapToInt(job -> Job.bytes(job.message())).sum();
         return List.of(new Transfer.Piece(notes, bytes)).iterator();

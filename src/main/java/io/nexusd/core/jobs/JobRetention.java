@@ -4,6 +4,7 @@ import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.jobs.GroupTable.Group;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -33,7 +34,11 @@ final class JobRetention {
     void tick(JobRules rules) {
         long nowNs = clock.nowNs();
         boolean isInGrace = backlog.rows().isOn() && nowNs - startedNs < Math.min(GRACE_NS, rules.failedRetentionNs());
+        backlog.spill().firstDueMs().keySet().forEach(this::keep);
         for (GroupQueue queue : backlog.queues()) {
+            if (queue.scheduledBytes > 0) {
+                keep(queue.group);
+            }
             while (!isInGrace
                     && !queue.failed().isEmpty()
                     && nowNs - queue.failed().first().status.atNs() >= rules.failedRetentionNs()) {
@@ -44,6 +49,11 @@ final class JobRetention {
                 .filter(group -> !group.isWanted() && nowNs - group.idleFromNs() >= rules.groupLingerNs())
                 .toList()
                 .forEach(this::expire);
+    }
+
+    /** The retention of a group begins when its last delayed job is due. */
+    private void keep(String key) {
+        Optional.ofNullable(groups.get(key)).ifPresent(groups::touch);
     }
 
     private void expire(Group group) {

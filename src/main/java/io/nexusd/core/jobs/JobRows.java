@@ -23,12 +23,19 @@ final class JobRows {
     /** The bits below the generation of the process. */
     private static final int COUNTER_BITS = 40;
 
+    /** The row of a delayed job has the second in which it is due, and below it a count of these bits. */
+    private static final int DELAYED_COUNT_BITS = 30;
+
+    /** More rows than one commit has. A kill may leave those of a large one without their count. */
+    private static final int UNCOUNTED = 1 << 20;
+
     private static final int FIXED_BYTES = 2 * Long.BYTES + 1;
 
     private final JobDisk disk;
     private final MeshClock clock;
     private long lastOfPredecessors;
     private long last;
+    private long delayedCount;
 
     JobRows(JobDisk disk, MeshClock clock) {
         this.clock = clock;
@@ -53,6 +60,11 @@ final class JobRows {
     /** The highest number so far; 0 without a directory. */
     long last() {
         return last;
+    }
+
+    /** The number for a row above all others; 0 without a directory. */
+    long reserve() {
+        return disk.isOn() ? ++last : 0;
     }
 
     /** Gives a job a row above all others, in the place of the one that it may have. */
@@ -85,14 +97,38 @@ final class JobRows {
         }
     }
 
-    /** Stores a job that is not kept in memory, as the last row. */
-    void spill(Table table, JobCopy job) {
+    /** The table for a job that is not kept in memory. */
+    Table tableOf(JobStatus status) {
+        return status.isFailed()
+                ? Table.FAILED_JOBS
+                : status.delayMs(clock.nowNs()) > 0 ? Table.DELAYED_JOBS : Table.SPILLED_JOBS;
+    }
+
+    void restoreDelayedCount(Row row) {
+        delayedCount = decode(row.state()) + UNCOUNTED;
+    }
+
+    private long delayedRow(JobStatus status) {
+        disk.put(Table.DELAYED_COUNT, "", 0, encode(++delayedCount), null);
+        long second = (disk.wallMs() + status.delayMs(clock.nowNs())) / 1000;
+        return (second << DELAYED_COUNT_BITS) + delayedCount % (1 << DELAYED_COUNT_BITS);
+    }
+
+    /** The wall clock at the start of the second in which the delayed job of a row is due. */
+    static long dueSecondMs(long row) {
+        return (row >> DELAYED_COUNT_BITS) * 1000;
+    }
+
+    /** Stores a job that is not kept in memory, and returns its row. That is the last one, unless the job is delayed. */
+    long spill(Table table, JobCopy job) {
+        long row = table == Table.DELAYED_JOBS ? delayedRow(job.status()) : ++last;
         disk.put(
                 table,
                 job.group(),
-                ++last,
+                row,
                 state(job.status()),
                 job.message().unpack().sentBy(Sender.named(job.principal())));
+        return row;
     }
 
     JobCopy job(Row row) {

@@ -22,7 +22,11 @@ public record JobRules(
         long failedRetentionNs,
         Settings.BacklogPolicy whenFull,
         long blockTimeoutNs,
-        Map<String, Declaration> declared) {
+        Map<String, Declaration> declared,
+        Keys keys) {
+    /** The settings of deduplication ids and order keys. The limit is for the ids that the node remembers. */
+    public record Keys(long windowNs, long limitBytes, long holderWaitNs) {}
+
     /** The policies of a declared group. */
     public record Declaration(Settings.BacklogPolicy whenFull, Optional<RetryPolicy> retries) {}
 

@@ -12,12 +12,15 @@ import io.nexusd.proto.jobs.JobState;
 import io.nexusd.proto.jobs.ListedJob;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +33,8 @@ final class JobTask implements Spill.Visitor {
 
     /** The clocks of a mesh agree within this time. */
     private static final long CLOCK_SLACK_NS = 1_000_000_000L;
+
+    private static final Comparator<Job> OLDEST_FIRST = Job.OLDEST_FIRST.thenComparing(job -> job.id.group());
 
     /** What a task works on. */
     record Parts(NotePeers peers, GroupTable groups, Backlog backlog, JobEffects effects, JobDisk disk) {}
@@ -69,37 +74,45 @@ final class JobTask implements Spill.Visitor {
         long now = peers.clock().next();
         lastNumber = Math.min(now, command.getIssued() + CLOCK_SLACK_NS);
         lastSpilledRow = backlog.rows().last();
-        List<Job> selected = new ArrayList<>();
+        NavigableSet<Job> selected = new TreeSet<>(OLDEST_FIRST);
         for (String group : command.getGroupsList()) {
             selectInMemory(group, selected);
-            Stream.of(Table.JOBS, Table.SPILLED_JOBS, Table.FAILED_JOBS)
+            Stream.of(Table.DELAYED_JOBS, Table.JOBS, Table.SPILLED_JOBS, Table.FAILED_JOBS)
                     .filter(table -> mayMatch(table, group))
                     .forEach(table -> onDisk.add(new Rows(table, group)));
         }
-        selected.sort(Job.OLDEST_FIRST.thenComparing(job -> job.id.group()));
-        inMemory.addAll(isQuery() ? selected.subList(0, Math.min(selected.size(), command.getLimit())) : selected);
+        inMemory.addAll(selected);
     }
 
     private boolean isQuery() {
         return command.getVerb() == Verb.LIST || command.getVerb() == Verb.SHOW;
     }
 
-    private void selectInMemory(String group, List<Job> selected) {
+    private void selectInMemory(String group, NavigableSet<Job> selected) {
         GroupQueue queue = backlog.queue(group);
         if (queue == null) {
             return;
         }
-        for (State state :
-                List.of(State.LEASED, State.FAILED, State.DELAYED, State.UNCERTAIN, State.HELD, State.WAITING)) {
+        for (State state : List.of(
+                State.LEASED, State.FAILED, State.DELAYED, State.UNCERTAIN, State.BLOCKED, State.HELD, State.WAITING)) {
             if ((state == State.WAITING && !wants(JobState.STATE_WAITING))
                     || (state == State.FAILED && !wants(JobState.STATE_FAILED))) {
                 continue;
             }
-            // The waiting jobs are in order, so a page needs only the first of them.
-            queue.jobs(state).stream()
-                    .filter(job -> JobListing.follows(job.id, command.getAfter()) && matches(job.copy(), state(job)))
-                    .limit(isQuery() && state == State.WAITING ? command.getLimit() : Long.MAX_VALUE)
-                    .forEach(selected::add);
+            for (Job job : queue.jobs(state)) {
+                boolean isPageFull = isQuery() && !selected.isEmpty() && selected.size() >= command.getLimit();
+                if (isPageFull && OLDEST_FIRST.compare(job, selected.last()) > 0) {
+                    if (state == State.WAITING) {
+                        // These are in order.
+                        break;
+                    }
+                } else if (JobListing.follows(job.id, command.getAfter()) && matches(job.copy(), state(job))) {
+                    selected.add(job);
+                    if (isPageFull) {
+                        selected.pollLast();
+                    }
+                }
+            }
         }
     }
 
@@ -114,8 +127,9 @@ final class JobTask implements Spill.Visitor {
         return isThere
                 && switch (command.getState()) {
                     case STATE_RUNNING -> false;
-                    case STATE_FAILED -> table != Table.SPILLED_JOBS;
-                    case STATE_WAITING, STATE_DELAYED -> table != Table.FAILED_JOBS;
+                    case STATE_FAILED -> table == Table.JOBS || table == Table.FAILED_JOBS;
+                    case STATE_WAITING -> table == Table.JOBS || table == Table.SPILLED_JOBS;
+                    case STATE_DELAYED -> table == Table.JOBS || table == Table.DELAYED_JOBS;
                     default -> true;
                 };
     }
@@ -139,7 +153,9 @@ final class JobTask implements Spill.Visitor {
 
     /** Whether the rows of a group have to stay on disk, because this task would miss them in memory. */
     boolean pins(Table table, String group) {
-        return onDisk.contains(new Rows(table, group));
+        Rows rows = new Rows(table, group);
+        // Delayed jobs return in the order of their rows, and the task reads those at least as fast.
+        return onDisk.contains(rows) && !(table == Table.DELAYED_JOBS && row > 0 && rows.equals(onDisk.peek()));
     }
 
     boolean isEnded() {
@@ -228,7 +244,9 @@ final class JobTask implements Spill.Visitor {
 
     @Override
     public boolean take(JobCopy job, long itsRow) {
-        JobState state = JobListing.state(job.status(), false, peers.clock().nowNs());
+        JobState state = onDisk.element().table() == Table.DELAYED_JOBS
+                ? JobState.STATE_DELAYED
+                : JobListing.state(job.status(), false, peers.clock().nowNs());
         if (!matches(job, state)) {
             return false;
         }

@@ -11,14 +11,17 @@ import io.nexusd.model.note.JobNote.Discard;
 import io.nexusd.model.note.JobNote.JobCopy;
 import io.nexusd.model.note.JobNote.Outcome;
 import io.nexusd.model.note.JobNote.Result;
+import io.nexusd.proto.jobs.RememberedIds;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -50,9 +53,10 @@ final class Replication {
 
     private final NotePeers peers;
     private final Collection<Job> jobs;
+    private final IdTable ids;
     private final JobRows rows;
     private final LongSupplier lastRow;
-    private final Deque<Job> unsent = new ArrayDeque<>();
+    private final Deque<Replica> unsent = new ArrayDeque<>();
     private final Deque<Sent> sent = new ArrayDeque<>();
     private final Deque<Waiter> waiters = new ArrayDeque<>();
     private final Deque<Lease> leases = new ArrayDeque<>();
@@ -80,11 +84,15 @@ final class Replication {
     private boolean isSynced;
     private boolean areFormerReleased;
 
+    /** Whether this node has had an id, or a job that a standby before 0.4 would run too early. Such a standby gets neither. */
+    private boolean hasOptions;
+
     /** The open jobs that any standby has got. */
     private int copiedJobs;
 
     /** Creates the replication of a live view of jobs, which has all rows up to {@code lastRow}. */
-    Replication(NotePeers peers, Collection<Job> jobs, JobRows rows, LongSupplier lastRow) {
+    Replication(NotePeers peers, Collection<Job> jobs, IdTable ids, JobRows rows, LongSupplier lastRow) {
+        this.ids = ids;
         this.lastRow = lastRow;
         this.rows = rows;
         this.peers = peers;
@@ -143,12 +151,29 @@ final class Replication {
         }
     }
 
-    void onAdded(Job job) {
+    void onAdded(Replica added) {
         isUsed = true;
+        enqueue(added);
+        if (!hasOptions && hasOptions(added)) {
+            hasOptions = true;
+            reconsider();
+        }
+    }
+
+    private boolean hasOptions(Replica replica) {
+        return replica instanceof Job job ? job.hasOptions(peers.clock()) : replica instanceof IdTable.Entry;
+    }
+
+    private void enqueue(Replica replica) {
         if (standby != null) {
-            unsent.add(job);
+            unsent.add(replica);
             queued++;
         }
+    }
+
+    /** Whether there is a standby that keeps delays, ids and order. */
+    boolean keepsOptions() {
+        return standby != null && peers.has(standby, Capability.JOB_STATUS);
     }
 
     void onChanged(Job job, JobStatus status) {
@@ -174,8 +199,12 @@ final class Replication {
     /** As {@link #whenCopied}, after the standby has also discarded these closed jobs. */
     void discard(List<Job> closed, IntConsumer proceed) {
         closed.forEach(this::discard);
-        // Changes are sent before further jobs, so the turn of a closed one marks their end.
-        closed.stream().limit(1).forEach(this::onAdded);
+        whenCurrent(proceed);
+    }
+
+    /** As {@link #whenCopied}, after the standby has also applied all changes so far. */
+    void whenCurrent(IntConsumer proceed) {
+        enqueue(new Replica.Barrier());
         whenCopied(proceed);
     }
 
@@ -264,9 +293,9 @@ final class Replication {
                         .orElse(any));
     }
 
-    /** The failure domain counts first. A standby before 0.4 keeps a job, but not its status. */
+    /** A standby before 0.4 keeps a job, but not its status. The failure domain counts first, unless jobs have options. */
     private int rank(NodeId node) {
-        return 2 * peers.distance(node) + (peers.has(node, Capability.JOB_STATUS) ? 1 : 0);
+        return 2 * peers.distance(node) + (peers.has(node, Capability.JOB_STATUS) ? (hasOptions ? 8 : 1) : 0);
     }
 
     private void begin(NodeId node) {
@@ -275,7 +304,8 @@ final class Replication {
         isFirst = true;
         jobs.forEach(job -> job.isCopied = false);
         unsent.addAll(jobs);
-        queued += jobs.size();
+        ids.all().forEach(unsent::add);
+        queued += unsent.size();
         initial = queued;
     }
 
@@ -295,14 +325,29 @@ final class Replication {
     private void sendNext() {
         List<Outcome> outcomes = Job.takeForNote(changes);
         List<JobCopy> copies = new ArrayList<>();
+        Map<String, Map<UUID, IdTable.Entry>> entries = new LinkedHashMap<>();
+        boolean isPartial = hasOptions && !keepsOptions();
+        boolean followsJob = false;
         // A job that has returned from the disk must not overtake the removal of its earlier copy.
         for (int room = NOTE_BYTES; changes.isEmpty() && !unsent.isEmpty(); unsent.remove()) {
-            Job job = unsent.peek();
-            if (job.state != Job.State.CLOSED) {
-                room -= job.noteBytes();
-                if (room < 0 && !copies.isEmpty()) {
+            if (isPartial && hasOptions(unsent.peek())) {
+                continue;
+            }
+            if (unsent.peek() instanceof IdTable.Entry entry) {
+                // An id is in the note of its job.
+                if (room < 0 && !followsJob) {
                     break;
                 }
+                room -= IdTable.ENCODED_BYTES;
+                followsJob = false;
+                entries.computeIfAbsent(entry.group(), group -> new LinkedHashMap<>())
+                        .put(entry.digest(), entry);
+            } else if (unsent.peek() instanceof Job job && job.state != Job.State.CLOSED) {
+                if (room < job.noteBytes() && room < NOTE_BYTES) {
+                    break;
+                }
+                room -= job.noteBytes();
+                followsJob = true;
                 job.isCopied = true;
                 copiedJobs += job.wasCopied ? 0 : 1;
                 job.wasCopied = true;
@@ -313,7 +358,19 @@ final class Replication {
         long through = queued - unsent.size();
         progressNs = sent.isEmpty() ? peers.clock().nowNs() : progressNs;
         sent.add(new Sent(++serial, through, through >= initial));
-        peers.send(standby, new Copy(serial, isFirst, through >= initial, copies, outcomes, storedThrough(through)));
+        List<RememberedIds> encoded = new ArrayList<>(entries.size());
+        entries.forEach((group, latest) -> encoded.add(
+                IdTable.encode(group, latest.values(), 0, peers.clock().nowNs())));
+        peers.send(
+                standby,
+                new Copy(
+                        serial,
+                        isFirst,
+                        through >= initial,
+                        copies,
+                        outcomes,
+                        isPartial ? 0 : storedThrough(through),
+                        encoded));
         isFirst = false;
     }
 
@@ -330,8 +387,8 @@ final class Replication {
         return reached == null ? 0 : reached.row();
     }
 
-    boolean hasStandby() {
-        return standby != null;
+    Optional<NodeId> standby() {
+        return Optional.ofNullable(standby);
     }
 
     /** Whether no member is the standby, or is about to become it. */

@@ -72,6 +72,10 @@ public final class Restoration {
         backlog.rows().setGeneration(generation);
     }
 
+    public void setDelayedCount(Row row) {
+        backlog.rows().restoreDelayedCount(row);
+    }
+
     public void addTakeover(Row row) {
         backlog.takeovers().restore(row);
     }
@@ -121,7 +125,7 @@ public final class Restoration {
 
     /** Returns whether something waits for a timeout. */
     boolean advance() {
-        if (!isRegistered && disk.isOn() && backlog.replication().hasStandby()) {
+        if (!isRegistered && disk.isOn() && backlog.replication().standby().isPresent()) {
             isRegistered = true;
             disk.put(Table.PROCESSES, "", generation, Bytes.utf8(peers.self().value()), null);
         }

@@ -5,6 +5,7 @@ import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.GroupTable.Group;
 import io.nexusd.core.jobs.Intake.Admission;
 import io.nexusd.model.Settings.BacklogPolicy;
+import io.nexusd.model.note.JobNote.JobCopy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -94,14 +95,14 @@ final class Room {
         return limit() + backlog.inheritedBytes();
     }
 
-    /** The memory of the jobs of a group that have not failed. */
+    /** The memory of the jobs of a group that are neither failed nor scheduled. */
     private long bytes(Group group) {
         GroupQueue queue = backlog.queue(group.key);
-        return queue == null ? 0 : queue.bytes - queue.failedBytes;
+        return queue == null ? 0 : queue.bytes - queue.failedBytes - queue.scheduledBytes;
     }
 
     boolean hasMemory(long bytes) {
-        return bytes <= effects.memoryLeft(backlog.bytes() + backlog.errors().bytes());
+        return bytes <= effects.memoryLeft(backlog.memory());
     }
 
     /** Whether jobs fit without the margin, and without displacing any. */
@@ -110,10 +111,35 @@ final class Room {
     }
 
     /** Whether a job can stay in memory, on a node that {@link #spills}. */
-    boolean fitsInMemory(Group group, int bytes) {
+    boolean fitsInMemory(Group group, JobCopy job) {
+        int bytes = Job.bytes(job.message());
+        if (job.status().isScheduled(peers.clock().nowNs())) {
+            return backlog.scheduledBytes() + bytes <= limit() / 4 && isFree(bytes);
+        }
         return backlog.spill().jobs(group.key) == 0
                 && hasMemory(bytes)
-                && (fits(bytes, limit()) || fitsInMargin(group, bytes));
+                && (fits(bytes, limit()) || fitsInMargin(group, bytes, limit()));
+    }
+
+    /** Whether delayed jobs may take this much more memory. They leave a quarter for the jobs that are due. */
+    boolean maySchedule(long bytes) {
+        return backlog.scheduledBytes() + Math.min(backlog.failedBytes(), failedShare()) + bytes
+                <= limit() - limit() / 4;
+    }
+
+    /** Whether the jobs of a key have as much room as is left for all others. */
+    boolean isKeyFull(Group group, String key) {
+        long used = spills() ? backlog.keyQueues().jobBytes() : backlog.bytes();
+        return backlog.keyQueues().jobBytes(group, key) > Math.max(limit() - used, margin() / MARGIN_DIVISOR);
+    }
+
+    /** Whether a job with a key has room. Ordered ones never leave the memory, because the standby must have all of them. */
+    boolean reserveKeyed(Group group, long bytes, boolean isOrdered) {
+        if (!spills()) {
+            return reserve(group, bytes, limit());
+        }
+        long allowed = bytes(group) < margin() ? limit() + margin() : limit();
+        return !isOrdered || (hasMemory(bytes) && backlog.keyQueues().jobBytes() + bytes <= allowed);
     }
 
     private boolean fits(long bytes, long limit) {
@@ -121,9 +147,9 @@ final class Room {
     }
 
     /** Half of the margin is reserved for groups that are in use, however many idle ones there are. */
-    private boolean fitsInMargin(Group group, long bytes) {
+    private boolean fitsInMargin(Group group, long bytes, long base) {
         return bytes(group) < margin()
-                && backlog.bytes() + bytes <= base(group) + (group.isWanted() ? margin() : margin() / 2);
+                && backlog.bytes() + bytes <= base + (group.isWanted() ? margin() : margin() / 2);
     }
 
     private long base(Group group) {
@@ -132,11 +158,15 @@ final class Room {
 
     /** Whether a group that drops none of its own jobs has room for more, if need be at the cost of those that yield. */
     boolean reserve(Group group, long bytes) {
-        while (!hasMemory(bytes) || !fits(bytes, base(group))) {
-            if (!fits(bytes, base(group)) && dropOfLarger(group)) {
+        return reserve(group, bytes, base(group));
+    }
+
+    private boolean reserve(Group group, long bytes, long base) {
+        while (!hasMemory(bytes) || !fits(bytes, base)) {
+            if (!fits(bytes, base) && dropOfLarger(group)) {
                 continue;
             }
-            if (hasMemory(bytes) && fitsInMargin(group, bytes)) {
+            if (hasMemory(bytes) && fitsInMargin(group, bytes, base)) {
                 return true;
             }
             if (!reclaim(group)) {
@@ -155,7 +185,7 @@ final class Room {
             if (dropOfLarger(group)) {
                 continue;
             }
-            if (fitsInMargin(group, bytes)) {
+            if (fitsInMargin(group, bytes, base(group))) {
                 break;
             }
             if (!reclaim(group)) {
@@ -238,17 +268,40 @@ final class Room {
         if (!hasMemory(pageBytes()) && !backlog.isEmpty()) {
             return false;
         }
-        boolean isHalfEmpty = backlog.bytes() < limit() / 2;
+        boolean isHalfEmpty = backlog.bytes() < (limit() + backlog.scheduledBytes()) / 2;
         if (table == Table.FAILED_JOBS) {
             return isHalfEmpty && stowed.isEmpty() && backlog.failedBytes() < failedShare() / 4;
         }
         Group group = groups.get(key);
-        GroupQueue queue = backlog.queue(key);
         return (table == Table.JOBS && (backlog.bytes() < limit() + margin() || (!spills() && hasMemory(2 * margin()))))
                 || isHalfEmpty
-                || (group != null
-                        && group.workers > 0
-                        && (queue == null || queue.queued() == 0 || fitsInMargin(group, 0)));
+                || (group != null && group.workers > 0 && (isRunningOut(key) || fitsInMargin(group, 0, base(group))));
+    }
+
+    /** Whether a group has no job for its workers in memory. Jobs that wait for their time or their key do not keep further ones out. */
+    private boolean isRunningOut(String key) {
+        GroupQueue queue = backlog.queue(key);
+        return queue == null
+                || queue.queued() == 0
+                || (queue.jobs(Job.State.WAITING).isEmpty()
+                        && backlog.bytes()
+                                        - Math.min(
+                                                limit(),
+                                                backlog.scheduledBytes()
+                                                        + backlog.keyQueues().jobBytes())
+                                < limit() + margin());
+    }
+
+    /** Whether delayed jobs may return from the disk. One page that is due returns even without workers, so that they can be scaled up. */
+    boolean hasRoomForDelayed(String key, boolean isDue) {
+        return (hasMemory(pageBytes()) || backlog.isEmpty())
+                && (backlog.bytes() < limit() - margin() || (isDue && isRunningOut(key)));
+    }
+
+    /** Moves a job to the disk alone. */
+    void stow(Job job) {
+        backlog.stow(job);
+        stowed.add(job);
     }
 
     /** Moves failed jobs beyond their share to the disk. The oldest stay, because they expire first. */
@@ -262,17 +315,19 @@ final class Room {
                 && backlog.failedBytes() > keptBytes
                 && !peers.isDraining(peers.self())
                 && backlog.failedBytes() - Job.bytes(mostFailed().failed().last().message) >= failedShare() / 4) {
-            Job newest = mostFailed().failed().last();
-            backlog.stow(newest);
-            stowed.add(newest);
+            stow(mostFailed().failed().last());
         }
         if (!stowed.isEmpty()) {
             awaitsCommit = true;
+            int count = stowed.size();
             disk.whenCommitted(failure -> {
                 awaitsCommit = false;
                 if (failure.isEmpty()) {
-                    stowed.stream().filter(job -> backlog.get(job.id) == null).forEach(backlog.replication()::discard);
-                    stowed.clear();
+                    stowed.stream()
+                            .limit(count)
+                            .filter(job -> backlog.get(job.id) == null)
+                            .forEach(backlog.replication()::discard);
+                    stowed.subList(0, count).clear();
                 }
             });
         }

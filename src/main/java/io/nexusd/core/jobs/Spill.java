@@ -17,10 +17,10 @@ import java.util.function.ObjLongConsumer;
 
 /**
  * The jobs that are on disk only: those that an earlier process had in memory, after them those for which the memory was full, and apart
- * from both the failed ones that have made room. They return to the backlog in order, a page at a time. Does no I/O. Not thread-safe.
+ * from both the failed and the delayed ones. They return to the backlog in order, a page at a time. Does no I/O. Not thread-safe.
  */
 final class Spill {
-    private static final List<Table> OPEN = List.of(Table.JOBS, Table.SPILLED_JOBS);
+    private static final List<Table> OPEN = List.of(Table.JOBS, Table.SPILLED_JOBS, Table.DELAYED_JOBS);
 
     /** Looks at jobs without returning them to the backlog. */
     interface Visitor {
@@ -65,6 +65,10 @@ final class Spill {
             this.cursor = cursor;
         }
 
+        boolean isDelayed() {
+            return key.table() == Table.DELAYED_JOBS;
+        }
+
         boolean isFound() {
             return key.table() == Table.JOBS;
         }
@@ -80,6 +84,9 @@ final class Spill {
 
     /** Each visitor has at most one. */
     private final Deque<Visit> visits = new ArrayDeque<>();
+
+    /** By group, a wall clock before which none of its delayed jobs is due. {@link DueJobs} reads them. */
+    private final Map<String, Long> firstDueMs = new LinkedHashMap<>();
 
     private long foundJobs;
 
@@ -99,13 +106,33 @@ final class Spill {
 
     void restore(Extent extent) {
         count(runs.computeIfAbsent(new Key(extent.table(), extent.key()), key -> new Run(key, 0)), extent.rows());
+        noteDue(extent.key(), 0);
+    }
+
+    Map<String, Long> firstDueMs() {
+        return firstDueMs;
+    }
+
+    /** A delayed job of a group may be due at this wall clock. */
+    void noteDue(String group, long dueMs) {
+        if (delayed(group) > 0) {
+            firstDueMs.merge(group, dueMs, Math::min);
+        }
+    }
+
+    long delayed(String group) {
+        return jobs(Table.DELAYED_JOBS, group);
+    }
+
+    boolean hasOnlyDelayed() {
+        return runs.size() == firstDueMs.size();
     }
 
     private void count(Run run, long change) {
         run.jobs += change;
         foundJobs += run.isFound() ? change : 0;
-        if (run.jobs == 0) {
-            runs.remove(run.key, run);
+        if (run.jobs == 0 && runs.remove(run.key, run) && run.isDelayed()) {
+            firstDueMs.remove(run.key.group());
         }
     }
 
@@ -125,12 +152,17 @@ final class Spill {
     }
 
     void add(JobCopy job) {
-        Table table = job.status().isFailed() ? Table.FAILED_JOBS : Table.SPILLED_JOBS;
-        Run run = runs.computeIfAbsent(new Key(table, job.group()), key -> new Run(key, rows.last()));
+        Table table = rows.tableOf(job.status());
+        Run run = runs.computeIfAbsent(
+                new Key(table, job.group()), key -> new Run(key, table == Table.DELAYED_JOBS ? 0 : rows.last()));
         count(run, 1);
-        rows.spill(table, job);
+        long row = rows.spill(table, job);
         run.byPrincipal.add(job.principal(), Job.bytes(job.message()));
-        run.uncommitted.put(rows.last(), job);
+        if (run.isDelayed()) {
+            noteDue(job.group(), JobRows.dueSecondMs(row));
+        } else {
+            run.uncommitted.put(row, job);
+        }
     }
 
     long jobs(Table table, String group) {
@@ -138,7 +170,7 @@ final class Spill {
         return run == null ? 0 : run.jobs;
     }
 
-    /** The jobs of a group that are not known to have failed. */
+    /** The jobs of a group that are not known to be failed or delayed. */
     long jobs(String group) {
         return jobs(Table.JOBS, group) + jobs(Table.SPILLED_JOBS, group);
     }
@@ -168,7 +200,11 @@ final class Spill {
             return 0;
         }
         long jobs = run.jobs;
-        disk.delete(table, group, run.cursor + 1, run.isFound() ? rows.lastOfPredecessors() : rows.last());
+        disk.delete(
+                table,
+                group,
+                run.cursor + 1,
+                run.isFound() ? rows.lastOfPredecessors() : run.isDelayed() ? Long.MAX_VALUE : rows.last());
         count(run, -jobs);
         return jobs;
     }
@@ -193,6 +229,7 @@ final class Spill {
         }
         Optional<Run> next = runs.values().stream()
                 .filter(run -> !run.isPaused
+                        && !run.isDelayed()
                         && (run.isFound() || jobs(Table.JOBS, run.key.group()) == 0)
                         && mayReturn.test(run.key.table(), run.key.group()))
                 .findFirst();
@@ -292,7 +329,10 @@ final class Spill {
                 return 0;
             }
             lastRow = row.number();
-            if (row.message().isPresent() && visitor.take(rows.job(row), lastRow)) {
+            if (row.message().isEmpty()) {
+                effects.dropped(Removal.UNREADABLE, row.key(), 1);
+            }
+            if (row.message().isEmpty() || visitor.take(rows.job(row), lastRow)) {
                 run.uncommitted.remove(lastRow);
                 disk.delete(row.table(), row.key(), lastRow, lastRow);
                 uncount(run, row);

@@ -7,9 +7,11 @@ import io.nexusd.model.note.JobNote.JobCopy;
 import io.nexusd.model.note.JobNote.JobId;
 import io.nexusd.model.note.JobNote.Outcome;
 import io.nexusd.model.note.JobNote.Result;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,9 +20,17 @@ import java.util.Set;
 final class StandbyCopies {
     /** The copies of one owner. */
     private static final class Kept {
-        private final Map<JobId, JobCopy> jobs = new HashMap<>();
+        private final Map<JobId, JobCopy> jobs = new LinkedHashMap<>();
         /** Copies from before the owner began to send all jobs again. They serve until it has done so. */
         private final Set<JobId> unconfirmed = new HashSet<>();
+
+        /** The same for ids. */
+        private IdTable unconfirmedIds = new IdTable();
+
+        private IdTable ids = new IdTable();
+
+        /** Whether it has sent an id or an ordered job. */
+        private boolean hasKeys;
 
         private long serial;
 
@@ -31,9 +41,10 @@ final class StandbyCopies {
     private final Map<NodeId, Kept> byOwner = new HashMap<>();
     private final ErrorTexts errors = new ErrorTexts();
     private long bytes;
+    private long idBytes;
 
     /** Applies a note; false if earlier ones are missing or there is no room. Copies that were confirmed stay in any case. */
-    boolean apply(NodeId owner, Copy note, long maxBytes) {
+    boolean apply(NodeId owner, Copy note, long maxBytes, long nowNs) {
         errors.setLimit(maxBytes / 8);
         Kept kept = byOwner.computeIfAbsent(owner, node -> new Kept());
         for (Outcome outcome : note.outcomes()) {
@@ -46,11 +57,21 @@ final class StandbyCopies {
                 uncount(kept.jobs.remove(outcome.job()));
             }
         }
+        List<IdTable.Entry> ids = new ArrayList<>(0);
+        note.ids().forEach(group -> ids.addAll(IdTable.decode(group, 0, nowNs)));
+        for (IdTable.Entry id : ids) {
+            if (id.untilNs() == nowNs) {
+                put(kept, id, nowNs);
+            }
+        }
         if (!note.isFirst() && note.serial() != kept.serial + 1) {
             return false;
         }
         if (note.isFirst()) {
             kept.unconfirmed.addAll(kept.jobs.keySet());
+            kept.ids.all().forEach(id -> kept.unconfirmedIds.put(id, nowNs));
+            kept.ids = new IdTable();
+            countIds();
         }
         if (!kept.unconfirmed.isEmpty()) {
             note.jobs().forEach(job -> kept.unconfirmed.remove(job.id()));
@@ -64,9 +85,15 @@ final class StandbyCopies {
                 return false;
             }
         }
+        if (bytes() > maxBytes && ids.stream().anyMatch(id -> id.untilNs() != nowNs && !has(owner, id, nowNs))) {
+            return false;
+        }
+        ids.forEach(id -> put(kept, id, nowNs));
+        kept.hasKeys |= !ids.isEmpty();
         kept.serial = note.serial();
         kept.storedThrough = Math.max(kept.storedThrough, note.storedThrough());
         for (JobCopy job : note.jobs()) {
+            kept.hasKeys = kept.hasKeys || OrderKey.of(job.message()) != null;
             uncount(kept.jobs.put(job.id(), count(job, job.status())));
         }
         if (note.isComplete()) {
@@ -75,7 +102,48 @@ final class StandbyCopies {
         return true;
     }
 
+    private void put(Kept kept, IdTable.Entry id, long nowNs) {
+        idBytes -= kept.ids.bytes() + kept.unconfirmedIds.bytes();
+        kept.ids.put(id, nowNs);
+        if (kept.unconfirmedIds.bytes() > 0) {
+            kept.unconfirmedIds.put(id.endingAt(nowNs), nowNs);
+        }
+        idBytes += kept.ids.bytes() + kept.unconfirmedIds.bytes();
+    }
+
+    private void countIds() {
+        idBytes = byOwner.values().stream()
+                .mapToLong(kept -> kept.ids.bytes() + kept.unconfirmedIds.bytes())
+                .sum();
+    }
+
+    /** The ids of an owner. */
+    List<IdTable> ids(NodeId owner) {
+        Kept kept = byOwner.get(owner);
+        return kept == null ? List.of() : List.of(kept.unconfirmedIds, kept.ids);
+    }
+
+    /** To be called about once a second. */
+    void expireIds(long nowNs) {
+        byOwner.keySet().forEach(owner -> ids(owner).forEach(table -> table.expire(nowNs)));
+        countIds();
+    }
+
+    List<NodeId> ownersOfKeys() {
+        return byOwner.keySet().stream()
+                .filter(owner -> byOwner.get(owner).hasKeys)
+                .toList();
+    }
+
+    long idBytes() {
+        return idBytes;
+    }
+
     private void removeUnconfirmed(Kept kept) {
+        if (kept.unconfirmedIds.bytes() > 0) {
+            kept.unconfirmedIds = new IdTable();
+            countIds();
+        }
         if (!kept.unconfirmed.isEmpty()) {
             kept.unconfirmed.forEach(id -> uncount(kept.jobs.remove(id)));
             kept.unconfirmed.clear();
@@ -96,6 +164,10 @@ final class StandbyCopies {
         return byOwner.containsKey(owner) ? byOwner.get(owner).jobs.size() : 0;
     }
 
+    boolean has(NodeId owner, IdTable.Entry id, long nowNs) {
+        return ids(owner).stream().anyMatch(table -> table.get(id.group(), id.digest(), nowNs) != null);
+    }
+
     boolean has(NodeId owner, JobId job) {
         return byOwner.containsKey(owner) && byOwner.get(owner).jobs.containsKey(job);
     }
@@ -113,11 +185,12 @@ final class StandbyCopies {
         Kept kept = byOwner.remove(owner);
         Collection<JobCopy> jobs = kept == null ? List.of() : kept.jobs.values();
         jobs.forEach(this::uncount);
+        countIds();
         return jobs;
     }
 
     long bytes() {
-        return bytes + errors.bytes();
+        return bytes + errors.bytes() + idBytes;
     }
 
     List<NodeId> owners() {

@@ -9,6 +9,11 @@ public final class Shares {
         return limitBytes / 3;
     }
 
+    /** For deduplication ids, and half of it again for the publishes that their clients may resend. */
+    public static long jobIds(long limitBytes) {
+        return limitBytes / 6;
+    }
+
     public static long retained(long limitBytes) {
         return limitBytes / 3;
     }

@@ -2,9 +2,9 @@ package io.nexusd.core.publish;
 
 import io.nexusd.codec.EventSize;
 import io.nexusd.codec.HeaderDecoder;
-import io.nexusd.model.JobHeaders;
+import io.nexusd.model.JobOptions;
 import io.nexusd.model.Settings;
-import io.nexusd.telemetry.SafeText;
+import java.util.Map;
 import java.util.Optional;
 
 /** The rules that a message must follow, whoever publishes it. */
@@ -53,14 +53,13 @@ public final class PublishLimits {
                     PublishRefusal.Reason.INVALID,
                     "ttl_ms is " + request.ttlMs() + "; it must be 0 (the daemon's default) or more");
         }
-        String required = request.headers().isEmpty() ? null : request.headers().get(JobHeaders.REQUIRE_JOB);
-        if (required != null && !required.equals("true") && !required.equals("false")) {
-            return refused(
-                    PublishRefusal.Reason.INVALID,
-                    "the header " + JobHeaders.REQUIRE_JOB + " is '" + SafeText.excerpt(required)
-                            + "'; it must be true or false");
-        }
         return Optional.empty();
+    }
+
+    /** The same for the options of jobs among the headers that the publisher has set. */
+    static Optional<PublishRefusal> problemWithOptions(Map<String, String> headers, long ttlMs) {
+        return JobOptions.problemWith(headers, ttlMs, System.currentTimeMillis())
+                .flatMap(text -> refused(PublishRefusal.Reason.INVALID, text));
     }
 
     private static Optional<PublishRefusal> refused(PublishRefusal.Reason reason, String text) {

@@ -2,6 +2,7 @@ package io.nexusd.core.publish;
 
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobHeaders;
 import io.nexusd.model.Sender;
 import io.nexusd.security.Access;
 import io.nexusd.security.AccessRules.Rights;
@@ -105,11 +106,12 @@ final class PublishRights {
 
     /** Returns a message with its sender, if that matters. */
     Envelope attributed(Caller caller, Envelope message) {
+        boolean matters = message.retain() || message.headers().containsKey(JobHeaders.DEDUP_ID);
         if (!areLimited()) {
-            return message.retain() ? message.sentBy(access.get().sender(caller)) : message;
+            return matters ? message.sentBy(access.get().sender(caller)) : message;
         }
         select(caller);
-        return message.retain() || last.sender.jobs().isLimited() ? message.sentBy(last.sender) : message;
+        return matters || last.sender.jobs().isLimited() ? message.sentBy(last.sender) : message;
     }
 
     private void select(Caller caller) {

@@ -81,6 +81,9 @@ public final class Publisher {
 
     private Optional<PublishRefusal> refusal(Caller caller, Publication request, Map<String, String> ownHeaders) {
         Optional<PublishRefusal> problem = PublishLimits.problemWith(request, settings.get());
+        if (problem.isEmpty() && !ownHeaders.isEmpty()) {
+            problem = PublishLimits.problemWithOptions(ownHeaders, ttlMs(request));
+        }
         return problem.isEmpty() && rights.areLimited()
                 ? rights.problemWith(caller, request.topic(), request.retain(), ownHeaders)
                 : problem;
@@ -91,9 +94,7 @@ public final class Publisher {
         String messageId = ids.next(nowMs);
         Spans.Maker tracing = spans.maker();
         Spans.Span span = tracing == null ? null : tracing.beginPublish(request.topic(), messageId, request.headers());
-        long ttlMs = request.ttlMs() > 0
-                ? request.ttlMs()
-                : settings.get().delivery().defaultMessageTtlMs();
+
         accepted.accept(
                 rights.attributed(
                         caller,
@@ -103,8 +104,12 @@ public final class Publisher {
                                 nowNs,
                                 source,
                                 span == null ? request.headers() : span.headers(),
-                                ttlMs)),
+                                ttlMs(request))),
                 span);
+    }
+
+    private long ttlMs(Publication request) {
+        return request.ttlMs() > 0 ? request.ttlMs() : settings.get().delivery().defaultMessageTtlMs();
     }
 
     /** Accepts a single request, passes its message to {@code route}, and ends its span with the result. */

@@ -13,6 +13,7 @@ import io.nexusd.core.retained.RetainedPublishes;
 import io.nexusd.core.store.History;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobHeaders;
+import io.nexusd.model.JobOptions;
 import io.nexusd.telemetry.Spans;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,16 +48,22 @@ final class Dispatch {
     /** The backlogs of the groups whose workers pull jobs. */
     interface Backlogs {
         /** What becomes of a message in the groups of workers, if it is published. */
-        JobPlan plan(Envelope envelope, boolean isRequired);
+        JobPlan plan(Envelope envelope, JobOptions options);
 
         /** Whether no message is accepted at present, because any might be a job of a group that is not known here. */
         boolean refusesAll();
 
         /** The refusal of the message with this index; empty if it may be published. */
-        Optional<Refused> refusal(JobPlan plan, Envelope envelope, boolean isRequired, int index);
+        Optional<Refused> refusal(JobPlan plan, Envelope envelope, JobOptions options, int index);
 
         /** Makes jobs of the numbered message with this index in the batch. */
-        void add(JobPlan plan, Envelope envelope, boolean hasOtherReceivers, int index, DispatchBatch batch);
+        void add(
+                JobPlan plan,
+                Envelope envelope,
+                JobOptions options,
+                boolean hasOtherReceivers,
+                int index,
+                DispatchBatch batch);
     }
 
     private final Backlogs backlogs;
@@ -96,14 +103,14 @@ final class Dispatch {
         for (int i = 0; i < accepted.size(); i++) {
             history.prefetch(topics, i, accepted.size());
             Envelope envelope = accepted.get(i);
-            String required =
-                    envelope.headers().isEmpty() ? null : envelope.headers().get(JobHeaders.REQUIRE_JOB);
-            boolean isRequired = "true".equals(required);
-            envelope = required == null ? envelope : envelope.without(JobHeaders.REQUIRE_JOB);
-            JobPlan plan = refusesAll ? JobPlan.NONE : backlogs.plan(envelope, isRequired);
-            Optional<Refused> refusal = plan.isEmpty() && !refusesAll && !isRequired
+            JobOptions options = JobOptions.of(envelope);
+            if (!envelope.headers().isEmpty()) {
+                envelope = envelope.without(JobHeaders.REQUIRE_JOB).without(JobHeaders.RESEND_ID);
+            }
+            JobPlan plan = refusesAll ? JobPlan.NONE : backlogs.plan(envelope, options);
+            Optional<Refused> refusal = plan.isEmpty() && !refusesAll && !options.needsGroup()
                     ? Optional.empty()
-                    : backlogs.refusal(plan, envelope, isRequired, i);
+                    : backlogs.refusal(plan, envelope, options, i);
             if (envelope.retain() && refusal.isEmpty()) {
                 int index = i;
                 refusal = retained.refusal(envelope).map(reason -> new Refused(index, reason, Refused.Cause.NO_ROOM));
@@ -120,6 +127,7 @@ final class Dispatch {
                     i,
                     log.append(envelope.retain() ? retained.onPublish(envelope) : envelope, nowNs),
                     plan,
+                    options,
                     nowNs,
                     span,
                     batch);
@@ -127,7 +135,14 @@ final class Dispatch {
         return batch;
     }
 
-    private void publish(int index, Envelope envelope, JobPlan plan, long nowNs, Spans.Span span, DispatchBatch batch) {
+    private void publish(
+            int index,
+            Envelope envelope,
+            JobPlan plan,
+            JobOptions options,
+            long nowNs,
+            Spans.Span span,
+            DispatchBatch batch) {
         RouteTable.Route route = routes.route(envelope.topic());
         List<Assignment> assignments = List.of();
         List<Receiver> receivers = route.receivers();
@@ -144,7 +159,7 @@ final class Dispatch {
         int subscriptions = route.subscriptions().size() + assignments.size();
         int jobs = plan.takers().size() + plan.missedCount();
         if (jobs > 0) {
-            backlogs.add(plan, envelope, subscriptions + interestedPeers > 0, index, batch);
+            backlogs.add(plan, envelope, options, subscriptions + interestedPeers > 0, index, batch);
         }
         int known = subscriptions + interestedPeers + jobs;
         if (known == 0 && envelope.headers().containsKey(REPLY_TO) && latecomers.mayFindReceivers(nowNs)) {

@@ -10,14 +10,21 @@ import io.nexusd.bus.Routing.Received;
 import io.nexusd.bus.Routing.Receiver;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.bus.Routing.SubscriberCount;
+import io.nexusd.core.jobs.Acceptance;
 import io.nexusd.core.jobs.Intake.Admission;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.note.JobNote;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,6 +49,9 @@ final class DispatchBatch {
     private final List<Integer> retainedIndexes = new ArrayList<>(0);
     private final List<Routing.Missed> missed = new ArrayList<>(0);
     private final List<Routing.Repeat> repeats = new ArrayList<>(0);
+    /** By index, the publishes whose jobs are decided later. Null while there is none. */
+    private Map<Integer, Future<Acceptance>> deferred;
+
     private int missedJobs;
     private int copies;
     private long receipt;
@@ -111,6 +121,41 @@ final class DispatchBatch {
     /** Gives the response to a publish the message id of an earlier one. Indexes may come in any order. */
     void addRepeat(int index, String messageId, boolean isDuplicate) {
         repeats.add(new Routing.Repeat(index, messageId, isDuplicate));
+    }
+
+    /** Notes that the jobs of a publish are decided later, and returns what takes the outcome. */
+    Consumer<Acceptance> defer(int index) {
+        Promise<Acceptance> outcome = Promise.promise();
+        deferred = deferred == null ? new LinkedHashMap<>() : deferred;
+        deferred.put(index, outcome.future());
+        return outcome::complete;
+    }
+
+    /** Completes when the other jobs are confirmed, and the outcomes of the deferred ones are added. */
+    Future<?> withDeferred(Future<?> others) {
+        if (deferred == null) {
+            return others;
+        }
+        return others.compose(v -> Future.all(List.copyOf(deferred.values()))).andThen(all -> {
+            deferred.forEach((index, outcome) -> add(index, outcome.result()));
+            Collections.sort(jobIndexes);
+            refused.sort(Comparator.comparingInt(Routing.Refused::index));
+        });
+    }
+
+    private void add(int index, Acceptance outcome) {
+        outcome.refusal()
+                .ifPresent(refusal -> refused.add(new Routing.Refused(index, refusal.reason(), refusal.cause())));
+        if (!outcome.missed().isEmpty()) {
+            addMissed(index, outcome.missed(), outcome.missed().size());
+        }
+        if (outcome.copies() > 0) {
+            copies = jobIndexes.isEmpty() ? outcome.copies() : Math.min(copies, outcome.copies());
+            jobIndexes.add(index);
+            if (outcome.isRepeat()) {
+                addRepeat(index, outcome.messageId(), outcome.isDuplicate());
+            }
+        }
     }
 
     int missedJobs() {

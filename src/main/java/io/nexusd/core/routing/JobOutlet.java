@@ -10,6 +10,7 @@ import io.nexusd.core.memory.Holder;
 import io.nexusd.core.replay.ReplayNode;
 import io.nexusd.core.store.History;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobOptions;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Sender;
@@ -114,7 +115,13 @@ final class JobOutlet implements JobEffects {
             meters.jobTimers()
                     .of(job.group())
                     .queue()
-                    .record(Math.max(0, peers.clock().next() - envelope.number()), TimeUnit.NANOSECONDS);
+                    .record(
+                            Math.max(
+                                    0,
+                                    peers.clock().next()
+                                            - envelope.number()
+                                            - JobOptions.delayMs(envelope) * 1_000_000),
+                            TimeUnit.NANOSECONDS);
         }
         if (fromPeer && !mayBeKnown) {
             listener.onRouted(envelope, true, 1, 0);
@@ -202,7 +209,13 @@ final class JobOutlet implements JobEffects {
         meters.jobTimers().of(group);
     }
 
-    void warn(String text) {
+    @Override
+    public void holding(String name) {
+        LOG.info("this node holds the deduplication ids and ordered jobs group={}", SafeText.excerpt(name));
+    }
+
+    @Override
+    public void warn(String text) {
         LOG.warn("{}", SafeText.escaped(text));
     }
 

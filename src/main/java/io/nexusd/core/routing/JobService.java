@@ -12,7 +12,6 @@ import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.disk.Disk;
 import io.nexusd.core.jobs.Intake;
-import io.nexusd.core.jobs.Intake.Admission;
 import io.nexusd.core.jobs.JobNode;
 import io.nexusd.core.jobs.JobPlan;
 import io.nexusd.core.jobs.JobRules;
@@ -22,10 +21,9 @@ import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.core.memory.Shares;
 import io.nexusd.model.Capability;
 import io.nexusd.model.Envelope;
-import io.nexusd.model.JobStatus;
+import io.nexusd.model.JobOptions;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
-import io.nexusd.model.Packed;
 import io.nexusd.model.RetryPolicy;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.BacklogPolicy;
@@ -42,21 +40,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 
 /** Connects the {@link JobNode} to publishers, sessions and the drain. Lives on the event loop of the router. */
 final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
-
-    private static final Future<?> NO_JOBS = Future.succeededFuture();
 
     /** Well within the queue of a subscription. */
     private static final int STRANDED_PER_TICK = 2000;
 
     private static final String NOT_JOINED =
             "this node has not joined its mesh, and jobs.min-copies is 2; publish again later, or check its peers and the network";
-
-    private static final String NO_STANDBY =
-            "no second node can keep a copy of the job, and jobs.min-copies is 2; publish again later, or start another node with free memory";
 
     private final MemoryBudget budget;
     private final Account ownMemory;
@@ -70,6 +62,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     private final Disk disk;
     private final JobStorage storage;
     private final JobNode node;
+    private final JobPublishes publishes;
     private final Consumer<List<Routing.Redelivery>> push;
     private final Predicate<String> hasOlderMembers = this::hasOlderMembers;
     private JobRules rules;
@@ -101,6 +94,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
         applied = settings;
         rules = rules(settings);
         node = new JobNode(peers, rules, outlet, storage);
+        publishes = new JobPublishes(notes, node);
         this.meters.update(node, rules.backlogBytes());
     }
 
@@ -127,7 +121,11 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
                 jobs.failedRetentionMs() * 1_000_000,
                 jobs.undeclaredWhenFull(),
                 settings.delivery().blockTimeoutMs() * 1_000_000L,
-                declared);
+                declared,
+                new JobRules.Keys(
+                        jobs.dedupWindowMs() * 1_000_000,
+                        Shares.jobIds(budget.limit()),
+                        jobs.holderWaitMs() * 1_000_000));
     }
 
     JobNode node() {
@@ -139,6 +137,8 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
         return disk.isOn()
                 ? disk.load(Storage.Table.PAUSES, node.pauses()::restore)
                         .compose(v -> storage.restore(node.restoration()))
+                        .compose(v -> disk.load(Storage.Table.KEY_HOLDERS, node.keyed()::restore))
+                        .compose(v -> disk.load(Storage.Table.JOB_IDS, node.keyed()::restore))
                         .onSuccess(v -> meters.update(node, rules.backlogBytes()))
                 : Future.succeededFuture();
     }
@@ -227,11 +227,16 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     }
 
     @Override
-    public JobPlan plan(Envelope envelope, boolean isRequired) {
-        return node.admissions().isCollected(envelope.topic())
-                ? node.admissions()
-                        .plan(envelope, isRequired, hasOlderMembers, pulling -> hasOtherReceivers(envelope, pulling))
-                : JobPlan.NONE;
+    public JobPlan plan(Envelope envelope, JobOptions options) {
+        if (!node.admissions().isCollected(envelope.topic())) {
+            return JobPlan.NONE;
+        }
+        boolean isResent = !options.resendId().isEmpty()
+                && node.resends().isKnown(node.resends().idOf(envelope, options));
+        return options.isKeyed() || isResent
+                ? node.admissions().planWithoutRoom(envelope.topic(), hasOlderMembers)
+                : node.admissions()
+                        .plan(envelope, options, hasOlderMembers, pulling -> hasOtherReceivers(envelope, pulling));
     }
 
     private boolean hasOtherReceivers(Envelope envelope, List<String> pulling) {
@@ -248,15 +253,18 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     }
 
     @Override
-    public Optional<Routing.Refused> refusal(JobPlan plan, Envelope envelope, boolean isRequired, int index) {
+    public Optional<Routing.Refused> refusal(JobPlan plan, Envelope envelope, JobOptions options, int index) {
         if (refusesAll() || (!plan.takers().isEmpty() && !node.intake().hasEnoughNodes())) {
-            return Optional.of(new Routing.Refused(index, refusesAll() ? NOT_JOINED : NO_STANDBY, Cause.UNAVAILABLE));
+            return Optional.of(
+                    new Routing.Refused(index, refusesAll() ? NOT_JOINED : Intake.NO_STANDBY, Cause.UNAVAILABLE));
         }
-        if (plan.refusal().isPresent() || !isRequired || !plan.takers().isEmpty()) {
+        if (plan.refusal().isPresent()
+                || !options.needsGroup()
+                || !plan.takers().isEmpty()) {
             return plan.refusal().map(reason -> new Routing.Refused(index, reason, Cause.NO_ROOM));
         }
-        String problem = "the publish requires a job, but no group of workers is known for the topic '"
-                + envelope.topic() + "'; ";
+        String problem = (options.isRequired() ? "the publish requires a job" : "only a job can be delayed")
+                + ", but no group of workers is known for the topic '" + envelope.topic() + "'; ";
         return Optional.of(
                 peers.joining().isMissingItsMesh() || awaitsGroups()
                         ? new Routing.Refused(
@@ -270,16 +278,15 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     }
 
     @Override
-    public void add(JobPlan plan, Envelope envelope, boolean hasOtherReceivers, int index, DispatchBatch batch) {
-        Packed message = plan.takers().isEmpty() ? null : Packed.of(envelope);
-        String principal =
-                envelope.sender().jobs().isLimited() ? envelope.sender().principal() : "";
-        for (String group : plan.takers()) {
-            Admission admission = node.intake()
-                    .add(
-                            new JobCopy(group, message, JobStatus.NEW, principal),
-                            !hasOtherReceivers && plan.takers().size() == 1);
-            batch.addJob(index, new JobId(group, envelope.source(), envelope.number()), admission);
+    public void add(
+            JobPlan plan,
+            Envelope envelope,
+            JobOptions options,
+            boolean hasOtherReceivers,
+            int index,
+            DispatchBatch batch) {
+        if (!plan.takers().isEmpty()) {
+            publishes.add(plan.takers(), envelope, options, hasOtherReceivers, index, batch);
         }
         if (plan.missedCount() > 0) {
             outlet.missed(plan.missed().get(0), envelope.topic(), plan.missedCount());
@@ -290,10 +297,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
 
     /** Those of these groups that get a job of their own. */
     List<String> distinct(List<String> groups) {
-        return IntStream.range(0, groups.size())
-                .filter(i -> !node.admissions().hasTwin(groups.get(i), groups.subList(0, i)))
-                .mapToObj(groups::get)
-                .toList();
+        return node.admissions().distinct(groups);
     }
 
     /** Reports the outcomes of the jobs of a batch under its receipt. */
@@ -310,23 +314,14 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
 
     /** Completes when the jobs of a batch are safe, and its outcome says how safe. To be called in the turn in which it was routed. */
     Future<?> confirmed(DispatchBatch batch) {
-        Future<?> copied = batch.jobs().isEmpty()
-                ? NO_JOBS
-                : copied().onSuccess(outcome -> {
-                    batch.setCopies(outcome.copies());
-                    if (outcome.copies() == 0) {
-                        batch.withdrawJobs(outcome.diskFailure().orElse(NO_STANDBY));
-                    }
-                });
+        Future<?> copied = publishes.confirmed(batch);
         if (!peers.joining().isSettled(true) && awaitsGroups()) {
             // A node that its peers have only just found may still learn that these messages are jobs.
-            return notes.when(() -> !awaitsGroups()).compose(v -> copied()).compose(v -> copied);
+            return notes.when(() -> !awaitsGroups())
+                    .compose(v -> publishes.copied())
+                    .compose(v -> copied);
         }
         return copied;
-    }
-
-    private Future<Intake.Confirmation> copied() {
-        return notes.ask(reply -> node.intake().whenConfirmed(reply));
     }
 
     /** Whether members are about to state their groups. */

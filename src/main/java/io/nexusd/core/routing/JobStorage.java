@@ -25,6 +25,7 @@ record JobStorage(Disk disk, Runnable wake) implements JobDisk {
                     found.begin();
                     return disk.load(Table.TAKEOVERS, found::addTakeover);
                 })
+                .compose(v -> disk.load(Table.DELAYED_COUNT, found::setDelayedCount))
                 .compose(v -> disk.load(Table.GROUPS, found::addGroup))
                 .compose(v -> disk.found())
                 .map(start -> {

@@ -6,6 +6,8 @@ import io.nexusd.model.Packed;
 import io.nexusd.model.RetryPolicy;
 import io.nexusd.model.Settings;
 import io.nexusd.proto.jobs.JobControl;
+import io.nexusd.proto.jobs.KeyNote;
+import io.nexusd.proto.jobs.RememberedIds;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,7 +79,8 @@ public sealed interface JobNote extends Note {
             boolean isComplete,
             List<JobCopy> jobs,
             List<Outcome> outcomes,
-            long storedThrough)
+            long storedThrough,
+            List<RememberedIds> ids)
             implements JobNote {}
 
     /** Confirms a copy, or declines to be the standby. */
@@ -125,6 +128,9 @@ public sealed interface JobNote extends Note {
 
     /** A command of an operator, its progress, or the pauses that the sender knows. */
     record Control(JobControl message) implements JobNote {}
+
+    /** A note about jobs with a deduplication id or an order key. */
+    record Keys(KeyNote message, List<JobCopy> jobs) implements JobNote {}
 
     /** Identifies a job by its group, and the origin and number of its message. */
     record JobId(String group, String source, long number) {}

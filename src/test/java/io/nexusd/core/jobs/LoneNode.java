@@ -7,6 +7,7 @@ import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobOptions;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
@@ -44,7 +45,8 @@ final class LoneNode implements JobEffects, JobDisk {
                 keys.failedRetentionMs() * 1_000_000,
                 keys.undeclaredWhenFull(),
                 0,
-                Map.of());
+                Map.of(),
+                new JobRules.Keys(0, 0, 0));
         node = new JobNode(new NotePeers(new NodeId("n"), clock, (to, note) -> {}), rules, this, this);
         work(JobNote.Result.DONE);
     }
@@ -68,7 +70,7 @@ final class LoneNode implements JobEffects, JobDisk {
                         "id", "j", Bytes.wrap(new byte[1000]), "", 0, "n", false, "", 0, Map.of(), Envelope.NEVER)
                 .sentBy(sender)
                 .numbered(clock.next());
-        JobPlan plan = node.admissions().plan(message, false, group -> false, groups -> false);
+        JobPlan plan = node.admissions().plan(message, JobOptions.NONE, group -> false, groups -> false);
         plan.takers()
                 .forEach(group -> node.intake()
                         .add(new JobCopy(group, Packed.of(message), JobStatus.NEW, sender.principal()), true));
@@ -120,6 +122,12 @@ final class LoneNode implements JobEffects, JobDisk {
 
     @Override
     public void superseded() {}
+
+    @Override
+    public void holding(String name) {}
+
+    @Override
+    public void warn(String text) {}
 
     @Override
     public void missed(String group, String topic, int groups) {}

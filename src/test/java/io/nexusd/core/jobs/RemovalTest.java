@@ -66,11 +66,17 @@ class RemovalTest {
                         "Restoration.onAnswers",
                         "JobTask.change",
                         "Intake.settle",
-                        "Intake.addLate",
+                        "Intake.dropLate",
+                        "Spill.offer",
                         "Spill.take");
         assertThat(callers(Backlog.class, "close", "detach", "stow"))
-                .containsOnly("JobParcels.onPlaced", "JobNode.takeStranded", "JobTask.stepInMemory", "Room.advance");
+                .containsOnly(
+                        "JobParcels.onPlaced",
+                        "JobNode.takeStranded",
+                        "JobTask.stepInMemory",
+                        "Room.stow",
+                        "KeyParcels.onPlaced");
         assertThat(callers(Spill.class, "remove", "visit"))
-                .containsOnly("Backlog.purge", "Backlog.remove", "JobTask.advance", "Eviction.read");
+                .containsOnly("Backlog.purge", "Backlog.remove", "JobTask.advance", "Eviction.read", "DueJobs.advance");
     }
 }

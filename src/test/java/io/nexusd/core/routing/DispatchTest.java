@@ -19,6 +19,7 @@ import io.nexusd.core.store.History;
 import io.nexusd.core.store.Store;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Envelopes;
+import io.nexusd.model.JobOptions;
 import io.nexusd.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +45,7 @@ class DispatchTest {
             (envelope, nowNs) -> envelope,
             new Dispatch.Backlogs() {
                 @Override
-                public JobPlan plan(Envelope envelope, boolean isRequired) {
+                public JobPlan plan(Envelope envelope, JobOptions options) {
                     return JobPlan.NONE;
                 }
 
@@ -55,12 +56,18 @@ class DispatchTest {
 
                 @Override
                 public Optional<Routing.Refused> refusal(
-                        JobPlan plan, Envelope envelope, boolean isRequired, int index) {
+                        JobPlan plan, Envelope envelope, JobOptions options, int index) {
                     throw new AssertionError("no message is a job");
                 }
 
                 @Override
-                public void add(JobPlan plan, Envelope envelope, boolean others, int index, DispatchBatch batch) {
+                public void add(
+                        JobPlan plan,
+                        Envelope envelope,
+                        JobOptions options,
+                        boolean others,
+                        int index,
+                        DispatchBatch batch) {
                     throw new AssertionError("no message is a job");
                 }
             },

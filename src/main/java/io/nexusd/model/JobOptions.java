@@ -1,0 +1,132 @@
+package io.nexusd.model;
+
+import io.nexusd.telemetry.SafeText;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What the reserved headers of a publish ask for. A text is empty if its header is absent.
+ *
+ * @param dueMs the wall clock before which the job does not start; 0 for none
+ */
+public record JobOptions(boolean isRequired, String resendId, long dueMs, String dedupId, String orderKey) {
+    public static final JobOptions NONE = new JobOptions(false, "", 0, "", "");
+
+    private static final int MAX_KEY_BYTES = 256;
+    private static final long MAX_DELAY_MS = Duration.ofDays(366).toMillis();
+    private static final List<String> KEYS = List.of(JobHeaders.DEDUP_ID, JobHeaders.ORDER_KEY, JobHeaders.RESEND_ID);
+    private static final int LAST_YEAR = 9999;
+    private static final long MALFORMED = -1;
+
+    /** A dead letter has the headers of its message, but no options. */
+    public static JobOptions of(Envelope message) {
+        Map<String, String> headers = message.headers();
+        if (headers.isEmpty() || !MessageIds.isOfApplication(message.messageId())) {
+            return NONE;
+        }
+        long delayMs = parseDelayMs(headers, message.timestampMs());
+        return new JobOptions(
+                "true".equals(headers.get(JobHeaders.REQUIRE_JOB)),
+                headers.getOrDefault(JobHeaders.RESEND_ID, ""),
+                delayMs > 0 ? message.timestampMs() + delayMs : 0,
+                headers.getOrDefault(JobHeaders.DEDUP_ID, ""),
+                headers.getOrDefault(JobHeaders.ORDER_KEY, ""));
+    }
+
+    /** The time from the publish of a message until it is due. */
+    public static long delayMs(Envelope message) {
+        return Math.max(0, of(message).dueMs - message.timestampMs());
+    }
+
+    /** Whether one node of the mesh has to decide on the job. */
+    public boolean isKeyed() {
+        return !dedupId.isEmpty() || !orderKey.isEmpty();
+    }
+
+    /** Whether the publish fails unless a group takes it. */
+    public boolean needsGroup() {
+        return isRequired || dueMs > 0;
+    }
+
+    /** The status of a new job. */
+    public JobStatus status(long wallMs, long nowNs) {
+        // The timestamp of the publish was rounded down.
+        return dueMs == 0 ? JobStatus.NEW : JobStatus.due(0, dueMs + 1 - wallMs, "", nowNs);
+    }
+
+    /** The rule that the headers of a publish with this lifetime break; empty if they are valid. */
+    public static Optional<String> problemWith(Map<String, String> headers, long ttlMs, long wallMs) {
+        String required = headers.getOrDefault(JobHeaders.REQUIRE_JOB, "false");
+        if (!required.equals("true") && !required.equals("false")) {
+            return problem(headers, JobHeaders.REQUIRE_JOB, "it must be true or false");
+        }
+        for (String name : KEYS) {
+            String key = headers.get(name);
+            if (key != null && (key.isEmpty() || key.getBytes(StandardCharsets.UTF_8).length > MAX_KEY_BYTES)) {
+                return problem(
+                        headers,
+                        name,
+                        "it must have 1 to " + MAX_KEY_BYTES + " bytes; omit it, or send a digest of a longer value");
+            }
+        }
+        return problemWithDelay(headers, ttlMs, wallMs);
+    }
+
+    private static Optional<String> problemWithDelay(Map<String, String> headers, long ttlMs, long wallMs) {
+        boolean isRelative = headers.containsKey(JobHeaders.DELAY_MS);
+        String name = isRelative ? JobHeaders.DELAY_MS : JobHeaders.DELIVER_AT;
+        long delayMs = parseDelayMs(headers, wallMs);
+        if (isRelative && headers.containsKey(JobHeaders.DELIVER_AT)) {
+            return problem(headers, name, "it cannot be combined with " + JobHeaders.DELIVER_AT + "; send one of them");
+        }
+        if (delayMs == MALFORMED || delayMs > MAX_DELAY_MS) {
+            return problem(
+                    headers,
+                    name,
+                    isRelative
+                            ? "it must be a whole number of milliseconds from 0 to " + MAX_DELAY_MS + " (366 days)"
+                            : "it must be an RFC 3339 time with its offset, such as 2027-01-31T09:00:00Z, at most 366 days ahead");
+        }
+        if (delayMs > 0 && headers.containsKey(JobHeaders.ORDER_KEY)) {
+            return problem(
+                    headers,
+                    name,
+                    "it cannot be combined with " + JobHeaders.ORDER_KEY
+                            + ", because a job cannot both keep its place and start on time; send one of them");
+        }
+        if (ttlMs > 0 && ttlMs <= delayMs) {
+            return problem(
+                    headers,
+                    name,
+                    "the message would expire before it is due, since its lifetime of " + ttlMs
+                            + " ms counts from the publish; send a longer ttl_ms");
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<String> problem(Map<String, String> headers, String name, String rule) {
+        return Optional.of("the header " + name + " is '" + SafeText.excerpt(headers.get(name)) + "'; " + rule);
+    }
+
+    /** A time in the past is no delay. */
+    private static long parseDelayMs(Map<String, String> headers, long wallMs) {
+        String delay = headers.get(JobHeaders.DELAY_MS);
+        String time = headers.get(JobHeaders.DELIVER_AT);
+        try {
+            if (time == null) {
+                return delay == null ? 0 : Math.max(MALFORMED, Long.parseLong(delay));
+            }
+            OffsetDateTime due = OffsetDateTime.parse(time.replace(' ', 'T'));
+            return Math.abs(due.getYear()) > LAST_YEAR
+                    ? MALFORMED
+                    : Math.max(0, due.toInstant().toEpochMilli() - wallMs);
+        } catch (NumberFormatException | DateTimeParseException e) {
+            return MALFORMED;
+        }
+    }
+}

@@ -1,0 +1,249 @@
+package io.nexusd.sim;
+
+import static io.nexusd.model.JobHeaders.DEDUP_ID;
+import static io.nexusd.model.JobHeaders.DELAY_MS;
+import static io.nexusd.model.JobHeaders.DELIVER_AT;
+import static io.nexusd.model.JobHeaders.ORDER_KEY;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.model.JobOptions;
+import io.nexusd.proto.jobs.ChangeJobsRequest;
+import io.nexusd.proto.jobs.JobState;
+import io.nexusd.proto.sidecar.AckRequest;
+import io.nexusd.proto.sidecar.Message;
+import io.nexusd.proto.sidecar.PublishRequest;
+import io.nexusd.proto.sidecar.PublishResponse;
+import io.nexusd.sim.load.Simulated;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Delays, deduplication ids and order keys, with the default times. */
+@Simulated
+class JobOptionsSimulationTest {
+    private Simulation sim;
+    private JobDesk a;
+    private JobDesk b;
+
+    /** Starts a mesh in which the group w on j/# has had a worker. */
+    private void start(Simulation mesh) {
+        sim = mesh.up();
+        a = new JobDesk(sim, 0);
+        b = new JobDesk(sim, sim.nodes().size() - 1);
+        b.take("w", "j/#");
+    }
+
+    private static PublishRequest.Builder job(String header, Object value) {
+        return GrpcClient.message("j/a", "x".repeat(500)).putHeaders(header, value.toString());
+    }
+
+    private static List<String> confirmed(List<PublishResponse> responses) {
+        return responses.stream()
+                .filter(PublishResponse::getSuccess)
+                .map(PublishResponse::getMessageId)
+                .toList();
+    }
+
+    static LongStream seeds() {
+        return Seeds.of(6);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void shouldKeepThePromisesWhileNodesEnd(long seed) {
+        boolean isSparse = seed % 5 == 0;
+        sim = JobDesk.mesh(seed, isSparse ? 7 : 3, seed % 2 == 0)
+                .set("mesh.full-mesh-limit", isSparse ? 2 : 32)
+                .up();
+        new AimedFaults(sim, seed).endHoldersOfKeys();
+        sim.check();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "nexusd-delay-ms, -1, from 0 to",
+        "nexusd-delay-ms, 5s, whole number",
+        "nexusd-delay-ms, 31622400001, 366 days",
+        "nexusd-deliver-at, 2030-01-01T00:00:00, with its offset",
+        "nexusd-deliver-at, +999999999-01-01T00:00:00Z, 366 days",
+        "nexusd-dedup-id, '', 1 to 256"
+    })
+    void shouldNameValueAndRuleOfABadHeader(String header, String value, String rule) {
+        assertThat(JobOptions.problemWith(Map.of(header, value), 0, 0).orElseThrow())
+                .contains(header, "'" + value + "'", rule);
+    }
+
+    @Test
+    void shouldRefuseWhatCannotHold() {
+        start(JobDesk.mesh(1, 1, false));
+        Map.of(
+                        job(DELAY_MS, 5).putHeaders(ORDER_KEY, "k"),
+                        "keep its place",
+                        job(DELAY_MS, 5).putHeaders(DELIVER_AT, "2020-01-01T00:00:00Z"),
+                        "one of them",
+                        job(DELAY_MS, 5).setTtlMs(5),
+                        "expire before",
+                        job(DELAY_MS, 5).setTopic("other"),
+                        "only a job can be delayed")
+                .forEach((request, rule) ->
+                        assertThatThrownBy(() -> a.client().publish(request)).hasMessageContaining(rule));
+        assertThat(a.take("w", "j/#")).isEmpty();
+    }
+
+    @ParameterizedTest(name = "disks: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldKeepDelayedJobsAndTheirGroupWithoutHoldingUpOthers(boolean hasDisks) {
+        start(JobDesk.mesh(2, 2, hasDisks).set("jobs.backlog-bytes", 100_000).set("jobs.group-linger-ms", 20_000));
+        String soon = a.client().publish(job(DELAY_MS, 60_000)).getMessageId();
+        List<String> late = new ArrayList<>(confirmed(a.publish(job(DELAY_MS, 120_000), 500)));
+        assertThat(late).hasSizeBetween(hasDisks ? 500 : 80, hasDisks ? 500 : 100);
+        List<String> plain = a.put("j/a", 50);
+        assertThat(b.take("w", "j/#")).isEqualTo(plain);
+        b.act("DeleteJobs", ChangeJobsRequest.newBuilder().setGroup("w").addIds(late.remove(late.size() - 1)));
+        assertThat(b.list("w", JobState.STATE_DELAYED)).hasSize(late.size() + 1);
+        assertThat(b.group("w").getDelayed()).isEqualTo(late.size() + 1L);
+        assertThat(b.group("w").getOldestAgeMs()).isZero();
+
+        sim.node(0).stop().start();
+        sim.awaitMesh().run(ofSeconds(60));
+        assertThat(b.take("w", "j/#")).containsExactly(soon);
+        sim.run(ofSeconds(55));
+        assertThat(b.take("w", "j/#")).containsExactlyInAnyOrderElementsOf(late);
+        a.awaitBalance();
+    }
+
+    @Test
+    void shouldStartAJobFromTheDiskOnTimeBehindLaterOnes() {
+        start(JobDesk.mesh(3, 1, true).set("jobs.backlog-bytes", 100_000));
+        a.publish(job(DELAY_MS, 86_400_000), 300);
+        String id = a.client()
+                .publish(job(DELAY_MS, 30_000).putHeaders(DEDUP_ID, "d"))
+                .getMessageId();
+        String other = a.client().publish(job(DELAY_MS, 40_000)).getMessageId();
+        GrpcSubscription worker = a.client().subscribe(JobDesk.worker("w", "j/#"));
+        sim.run(ofSeconds(39).plusMillis(800));
+        assertThat(worker.messages()).extracting(Message::getMessageId).containsExactly(id);
+        sim.run(ofSeconds(1));
+        assertThat(worker.messages()).extracting(Message::getMessageId).containsExactly(id, other);
+        assertThat(sim.node(0).disk().rows(Table.DELAYED_JOBS)).isGreaterThan(250);
+    }
+
+    @Test
+    void shouldRememberAnIdForFiveMinutesByTopicInEachGroup() {
+        start(JobDesk.mesh(4, 2, true));
+        b.take("v", "j/#");
+        GrpcSubscription plain = b.client().subscribe(GrpcClient.awaiting("j/a"));
+        String first = a.client().publish(job(DEDUP_ID, "pay")).getMessageId();
+        String other = a.client().publish(job(DEDUP_ID, "pay").setTopic("j/b")).getMessageId();
+        assertThat(b.take("w", "j/#")).containsExactly(first, other);
+        sim.run(ofMinutes(5).minusSeconds(10));
+        PublishResponse again = b.client().publish(job(DEDUP_ID, "pay"));
+        assertThat(again.getDuplicate()).isTrue();
+        assertThat(again.getMessageId()).isEqualTo(first);
+        sim.run(ofSeconds(10));
+        assertThat(sim.node(0).disk().rows(Table.JOB_IDS)).isZero();
+        String later = b.client().publish(job(DEDUP_ID, "pay")).getMessageId();
+        assertThat(b.take("v", "j/#")).containsExactly(first, other, later);
+        assertThat(plain.messages()).hasSize(3);
+    }
+
+    @Test
+    void shouldNotUseUpTheIdOfARefusedPublish() {
+        start(JobDesk.mesh(5, 2, false).set("jobs.backlog-bytes", 100_000));
+        a.client().publish(job(DEDUP_ID, "early"));
+        a.publish(job("plain", ""), 200);
+        assertThatThrownBy(() -> b.client().publish(job(DEDUP_ID, "late"))).hasMessageContaining("is full");
+        assertThat(b.client().publish(job(DEDUP_ID, "early")).getDuplicate()).isTrue();
+        b.take("w", "j/#");
+        PublishResponse accepted = b.client().publish(job(DEDUP_ID, "late"));
+        assertThat(accepted.getDuplicate()).isFalse();
+        assertThat(b.take("w", "j/#")).containsExactly(accepted.getMessageId());
+    }
+
+    @Test
+    void shouldMakeOneJobOfAResentPublish() {
+        start(JobDesk.mesh(6, 2, false));
+        List<String> ids = new ArrayList<>(confirmed(a.publish(job("plain", "").setResendId("r"), 3)));
+        assertThat(b.work(JobDesk.worker("w", "j/#"), null))
+                .singleElement()
+                .satisfies(job -> assertThat(job.getHeadersMap()).containsOnlyKeys("plain"));
+        ids.add(a.client().publish(job("plain", "").setResendId("r")).getMessageId());
+        assertThat(ids).hasSize(4).containsOnly(ids.get(0));
+        assertThat(b.take("w", "j/#")).isEmpty();
+    }
+
+    @ParameterizedTest(name = "disks: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldLetOtherKeysPassOneThatARetryHolds(boolean hasDisks) {
+        start(JobDesk.mesh(7, 2, hasDisks).set("jobs.backlog-bytes", 100_000));
+        List<String> hot = confirmed(a.publish(job(ORDER_KEY, "hot"), 200));
+        assertThat(hot).hasSizeBetween(50, 70);
+        assertThat(b.work(JobDesk.worker("w", "j/#"), AckRequest.newBuilder().setRedeliveryDelayMs(60_000)))
+                .hasSize(1);
+        List<String> cold = confirmed(b.publish(job(ORDER_KEY, "cold"), 20));
+        assertThat(b.take("w", "j/#")).hasSize(20).isEqualTo(cold);
+
+        sim.run(ofSeconds(60));
+        b.fail("w", "j/#");
+        assertThat(b.group("w").getFailed()).isEqualTo(hot.size());
+        sim.node(0).stop();
+        b.act("RetryJobs", JobDesk.all("w"));
+        assertThat(b.take("w", "j/#")).isEqualTo(hot);
+        b.awaitBalance();
+    }
+
+    @Test
+    void shouldOrderAKeyAcrossTheFiltersOfAWorker() {
+        start(JobDesk.mesh(8, 2, false));
+        GrpcSubscription worker =
+                b.client().subscribe(JobDesk.worker("two", "created").addTopics("paid"));
+        a.client().publish(job(ORDER_KEY, "k").setTopic("created"));
+        b.client().publish(job(ORDER_KEY, "k").setTopic("paid"));
+        sim.run(ofSeconds(3));
+        assertThat(worker.messages()).extracting(Message::getTopic).containsExactly("created");
+    }
+
+    @Test
+    void shouldWaitTenMinutesForTheDirectoryThatHasTheKeys() {
+        start(JobDesk.mesh(9, 2, true));
+        String first = a.client().publish(job(ORDER_KEY, "k")).getMessageId();
+        sim.nodes().forEach(SimNode::stop);
+        sim.up(0);
+        assertThatThrownBy(() -> a.client().publish(job(ORDER_KEY, "k")))
+                .hasMessageContainingAll("data directory of n1", "jobs.holder-wait-ms");
+        sim.run(ofMinutes(10));
+        String second = a.client().publish(job(ORDER_KEY, "k")).getMessageId();
+        sim.up(1).run(ofSeconds(10));
+        assertThat(b.take("w", "j/#")).containsExactly(first, second);
+    }
+
+    @Test
+    void shouldMergeTheKeysOfBothSidesOfAPartition() {
+        start(JobDesk.mesh(10, 2, false));
+        List<String> ids = new ArrayList<>(confirmed(a.publish(job(ORDER_KEY, "k"), 2)));
+        sim.isolate(0);
+        sim.run(ofSeconds(10));
+        ids.add(a.client()
+                .publish(job(ORDER_KEY, "k").putHeaders(DEDUP_ID, "a"))
+                .getMessageId());
+        ids.add(b.client()
+                .publish(job(ORDER_KEY, "k").putHeaders(DEDUP_ID, "b"))
+                .getMessageId());
+        sim.heal();
+        sim.awaitMesh().run(ofSeconds(5));
+        assertThat(a.client().publish(job(DEDUP_ID, "b")).getDuplicate()).isTrue();
+        assertThat(b.client().publish(job(DEDUP_ID, "a")).getDuplicate()).isTrue();
+        assertThat(a.take("w", "j/#")).isEqualTo(ids);
+        a.awaitBalance();
+    }
+}
