@@ -62,6 +62,11 @@ class MixedJobsIT {
             older.publish(Message.of("older-owner", "b").requireJob());
             leaving.publish("later", "c");
             leaving.publish("away", "d");
+            older.subscribe(worker("options"), job -> {}).close();
+            Message keyed = Message.of("options", "first").orderKey("k").dedupId("1");
+            leaving.publish(keyed);
+            current.publish(Message.of("options", "second").orderKey("k"));
+            leaving.publish(Message.of("options", "tomorrow").delay(Duration.ofDays(1)));
             older.subscribe(
                     Subscribe.to("away").group("away").awaitInterest(Duration.ofMinutes(1)),
                     look -> done.add(look.text()));
@@ -81,8 +86,35 @@ class MixedJobsIT {
             }
 
             await().atMost(MixedMesh.LIMIT).untilAsserted(() -> assertThat(done).containsExactlyInAnyOrder("a", "b"));
+            assertThat(current.publish(keyed).isDuplicate()).isTrue();
+            List<String> inOrder = new CopyOnWriteArrayList<>();
+            older.subscribe(worker("options").concurrency(4), job -> inOrder.add(job.text()));
+            await().atMost(MixedMesh.LIMIT)
+                    .untilAsserted(() -> assertThat(inOrder).containsExactly("first", "second"));
+            awaitJobs(stays, "options", "delayed", 1);
             awaitJobs(stays, "away", "waiting", 1);
             assertThat(stays.body("/api/v1/jobs?group=later&state=delayed")).contains("\"attempts\":1,");
+        }
+    }
+
+    @Test
+    void shouldGiveAnOlderNodeNoJobThatItWouldRunTooEarly() {
+        try (MixedMesh mesh = new MixedMesh(TestDaemon.jar(), Release.V0_3.jar());
+                NexusdClient current = connect(mesh.node(0));
+                NexusdClient older = connect(mesh.node(1))) {
+            mesh.awaitFull();
+            older.subscribe(worker("w"), job -> {}).close();
+            assertThat(current.publish(Message.of("w", "tomorrow").delay(Duration.ofDays(1)))
+                            .copies())
+                    .isEqualTo(1);
+            assertThat(current.publish("w", "now").copies()).isEqualTo(2);
+            mesh.node(0).terminate();
+            assertThat(mesh.node(0).exitCode(MixedMesh.LIMIT)).isZero();
+            assertThat(mesh.node(0).logLines())
+                    .anyMatch(line -> line.contains("no member has taken over what=jobs count=1"));
+            List<String> done = new CopyOnWriteArrayList<>();
+            older.subscribe(worker("w"), job -> done.add(job.text()));
+            await().atMost(MixedMesh.LIMIT).untilAsserted(() -> assertThat(done).containsExactly("now"));
         }
     }
 }

@@ -15,13 +15,14 @@ public final class DiskRace implements Callable<Integer> {
         JOBS,
         RETAINED,
         START,
-        OPERATIONS
+        OPERATIONS,
+        DELAYED
     }
 
     @Option(names = "--disk", hidden = true)
     boolean isSelected;
 
-    @Parameters(description = "Of ${COMPLETION-CANDIDATES}; all by default. The last two need root.")
+    @Parameters(description = "Of ${COMPLETION-CANDIDATES}; all by default. The last three need root.")
     private List<Part> parts = List.of(Part.values());
 
     @Override
@@ -38,6 +39,9 @@ public final class DiskRace implements Callable<Integer> {
         }
         if (parts.contains(Part.OPERATIONS)) {
             StoredOperations.run(Launch.directory("data"));
+        }
+        if (parts.contains(Part.DELAYED)) {
+            StoredDelays.run(Launch.directory("data"));
         }
         return 0;
     }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.nats.client.Connection;
 import io.nats.client.ConsumerContext;
 import io.nats.client.JetStream;
+import io.nats.client.PublishOptions;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.StorageType;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
@@ -47,6 +49,10 @@ public final class JobRace implements Callable<Integer> {
     private static final int UNCONFIRMED = 1000;
     private static final int WARM_UP_ROUNDS = 5;
     private static final int ROUNDS = 5;
+    private static final int KEYS = 10_000;
+
+    /** Publishes a job. */
+    private interface Queue extends Function<byte[], CompletionStage<?>> {}
 
     @Option(names = "--jobs", hidden = true)
     boolean isSelected;
@@ -55,6 +61,7 @@ public final class JobRace implements Callable<Integer> {
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
 
     private final int nodes;
+    private long published;
 
     /** Empty for queues in memory. */
     private final Optional<Path> directory;
@@ -81,30 +88,49 @@ public final class JobRace implements Callable<Integer> {
     }
 
     private void run() throws Exception {
-        Function<byte[], CompletionStage<?>> nexusd = nexusd();
-        Function<byte[], CompletionStage<?>> jetStream = jetStream();
-        Turns<Function<byte[], CompletionStage<?>>, Double> rates = Turns.take(
-                List.of(nexusd, jetStream), WARM_UP_ROUNDS, ROUNDS, queue -> JOBS / seconds(queue, new int[JOBS]));
+        NexusdClient client = nexusd();
+        JetStream stream = jetStream();
+        Queue nexusd = job -> client.publishAsync(Message.of("jobs", job));
+        Queue withIds = job -> client.publishAsync(Message.of("jobs", job).dedupId("job-" + ++published));
+        Queue withKeys = job -> client.publishAsync(Message.of("jobs", job).orderKey("key-" + ++published % KEYS));
+        Queue jetStream = job -> stream.publishAsync("jobs", job);
+        Queue jetStreamWithIds = job -> stream.publishAsync(
+                "jobs",
+                job,
+                PublishOptions.builder().messageId("job-" + ++published).build());
+        Turns<Queue, Double> rates = Turns.take(
+                directory.isPresent()
+                        ? List.of(nexusd, jetStream)
+                        : List.of(nexusd, jetStream, withIds, jetStreamWithIds, withKeys),
+                WARM_UP_ROUNDS,
+                ROUNDS,
+                queue -> JOBS / seconds(queue, new int[JOBS]));
         int[] mixed = new Random(1)
                 .ints(400, 0, 100)
                 .map(die -> die < 5 ? 1000 : die < 30 ? 200 : die < 60 ? 20 : 0)
                 .toArray();
         double ideal = IntStream.of(mixed).sum() / 1000.0 / WORKERS;
-        Table table = new Table(
-                "Jobs", "nodes", "NexusD, jobs/s", "JetStream, jobs/s", "ratio", "mixed durations, time to ideal");
-        table.row(
-                nodes,
-                Median.withRange(
-                        rates.of(nexusd).stream().mapToDouble(rate -> rate).toArray()),
-                Median.withRange(
-                        rates.of(jetStream).stream().mapToDouble(rate -> rate).toArray()),
-                rates.ratio(nexusd, jetStream, rate -> rate),
-                seconds(nexusd, mixed) / ideal);
+        Table table = new Table("Jobs on " + nodes + " nodes", "jobs", "per second", "the other, per second", "ratio");
+        compare(table, "plain, beside JetStream", rates, nexusd, jetStream);
+        if (directory.isEmpty()) {
+            compare(table, "with ids, beside JetStream with Nats-Msg-Id", rates, withIds, jetStreamWithIds);
+            compare(table, "with 10,000 order keys, beside plain jobs", rates, withKeys, nexusd);
+        }
         table.print();
+        System.out.printf(
+                Locale.ROOT,
+                "Jobs of mixed durations took %.2f times the ideal time.%n",
+                seconds(nexusd, mixed) / ideal);
+    }
+
+    private static void compare(Table table, String name, Turns<Queue, Double> rates, Queue one, Queue other) {
+        Function<Queue, Object> median = queue -> Median.withRange(
+                rates.of(queue).stream().mapToDouble(rate -> rate).toArray());
+        table.row(name, median.apply(one), median.apply(other), rates.ratio(one, other, rate -> rate));
     }
 
     /** The time until jobs of these durations are confirmed and done. */
-    private double seconds(Function<byte[], CompletionStage<?>> publish, int[] durationsMs) {
+    private double seconds(Queue publish, int[] durationsMs) {
         Deque<CompletionStage<?>> unconfirmed = new ArrayDeque<>();
         long startNs = System.nanoTime();
         for (int durationMs : durationsMs) {
@@ -123,7 +149,7 @@ public final class JobRace implements Callable<Integer> {
         done.release();
     }
 
-    private Function<byte[], CompletionStage<?>> nexusd() {
+    private NexusdClient nexusd() {
         Fleet fleet = keep(Fleet.of(
                 "race",
                 nodes,
@@ -140,11 +166,10 @@ public final class JobRace implements Callable<Integer> {
             keep(NexusdClient.connect(fleet.address((1 + i % 2) % nodes)))
                     .subscribe(Subscribe.to("jobs").group("workers").acknowledged(), job -> work(job.payload()));
         }
-        NexusdClient publisher = keep(NexusdClient.connect(fleet.address(0)));
-        return job -> publisher.publishAsync(Message.of("jobs", job));
+        return keep(NexusdClient.connect(fleet.address(0)));
     }
 
-    private Function<byte[], CompletionStage<?>> jetStream() throws Exception {
+    private JetStream jetStream() throws Exception {
         List<NatsServer> servers = NatsServer.ofOtherVersion(Launch.directory("race"), nodes);
         servers.forEach(open::push);
         Connection publisher = keep(servers.get(0).connect());
@@ -171,8 +196,7 @@ public final class JobRace implements Callable<Integer> {
                 job.ack();
             }));
         }
-        JetStream jetStream = publisher.jetStream();
-        return job -> jetStream.publishAsync("jobs", job);
+        return publisher.jetStream();
     }
 
     private <T extends AutoCloseable> T keep(T resource) {
