@@ -34,11 +34,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class Bus {
     private static final Logger LOG = LoggerFactory.getLogger(Bus.class);
-    private static final int HANDLER_FAILED = 1;
+    static final int HANDLER_FAILED = 1;
 
+    private final Vertx vertx;
     private final EventBus eventBus;
-    private final DeliveryOptions options = answeredWithin(Query.AT_ONCE_MS);
-    private final DeliveryOptions patientOptions = answeredWithin(Query.PATIENTLY_MS);
+    private final DeliveryOptions options = new DeliveryOptions()
+            .setLocalOnly(true)
+            .setCodecName(ReferenceCodec.NAME)
+            .setSendTimeout(Query.AT_ONCE_MS);
 
     /** Read by the admin view on another event loop. */
     private final AtomicLong handlerFailures = new AtomicLong();
@@ -52,6 +55,7 @@ public final class Bus {
     }
 
     public Bus(Vertx vertx, MemoryBudget memory) {
+        this.vertx = vertx;
         this.memory = memory;
         eventBus = vertx.eventBus();
         eventBus.registerCodec(new ReferenceCodec());
@@ -90,15 +94,19 @@ public final class Bus {
     /**
      * Sends a request to the verticle that answers the query. The reply arrives on the caller's event loop, after everything that
      * the answering verticle sent to the caller before it. The future fails when no verticle answers the query, when its handler
-     * fails, or when the time of the query has passed.
+     * fails, or when a query that is not patient times out.
      */
     public <Q, R> Future<R> request(Query<Q, R> query, Q record) {
         return request(query.name(), query.isPatient(), record);
     }
 
     private <Q, R> Future<R> request(String address, boolean isPatient, Q record) {
-        DeliveryOptions timed = isPatient ? patientOptions : options;
-        return eventBus.<R>request(address, record, timed).map(reply -> reply.body());
+        if (!isPatient) {
+            return eventBus.<R>request(address, record, options).map(reply -> reply.body());
+        }
+        PatientRequest<Q, R> request = new PatientRequest<>(vertx, record);
+        Future<Void> sent = eventBus.sender(address, options).write(request);
+        return sent.failed() ? sent.mapEmpty() : request.reply();
     }
 
     /** Sends a request without content; otherwise as {@link #request(Query, Object)}. */
@@ -108,19 +116,32 @@ public final class Bus {
 
     /** Answers the query on the calling verticle's event loop. A query has one answering verticle. */
     public <Q, R> void answer(Query<Q, R> query, Function<Q, Future<R>> handler) {
-        reply(query.name(), handler);
+        if (query.isPatient()) {
+            replyPatiently(query.name(), handler);
+        } else {
+            reply(query.name(), handler);
+        }
+    }
+
+    private <Q, R> void replyPatiently(String address, Function<Q, Future<R>> handler) {
+        eventBus.<PatientRequest<Q, R>>localConsumer(address, message -> {
+            PatientRequest<Q, R> request = message.body();
+            handle(address, handler, request.record()).onComplete(request);
+        });
+    }
+
+    private <Q, R> Future<R> handle(String address, Function<Q, Future<R>> handler, Q record) {
+        try {
+            return handler.apply(record);
+        } catch (RuntimeException e) {
+            failed(address, e);
+            return Future.failedFuture(e);
+        }
     }
 
     private <Q, R> void reply(String address, Function<Q, Future<R>> handler) {
         eventBus.<Q>localConsumer(address, message -> {
-            Future<R> reply;
-            try {
-                reply = handler.apply(message.body());
-            } catch (RuntimeException e) {
-                failed(address, e);
-                reply = Future.failedFuture(e);
-            }
-            reply.onComplete(result -> {
+            handle(address, handler, message.body()).onComplete(result -> {
                 if (result.succeeded()) {
                     message.reply(result.result(), options);
                 } else {
@@ -160,13 +181,6 @@ public final class Bus {
     /** The number of exceptions of handlers since the start. */
     public long handlerFailures() {
         return handlerFailures.get();
-    }
-
-    private static DeliveryOptions answeredWithin(long timeoutMs) {
-        return new DeliveryOptions()
-                .setLocalOnly(true)
-                .setCodecName(ReferenceCodec.NAME)
-                .setSendTimeout(timeoutMs);
     }
 
     private void failed(String address, RuntimeException e) {

@@ -2,14 +2,12 @@ package io.nexusd.bus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.model.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.Timeout;
 import io.vertx.junit5.VertxExtension;
 import io.vertx.junit5.VertxTestContext;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -54,12 +52,11 @@ class BusTest {
 
     @Test
     void shouldAllowMoreTimeThanADrainMayTake() {
-        long longestDrainMs = Duration.ofHours(1).toMillis();
+
         for (Query<?, ?> query : List.of(
                 Lifecycle.FLUSH_PUBLISHES, Lifecycle.FLUSH_ROUTES, Lifecycle.FLUSH_LINKS, Lifecycle.FLUSH_STREAMS)) {
             assertThat(query.isPatient()).as(query.name()).isTrue();
         }
-        assertThat(Query.PATIENTLY_MS).isGreaterThan(longestDrainMs);
     }
 
     @Test
@@ -67,7 +64,6 @@ class BusTest {
         for (Query<?, ?> query : List.of(Routing.PUBLISH, Routing.DELIVER, Routing.FORWARD, Routing.PEER_MESSAGES)) {
             assertThat(query.isPatient()).as(query.name()).isTrue();
         }
-        assertThat(Query.PATIENTLY_MS).isGreaterThan(Settings.Delivery.MAX_BLOCK_TIMEOUT_MS);
     }
 
     @Test
@@ -131,5 +127,32 @@ class BusTest {
                     assertThat(bus.handlerFailures()).isEqualTo(1);
                     context.completeNow();
                 })));
+    }
+
+    @Test
+    void shouldReplyToAPatientRequestAfterEarlierMessages(Vertx vertx, VertxTestContext context) {
+        Bus bus = new Bus(vertx);
+        Query<Ping, Pong> patient = Query.patient("test.patient");
+        List<Ping> earlier = new ArrayList<>();
+        vertx.runOnContext(v -> {
+            context.verify(() -> assertThat(
+                            Bus.isUnanswered(bus.request(patient, new Ping(0)).cause()))
+                    .isTrue());
+            bus.on(PING, earlier::add);
+            bus.answer(patient, ping -> {
+                bus.publish(PING, ping);
+                return ping.number() < 0 ? Future.failedFuture("negative") : Future.succeededFuture(new Pong(ping));
+            });
+            bus.request(patient, new Ping(7))
+                    .compose(pong -> {
+                        context.verify(() -> assertThat(earlier).containsExactly(pong.ping()));
+                        return bus.request(patient, new Ping(-1));
+                    })
+                    .onComplete(context.failing(failure -> context.verify(() -> {
+                        assertThat(failure).hasMessage("negative");
+                        assertThat(Bus.isUnanswered(failure)).isFalse();
+                        context.completeNow();
+                    })));
+        });
     }
 }

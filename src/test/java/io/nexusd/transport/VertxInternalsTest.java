@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Test;
  */
 class VertxInternalsTest {
     private static final Map<String, Set<String>> ADAPTERS = Map.of(
+            "io.nexusd.bus.PatientRequest",
+            Set.of("io.vertx.core.internal.ContextInternal", "io.vertx.core.internal.EventExecutor"),
             "io.nexusd.security.Pem",
             Set.of("io.vertx.core.net.impl.pkcs1.PrivateKeyParser"),
             "io.nexusd.transport.EventLoops",

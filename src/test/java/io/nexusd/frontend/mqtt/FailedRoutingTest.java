@@ -11,6 +11,7 @@ import io.nexusd.config.LoadResult;
 import io.nexusd.launch.Node;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LiveFile;
+import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
@@ -69,7 +70,7 @@ class FailedRoutingTest {
         AtomicBoolean hasFailed = new AtomicBoolean();
         vertx.eventBus().addInboundInterceptor(delivery -> {
             if (delivery.message().address().equals(Routing.PUBLISH.name()) && !hasFailed.getAndSet(true)) {
-                delivery.message().fail(1, "the router is not there");
+                ((Completable<?>) delivery.body()).fail("the router is not there");
             } else {
                 delivery.next();
             }
