@@ -72,7 +72,7 @@ public final class Lifecycle {
     /** The node is stopping: frontend.grpc refuses new calls and reads no further publishes, the node is no longer ready, and it dials more often. Sent at most once. */
     @Flow(
             from = LAUNCH,
-            to = {CORE_ROUTING, MESH_DIALER, FRONTEND_ADMIN, FRONTEND_GRPC, SYSTEMD})
+            to = {CORE_ROUTING, MESH_DIALER, MESH_LINK, FRONTEND_ADMIN, FRONTEND_GRPC, SYSTEMD})
     public static final Address<Draining> DRAINING = new Address<>("lifecycle.draining");
 
     /** Announces the end of the origin log, and waits until the members know it. A publisher that moves afterwards keeps its order. */

@@ -23,6 +23,8 @@ public enum Capability {
     JOB_STATUS(1 << 15),
     /** The node merges two copies of a session, and states which sessions were ended on purpose. */
     MERGE(1 << 20),
+    /** The node knows {@code ack_may_wait} in batches. */
+    DELAYED_ACKS(1 << 24),
     /** The node answers surveys, and passes them on to its neighbours. */
     SURVEY(64),
     /** The node relays membership and interest, and needs lasting links to its neighbours only. */
@@ -35,6 +37,7 @@ public enum Capability {
             | NAMES.flag
             | MERGE.flag
             | CALLS.flag
+            | DELAYED_ACKS.flag
             | SURVEY.flag
             | REPLAY.flag
             | JOBS.flag

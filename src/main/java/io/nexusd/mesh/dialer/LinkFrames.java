@@ -5,6 +5,7 @@ import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.codec.MemberCodec;
 import io.nexusd.codec.ProtoFieldWriter;
 import io.nexusd.model.Bytes;
+import io.nexusd.model.Capability;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.proto.mesh.EnvelopeBatch;
@@ -61,12 +62,13 @@ final class LinkFrames {
      * Encodes a batch around envelopes that are encoded already. The result equals that of building the LinkFrame, but each
      * envelope is encoded once for all peers.
      *
-     * @param withNumbers whether the peer takes the numbers of the origin log
+     * @param capabilities those of the peer
      * @param nowMs wall clock
      * @param nowNs monotonic clock
      */
-    static Buffer batch(Outbox.Batch batch, boolean withNumbers, long nowMs, long nowNs, FrameArrays arrays) {
-        byte[] numbers = withNumbers ? numbers(batch) : NO_BYTES;
+    static Buffer batch(Outbox.Batch batch, long capabilities, long nowMs, long nowNs, FrameArrays arrays) {
+        boolean ackMayWait = batch.ackMayWait() && Capability.DELAYED_ACKS.isIn(capabilities);
+        byte[] numbers = Capability.REPLAY.isIn(capabilities) ? numbers(batch) : NO_BYTES;
         byte[] targets = groupTargets(batch);
         byte[] receipts = receiptsFor(batch);
         byte[] lifetimes = lifetimes(batch, nowNs);
@@ -80,7 +82,8 @@ final class LinkFrames {
                 + lifetimes.length
                 + receipts.length
                 + targets.length
-                + numbers.length;
+                + numbers.length
+                + (ackMayWait ? 2 : 0);
         int shared = 0;
         for (Outbox.Entry entry : batch.entries()) {
             batchBytes += ProtoFieldWriter.delimitedBytes(entry.encoded.size());
@@ -101,6 +104,9 @@ final class LinkFrames {
         frame.bytes(receipts);
         frame.bytes(targets);
         frame.bytes(numbers);
+        if (ackMayWait) {
+            frame.number(EnvelopeBatch.ACK_MAY_WAIT_FIELD_NUMBER, 1);
+        }
         return frame.toBuffer();
     }
 

@@ -21,8 +21,17 @@ public final class Outbox {
 
     static final int BATCH_BYTES = 256 * 1024;
 
-    /** Messages of consecutive sequence numbers, in order. */
-    public record Batch(long firstSequence, List<Entry> entries, int bytes) {}
+    /** Acknowledgements may wait while the queue has at most this many bytes, and at most one part in this many of its limits. */
+    private static final int UNHURRIED_BYTES = 64 * 1024;
+
+    private static final int UNHURRIED_DIVISOR = 16;
+
+    /**
+     * Messages of consecutive sequence numbers, in order.
+     *
+     * @param ackMayWait whether the peer may delay their acknowledgement
+     */
+    public record Batch(long firstSequence, List<Entry> entries, int bytes, boolean ackMayWait) {}
 
     /** A message for the peer. */
     public static final class Entry implements BoundedQueue.Element {
@@ -96,6 +105,8 @@ public final class Outbox {
     private final NoteQueue notes = new NoteQueue();
     private long nextSequence;
     private long sentBytes;
+    /** Whether the peer may delay the acknowledgement of the last batch. A window must not wait for that. */
+    private boolean isAckDelayed;
     /** The acknowledged messages whose outcome the router expects, until {@link #takeConfirmed}. */
     private List<Entry> confirmed = List.of();
 
@@ -126,7 +137,7 @@ public final class Outbox {
 
     /** Whether further messages have to wait for an acknowledgement. Repeated ones do not, since notes cannot overtake them. */
     boolean isWindowFull(long windowBytes) {
-        return again.isEmpty() && !sent.isEmpty() && sentBytes >= windowBytes;
+        return again.isEmpty() && !sent.isEmpty() && sentBytes >= windowBytes && !isAckDelayed;
     }
 
     /** Returns the next batch to send, or null when there is none. Expired messages are left out. */
@@ -134,6 +145,8 @@ public final class Outbox {
         List<Entry> entries = new ArrayList<>();
         int batchBytes = 0;
         long first = 0;
+        boolean ackMayWait = queue.size() <= queue.limit() / UNHURRIED_DIVISOR
+                && queue.bytes() <= Math.min(UNHURRIED_BYTES, queue.byteLimit() / UNHURRIED_DIVISOR);
         while (entries.size() < BATCH_MESSAGES) {
             boolean repeats = !again.isEmpty();
             Entry entry = repeats ? again.peekFirst() : queue.peek(nowNs);
@@ -158,10 +171,16 @@ public final class Outbox {
             nextSequence = Math.max(nextSequence, sequence + 1);
             entries.add(repeats ? again.pollFirst() : queue.take());
             batchBytes += entry.bytes();
+            // If the peer dies, an unacknowledged message of a group goes to a second member.
+            ackMayWait &= entry.receipt == 0 && entry.span == null && entry.sharedFilters.isEmpty();
             sent.addLast(entry);
             sentBytes += entry.bytes();
         }
-        return entries.isEmpty() ? null : new Batch(first, entries, batchBytes);
+        if (entries.isEmpty()) {
+            return null;
+        }
+        isAckDelayed = ackMayWait;
+        return new Batch(first, entries, batchBytes, ackMayWait);
     }
 
     /** The peer has received everything up to and including the number; returns how many messages that newly settles. */

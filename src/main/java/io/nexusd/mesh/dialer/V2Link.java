@@ -13,7 +13,6 @@ import io.nexusd.codec.HeartbeatExchange;
 import io.nexusd.codec.MemberCodec;
 import io.nexusd.codec.MessageSlice;
 import io.nexusd.model.Bytes;
-import io.nexusd.model.Capability;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.NodeId;
@@ -144,8 +143,8 @@ final class V2Link implements Link {
     @Override
     public void send(Outbox.Batch batch) {
         FrameArrays arrays = ARRAYS.get();
-        Buffer frames = LinkFrames.batch(
-                batch, peer.has(Capability.REPLAY), System.currentTimeMillis(), System.nanoTime(), arrays);
+        Buffer frames =
+                LinkFrames.batch(batch, peer.capabilities(), System.currentTimeMillis(), System.nanoTime(), arrays);
         int bytes = frames.length();
         unwrittenBytes += bytes;
         Future<Void> written = write(frames);

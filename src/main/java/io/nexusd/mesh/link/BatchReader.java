@@ -48,6 +48,7 @@ final class BatchReader {
     private long sentAtMs;
     private long sentMonoUs;
     private int count;
+    private boolean ackMayWait;
     /** The start and the end of each message in {@link #bytes}. */
     private int[] bounds = new int[2 * FIRST_CAPACITY];
 
@@ -109,6 +110,7 @@ final class BatchReader {
         count = 0;
         remainingCount = 0;
         hasSteps = false;
+        ackMayWait = false;
         lastNumber = 0;
         groupTargets.clear();
         receiptsFor.clear();
@@ -130,6 +132,8 @@ final class BatchReader {
                 sentAtMs = fields.value();
             } else if (fields.is(EnvelopeBatch.SENT_MONO_US_FIELD_NUMBER, ProtoFieldReader.VARINT)) {
                 sentMonoUs = fields.value();
+            } else if (fields.is(EnvelopeBatch.ACK_MAY_WAIT_FIELD_NUMBER, ProtoFieldReader.VARINT)) {
+                ackMayWait = fields.value() != 0;
             } else if (fields.is(EnvelopeBatch.REMAINING_MS_FIELD_NUMBER, ProtoFieldReader.LENGTH_DELIMITED)) {
                 if (!readRemaining(array, fields.start(), fields.end())) {
                     return false;
@@ -186,6 +190,11 @@ final class BatchReader {
     /** The sequence number of the first message. */
     long firstSequence() {
         return firstSequence;
+    }
+
+    /** Whether the sender allows a delayed acknowledgement. */
+    boolean ackMayWait() {
+        return ackMayWait;
     }
 
     /** The number of messages. */

@@ -9,7 +9,6 @@ import io.nexusd.bus.Links.PeerConnected;
 import io.nexusd.bus.Notes;
 import io.nexusd.bus.Routing.Incoming;
 import io.nexusd.bus.Routing.PeerMessages;
-import io.nexusd.bus.Routing.SubscriberCount;
 import io.nexusd.codec.ElementCount;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.HeartbeatExchange;
@@ -21,7 +20,6 @@ import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.mesh.EnvelopeBatch;
-import io.nexusd.proto.mesh.EnvelopeReceipt;
 import io.nexusd.proto.mesh.InterestApplied;
 import io.nexusd.proto.mesh.LinkAck;
 import io.nexusd.proto.mesh.LinkFrame;
@@ -36,6 +34,7 @@ import io.nexusd.transport.connect.ConnectionActivity;
 import io.nexusd.transport.grpc.GrpcFrames;
 import io.nexusd.transport.grpc.ServerCall;
 import io.nexusd.transport.tls.PeerCertificates;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.grpc.common.GrpcStatus;
@@ -82,6 +81,7 @@ final class InboundLink {
     private final HeartbeatExchange heartbeats = new HeartbeatExchange();
     private final TransitTime transit = new TransitTime();
     private final BatchReader batches;
+    private final DelayedAcks acks;
     private NodeIdentity peer;
     private long heardMonoMs = MonotonicClock.nowMs();
     private int unroutedBatches;
@@ -98,9 +98,12 @@ final class InboundLink {
         this.localIp = localIp;
         this.flowControl = new InboundFlowControl(shared.bus(), call, true);
         this.batches = new BatchReader(transit, shared.maxEventBytes(), this::onRefused);
+        this.acks = new DelayedAcks(
+                Vertx.currentContext().owner(),
+                ack -> write(LinkFrame.newBuilder().setAck(ack)));
         call.reuseMemory();
         call.onMessages(this::onFrames);
-        call.onHalfClose(() -> call.end(GrpcStatus.OK, ""));
+        call.onHalfClose(() -> end(GrpcStatus.OK, ""));
         activity = ConnectionActivity.of(call.connection());
     }
 
@@ -131,7 +134,13 @@ final class InboundLink {
     }
 
     void end(GrpcStatus status, String text) {
+        acks.stopDelaying();
         call.end(status, text);
+    }
+
+    /** This node is draining. */
+    void onDraining() {
+        acks.stopDelaying();
     }
 
     /** Sends a heartbeat. Behind a full window it would arrive late and distort the measured times. */
@@ -267,7 +276,7 @@ final class InboundLink {
         // The messages count as received from now on, also for a newer link of the same peer. They are acknowledged
         // once they are routed.
         shared.sequences().record(peer.id(), first, count);
-        LinkAck.Builder ack = LinkAck.newBuilder().setThroughSequence(first + count - 1);
+        boolean ackMayWait = batches.ackMayWait();
         unroutedBatches++;
         InboundFlowControl earlier =
                 shared.holding().isEmpty() ? null : shared.holding().get(peer.id());
@@ -276,18 +285,16 @@ final class InboundLink {
             earlier.flush();
         }
         flowControl.route(new PeerMessages(messages, false), bytes, received -> {
-            for (SubscriberCount receipt : received.receipts()) {
-                ack.addReceipts(EnvelopeReceipt.newBuilder()
-                        .setSequence(receipt.receipt())
-                        .setSubscribers(receipt.subscribers())
-                        .setDropped(receipt.dropped()));
+            if (ackMayWait && received.receipts().isEmpty()) {
+                acks.sendSoon(first + count - 1, bytes);
+            } else {
+                acks.send(first + count - 1, received.receipts());
             }
-            write(LinkFrame.newBuilder().setAck(ack));
             unroutedBatches--;
             if (unroutedBatches == 0) {
                 shared.holding().remove(peer.id(), flowControl);
             }
-            acknowledgeNotes();
+            acknowledgeNotes(0);
             shared.rpcs().ended(RpcMeters.LINK_BATCH, GrpcStatus.OK, nowNs);
         });
         if (flowControl.isHolding()) {
@@ -297,25 +304,26 @@ final class InboundLink {
 
     private void onNote(LinkNote note) {
         long sequence = note.getSequence();
+        int bytes = note.getNote().size();
         unacknowledgedNote = sequence;
         if (shared.sequences().record(peer.id(), sequence, 1) == 0) {
             flowControl.route(
                     new Notes.Encoded(peer.id(), Bytes.wrap(note.getNote().toByteArray())),
-                    routed -> onNoteRouted(sequence));
+                    routed -> onNoteRouted(sequence, bytes));
         }
         reportActivity();
     }
 
     /** Acknowledgements are cumulative, so that of a note must not precede the receipts of an earlier batch. */
-    private void acknowledgeNotes() {
+    private void acknowledgeNotes(int bytes) {
         if (unacknowledgedNote != 0 && unroutedBatches == 0) {
-            write(LinkFrame.newBuilder().setAck(LinkAck.newBuilder().setThroughSequence(unacknowledgedNote)));
+            acks.sendSoon(unacknowledgedNote, bytes);
             unacknowledgedNote = 0;
         }
     }
 
-    private void onNoteRouted(long sequence) {
-        acknowledgeNotes();
+    private void onNoteRouted(long sequence, int bytes) {
+        acknowledgeNotes(bytes);
         // The peer would keep every note until a slow subscriber has caught up.
         if (unacknowledgedNote != 0) {
             write(LinkFrame.newBuilder().setAck(LinkAck.newBuilder().setNotesThroughSequence(sequence)));

@@ -88,6 +88,7 @@ public final class MeshApiVerticle extends VerticleBase {
 
     private RebindableListener listener;
     private long heartbeats;
+    private boolean isDraining;
     private LocalHeartbeat heartbeat;
     private long lastReportMonoMs;
 
@@ -121,6 +122,10 @@ public final class MeshApiVerticle extends VerticleBase {
         bus.on(Links.LINK_UP, up -> linkedBack.add(up.peer().id()));
         bus.on(Links.LINK_DOWN, down -> linkedBack.remove(down.id()));
         bus.on(Membership.PEER_DOWN, this::onPeerDown);
+        bus.on(Lifecycle.DRAINING, draining -> {
+            isDraining = true;
+            List.copyOf(links).forEach(InboundLink::onDraining);
+        });
 
         bus.on(
                 Links.PEER_REMOVED,
@@ -238,6 +243,9 @@ public final class MeshApiVerticle extends VerticleBase {
         // The peer must send its hello within the dial timeout.
         InboundLink link = new InboundLink(shared, call, from, localIp);
         links.add(link);
+        if (isDraining) {
+            link.onDraining();
+        }
         int helloMs = settings.peers().dialTimeoutMs();
         long helloTimer = vertx.setTimer(helloMs, timer -> {
             if (!link.hasIdentity()) {

@@ -9,18 +9,18 @@ import io.nexusd.transport.grpc.CallEndHandler;
 import io.nexusd.transport.grpc.CallObserver;
 import io.nexusd.transport.grpc.GrpcMethod;
 import io.vertx.grpc.common.GrpcStatus;
-import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Counters and timers of the calls of other nodes. Batches and queries within a link are measured like calls, because the link
  * itself is a call that lasts as long as the connection. All methods are registered at the start. Runs on meshapi's event loop.
  */
 final class RpcMeters implements CallObserver {
-    /** A batch of messages over a link, until its acknowledgement. */
+    /** A batch of messages over a link, until it is routed. */
     static final String LINK_BATCH = "Link/Batch";
 
     /** A query for the members of this node over a link. */
@@ -59,7 +59,7 @@ final class RpcMeters implements CallObserver {
         requests.get(method)
                 .computeIfAbsent(status, first -> counter(method, first))
                 .increment();
-        durations.get(method).record(Duration.ofNanos(System.nanoTime() - startedNs));
+        durations.get(method).record(System.nanoTime() - startedNs, TimeUnit.NANOSECONDS);
     }
 
     private void register(String method) {

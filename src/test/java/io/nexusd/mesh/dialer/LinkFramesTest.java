@@ -62,7 +62,7 @@ class LinkFramesTest {
                         .setDeliveries(i % 2));
             }
         }
-        byte[] frame = LinkFrames.batch(outbox.nextBatch(NOW_NS), false, 77, NOW_NS, FrameArrays.NONE)
+        byte[] frame = LinkFrames.batch(outbox.nextBatch(NOW_NS), 0, 77, NOW_NS, FrameArrays.NONE)
                 .getBytes();
         ByteString message =
                 ByteString.copyFrom(frame, GrpcFrames.PREFIX_BYTES, frame.length - GrpcFrames.PREFIX_BYTES);
