@@ -6,6 +6,7 @@ import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
@@ -66,5 +67,11 @@ public final class EventLoops {
             }
         }
         return contexts;
+    }
+
+    /** Returns a promise whose listeners run in the present context, if there is one. */
+    public static <T> Promise<T> promiseInPresentContext() {
+        ContextInternal context = ContextInternal.current();
+        return context == null ? Promise.promise() : context.promise();
     }
 }

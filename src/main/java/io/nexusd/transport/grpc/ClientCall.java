@@ -5,6 +5,7 @@ import io.nexusd.codec.MessageSlice;
 import io.nexusd.model.Endpoint;
 import io.nexusd.transport.connect.Connector;
 import io.nexusd.transport.http2.ConnectionWrites;
+import io.nexusd.transport.http2.DirectWrites;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientConnection;
@@ -27,6 +28,7 @@ public final class ClientCall {
 
     private final HttpClientRequest request;
     private final GrpcDeframer reader;
+    private final DirectWrites writes;
     private Consumer<List<MessageSlice>> onMessages = messages -> {};
     /** Null until it is set. */
     private CallEndHandler onEnd;
@@ -38,6 +40,10 @@ public final class ClientCall {
 
     private ClientCall(HttpClientRequest request, int maxMessageBytes) {
         this.request = request;
+        this.writes = new DirectWrites(
+                request.connection(),
+                request::streamId,
+                frames -> over ? Future.failedFuture("the call has ended") : request.write(frames));
         this.reader = new GrpcDeframer(maxMessageBytes);
     }
 
@@ -105,12 +111,13 @@ public final class ClientCall {
      * @return completes when the frames are written to the connection, so that their memory may be used again
      */
     public Future<Void> write(Buffer frames) {
-        return over ? Future.failedFuture("the call has ended") : request.write(frames);
+        return over ? Future.failedFuture("the call has ended") : writes.write(frames);
     }
 
     /** Passes what was written to the socket now, instead of at the end of the turn. */
     public void flush() {
         if (!over) {
+            writes.queueJoined();
             ConnectionWrites.flushNow(request.connection());
         }
     }
@@ -130,6 +137,7 @@ public final class ClientCall {
     /** Ends the request; nothing can be written afterwards. */
     public void halfClose() {
         if (!over) {
+            writes.queueJoined();
             request.end();
         }
     }
@@ -137,6 +145,7 @@ public final class ClientCall {
     /** Cancels the call. Its handler for the end runs with CANCELLED unless it has run. */
     public void cancel() {
         if (!over) {
+            writes.queueJoined();
             // First, since the reset is reported as an exception of the request.
             over = true;
             request.reset(CANCEL);

@@ -3,6 +3,7 @@ package io.nexusd.transport.grpc;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
 import io.nexusd.security.Caller;
+import io.nexusd.transport.http2.DirectWrites;
 import io.nexusd.transport.http2.GuardedConnections;
 import io.nexusd.transport.http2.UnfinishedRequests;
 import io.vertx.core.Context;
@@ -42,6 +43,7 @@ public final class ServerCall implements OpenCall, RequestAccount.Call {
 
     private final HttpServerRequest request;
     private final HttpServerResponse response;
+    private final DirectWrites writes;
     /** Runs actions on the event loop of the handlers. */
     private final Executor handlerLoop;
 
@@ -107,6 +109,10 @@ public final class ServerCall implements OpenCall, RequestAccount.Call {
     private ServerCall(HttpServerRequest request, IntSupplier maxMessageBytes, Executor handlerLoop, boolean crosses) {
         this.request = request;
         this.response = request.response();
+        this.writes = new DirectWrites(
+                request.connection(),
+                request::streamId,
+                frames -> closed ? Future.failedFuture("the stream is closed") : response.write(frames));
         this.handlerLoop = handlerLoop;
         this.deframer = new GrpcDeframer(maxMessageBytes, RequestHead.isGzip(request));
         UnfinishedRequests requests = GuardedConnections.unfinished(request.connection());
@@ -288,7 +294,7 @@ public final class ServerCall implements OpenCall, RequestAccount.Call {
      * @return succeeds when the memory of the frames may be used again
      */
     public Future<Void> write(Buffer frames) {
-        return ended || closed ? Future.succeededFuture() : response.write(frames);
+        return ended || closed ? Future.succeededFuture() : writes.write(frames);
     }
 
     /** Breaks the call off, also after its end, and discards what was not sent. */
@@ -322,6 +328,7 @@ public final class ServerCall implements OpenCall, RequestAccount.Call {
     private void finish(
             GrpcStatus status, String message, boolean trailersOnly, int reserved, Supplier<Future<Void>> end) {
         ended = true;
+        writes.queueJoined();
         String code = Integer.toString(status.code);
         var target = trailersOnly ? response.headers() : response.trailers();
         target.set("grpc-status", code);

@@ -7,6 +7,7 @@ import io.netty.channel.AbstractCoalescingBufferQueue;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.nexusd.core.memory.MemoryBudget;
@@ -63,11 +64,21 @@ public final class SocketWrites extends ChannelDuplexHandler {
 
     private ChannelHandlerContext ctx;
     private Waiting waiting;
+    /** A small write that is the only one since the last flush, and so needs no queue; otherwise null. */
+    private ByteBuf single;
+
+    private ChannelPromise singleWritten;
 
     /** Whether a piece is on its way, so that the next one has to wait. */
     private boolean isBusy;
 
     private boolean isStuck;
+    private final ChannelFutureListener closeOnFailure = done -> {
+        if (!done.isSuccess()) {
+            waiting.releaseAndFailAll(ctx, done.cause());
+            ctx.close();
+        }
+    };
 
     SocketWrites(MemoryBudget budget, AtomicLong stuckBytes) {
         this.budget = budget;
@@ -93,6 +104,33 @@ public final class SocketWrites extends ChannelDuplexHandler {
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         ByteBuf bytes = (ByteBuf) message;
+        if (single == null
+                && !isBusy
+                && waiting.isEmpty()
+                && bytes.capacity() <= SMALLEST_PIECE_BYTES
+                && bytes.isReadable()) {
+            single = bytes;
+            singleWritten = promise.unvoid();
+            return;
+        }
+        queueSingle();
+        queue(bytes, promise);
+    }
+
+    private void queueSingle() {
+        if (single != null) {
+            queue(takeSingle(), singleWritten);
+        }
+    }
+
+    private ByteBuf takeSingle() {
+        ByteBuf taken = single;
+        single = null;
+        return taken;
+    }
+
+    private void queue(ByteBuf written, ChannelPromise promise) {
+        ByteBuf bytes = written;
         if (bytes.isDirect() && bytes.isReadable() && (isStuck || pieceBytes() < PIECE_BYTES)) {
             ByteBuf direct = bytes;
             bytes = Unpooled.copiedBuffer(direct);
@@ -108,23 +146,19 @@ public final class SocketWrites extends ChannelDuplexHandler {
         }
         isBusy = true;
         try {
+            if (single != null) {
+                writePiece(takeSingle(), singleWritten.addListener(closeOnFailure));
+            }
             while (!isStuck && !waiting.isEmpty()) {
-                writePiece();
+                ChannelPromise written = ctx.newPromise().addListener(closeOnFailure);
+                writePiece(waiting.remove(ctx.alloc(), pieceBytes(), written), written);
             }
         } finally {
             isBusy = isStuck;
         }
     }
 
-    private void writePiece() {
-        ChannelPromise written = ctx.newPromise();
-        written.addListener(done -> {
-            if (!done.isSuccess()) {
-                waiting.releaseAndFailAll(ctx, done.cause());
-                ctx.close();
-            }
-        });
-        ByteBuf piece = waiting.remove(ctx.alloc(), pieceBytes(), written);
+    private void writePiece(ByteBuf piece, ChannelPromise written) {
         int bytes = piece.readableBytes();
         ctx.writeAndFlush(piece, written);
         if (!written.isDone()) {
@@ -157,6 +191,7 @@ public final class SocketWrites extends ChannelDuplexHandler {
     }
 
     private void failWaiting() {
+        queueSingle();
         if (!waiting.isEmpty()) {
             waiting.releaseAndFailAll(ctx, new ClosedChannelException());
         }

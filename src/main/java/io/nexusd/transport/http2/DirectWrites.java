@@ -1,0 +1,137 @@
+package io.nexusd.transport.http2;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import io.netty.handler.codec.http2.Http2RemoteFlowController;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.nexusd.transport.EventLoops;
+import io.nexusd.transport.NettyBuffers;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpConnection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * Joins the small writes to one HTTP/2 stream in a turn of the event loop into one DATA frame, and passes that to the connection. Vert.x and
+ * Netty would put each through three queues and split it into two buffers. Large writes, and all that flow control delays, still take that
+ * way. Used by one thread; if that is not the event loop of the connection, no write is direct.
+ */
+public final class DirectWrites {
+    /** Less than the smallest limit that a peer can set for frames. */
+    private static final int MAX_BYTES = 8 * 1024;
+
+    private final HttpConnection connection;
+    private final LongSupplier streamId;
+    private final Function<Buffer, Future<Void>> queue;
+    private final List<Buffer> joined = new ArrayList<>(0);
+    private int joinedBytes;
+    private Promise<Void> written;
+    /** Null before the first write, which also sends the headers. */
+    private Future<Void> lastQueued;
+    /** Null until the second write, which most calls do not have. */
+    private ConnectionWrites writes;
+
+    /** Creates the writes of a stream, for which {@code queue} is the way through Vert.x. */
+    public DirectWrites(HttpConnection connection, LongSupplier streamId, Function<Buffer, Future<Void>> queue) {
+        this.connection = connection;
+        this.streamId = streamId;
+        this.queue = queue;
+    }
+
+    /** Writes bytes. The future succeeds when they have left this process. */
+    public Future<Void> write(Buffer bytes) {
+        if (bytes.length() > MAX_BYTES - joinedBytes
+                || lastQueued == null
+                || !lastQueued.succeeded()
+                || !isOnEventLoop()) {
+            queueJoined();
+            lastQueued = queue.apply(bytes);
+            return lastQueued;
+        }
+        if (joined.isEmpty()) {
+            written = EventLoops.promiseInPresentContext();
+            writes.atEndOfTurn(this);
+        }
+        joined.add(bytes);
+        joinedBytes += bytes.length();
+        return written.future();
+    }
+
+    /** Passes the writes of this turn to Vert.x. To be called before anything that must follow them, such as the end of the stream. */
+    public void queueJoined() {
+        if (!joined.isEmpty()) {
+            Promise<Void> promise = written;
+            lastQueued = queue.apply(NettyBuffers.toVertx(takeJoined(Unpooled.buffer(joinedBytes))));
+            lastQueued.onComplete(promise);
+        }
+    }
+
+    private boolean isOnEventLoop() {
+        writes = writes == null ? ConnectionWrites.of(connection) : writes;
+        return writes != null && writes.isOnEventLoop();
+    }
+
+    /**
+     * Writes the frame. To be called by a task of its own: within a callback, Netty may be between the header and the payload of another frame.
+     *
+     * @param context that of the HTTP/2 handler; null if the connection is closed
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // The listener passes the result on.
+    void writeJoined(ChannelHandlerContext context) {
+        if (joined.isEmpty()) {
+            return;
+        }
+        int id = (int) streamId.getAsLong();
+        if (context == null
+                || !context.channel().isWritable()
+                || !takeWindows(((Http2ConnectionHandler) context.handler()).connection(), id)) {
+            queueJoined();
+            return;
+        }
+        Promise<Void> promise = written;
+        ByteBuf frame = context.alloc().ioBuffer(Http2FrameScanner.HEADER_BYTES + joinedBytes);
+        frame.writeInt((joinedBytes << Byte.SIZE) | Http2FrameTypes.DATA)
+                .writeByte(0)
+                .writeInt(id);
+        context.write(takeJoined(frame)).addListener(done -> promise.complete(null, done.cause()));
+    }
+
+    /** Subtracts the frame from the windows of stream and connection, if both stay open. */
+    private boolean takeWindows(Http2Connection http2, int id) {
+        Http2Stream stream = http2.stream(id);
+        Http2RemoteFlowController windows = http2.remote().flowController();
+        if (stream == null
+                || stream.isResetSent()
+                || !stream.state().localSideOpen()
+                || !windows.isWritable(stream)
+                || windows.windowSize(stream) <= MAX_BYTES
+                || windows.windowSize(http2.connectionStream()) <= MAX_BYTES) {
+            return false;
+        }
+        try {
+            windows.incrementWindowSize(stream, -joinedBytes);
+            windows.incrementWindowSize(http2.connectionStream(), -joinedBytes);
+        } catch (Http2Exception e) {
+            throw new IllegalStateException("a window cannot overflow by shrinking", e);
+        }
+        return true;
+    }
+
+    private ByteBuf takeJoined(ByteBuf target) {
+        for (int i = 0; i < joined.size(); i++) {
+            target.writeBytes(NettyBuffers.toNetty(joined.get(i)));
+        }
+        joined.clear();
+        joinedBytes = 0;
+        return target;
+    }
+}
