@@ -1,9 +1,8 @@
 package io.nexusd.core.memory;
 
+import java.util.Arrays;
 import java.util.Collections;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -13,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * written on any event loop.
  */
 public final class MemoryBudget {
-    private static final List<Holder> HOLDERS = List.of(Holder.values());
+    private static final Holder[] HOLDERS = Holder.values();
 
     /** The parts of the limit that stay for elastic holders and for requests, however much the firm holders have. */
     private static final int MIN_ELASTIC_PERCENT = 10;
@@ -25,13 +24,17 @@ public final class MemoryBudget {
 
     private static final long MAX_HEADROOM_BYTES = 4L << 20;
 
-    private final Map<Holder, AtomicLong> held = new EnumMap<>(Holder.class);
+    private final AtomicLong[] held = new AtomicLong[HOLDERS.length];
+    // Sums, which are read for each message.
+    private final AtomicLong allBytes = new AtomicLong();
+    private final AtomicLong firmBytes = new AtomicLong();
+
     private volatile long limitBytes;
     private volatile long storedBytes;
 
     public MemoryBudget(long limitBytes) {
         this.limitBytes = limitBytes;
-        HOLDERS.forEach(holder -> held.put(holder, new AtomicLong()));
+        Arrays.setAll(held, holder -> new AtomicLong());
     }
 
     public void setLimit(long bytes) {
@@ -49,36 +52,34 @@ public final class MemoryBudget {
 
     /** Charges memory, or releases it if the number is negative. */
     public void charge(Holder holder, long bytes) {
-        held.get(holder).addAndGet(bytes);
+        held[holder.ordinal()].addAndGet(bytes);
+        allBytes.addAndGet(bytes);
+        if (holder.isFirm()) {
+            firmBytes.addAndGet(bytes);
+        }
     }
 
     public long held(Holder holder) {
-        return held.get(holder).get();
+        return held[holder.ordinal()].get();
     }
 
     /** The memory of all holders. */
     public long held() {
-        long bytes = 0;
-        for (Holder holder : HOLDERS) {
-            bytes += held(holder);
-        }
-        return bytes;
+        return allBytes.get();
     }
 
     /** The memory of each holder, by its name, in the order of the holders. */
     public Map<String, Long> byHolder() {
         Map<String, Long> all = new LinkedHashMap<>();
-        HOLDERS.forEach(holder -> all.put(holder.text(), held(holder)));
+        for (Holder holder : HOLDERS) {
+            all.put(holder.text(), held(holder));
+        }
         return Collections.unmodifiableMap(all);
     }
 
     /** The memory of the firm holders. */
     public long firm() {
-        long bytes = 0;
-        for (Holder holder : HOLDERS) {
-            bytes += holder.isFirm() ? held(holder) : 0;
-        }
-        return bytes;
+        return firmBytes.get();
     }
 
     /** The memory of the firm holders from which this one gets no more. */
@@ -119,7 +120,7 @@ public final class MemoryBudget {
         long shared = elasticBytes() - stored;
         long left = shared - Math.min(percent(limit, HEADROOM_PERCENT), MAX_HEADROOM_BYTES);
         for (Holder other : HOLDERS) {
-            if (other.compareTo(elastic) < 0) {
+            if (other.ordinal() < elastic.ordinal()) {
                 left -= Math.min(held(other), percent(shared, other.guaranteedPercent));
             } else if (other != elastic && other.isElastic()) {
                 left -= other == Holder.QUEUES ? Math.max(0, held(other) - stored) : held(other);

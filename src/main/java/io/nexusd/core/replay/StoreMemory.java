@@ -11,6 +11,11 @@ import io.nexusd.model.Settings;
 /** Charges the store to the budget, and keeps each of its parts within its key and its allowance. Lives on the event loop of the router. */
 public final class StoreMemory {
 
+    /** The allowances are taken again when the budget has changed by one part in this many, far less than its headroom. */
+    private static final int STEP_DIVISOR = 2048;
+
+    private static final long MAX_STEP_BYTES = 128 * 1024;
+
     private final MemoryBudget budget;
     private final Store store;
     private final History history;
@@ -20,6 +25,7 @@ public final class StoreMemory {
     private final Account ofTopics;
     private final Account ofLog;
     private Settings.History keys;
+    private long heldAtBalance;
 
     public StoreMemory(MemoryBudget budget, Store store, History history, ReplayNode replay, Settings.History keys) {
         this.budget = budget;
@@ -39,7 +45,16 @@ public final class StoreMemory {
         balance();
     }
 
-    /** To be called after each burst of messages, and several times a second for the sake of other holders. */
+    /** Charges the store after a burst of messages . Returns whether the budget has changed so much that {@link #balance} is due. */
+    public boolean charge() {
+        ofLog.set(replay.ownBytes());
+        ofInherited.set(replay.inheritedBytes());
+        ofTopics.set(store.topicBytes());
+        ofHistory.set(history.memoryBytes());
+        return Math.abs(budget.held() - heldAtBalance) >= Math.min(MAX_STEP_BYTES, budget.limit() / STEP_DIVISOR);
+    }
+
+    /** Applies the present allowances. To be called once a second too, for the sake of other holders. */
     public void balance() {
         long logBytes = keys.lingerMs() == 0 ? 0 : keys.logBytes();
         replay.setLimits(new ReplayLimits(
@@ -53,5 +68,6 @@ public final class StoreMemory {
         // A quarter of the blocks of the history may be spare.
         history.setMaxBytes(Math.min(keys.maxBytes(), budget.allowance(Holder.HISTORY) / 4 * 3));
         ofHistory.set(history.memoryBytes());
+        heldAtBalance = budget.held();
     }
 }

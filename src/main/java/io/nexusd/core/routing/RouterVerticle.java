@@ -210,6 +210,13 @@ public final class RouterVerticle extends VerticleBase {
         return Math.min(configuredBytes, Shares.waiting(bus.memory().limit()));
     }
 
+    private void balanceIfDue() {
+        startupMemory.set(startupReplay.bytes(System.nanoTime()));
+        if (storeMemory.charge()) {
+            balance();
+        }
+    }
+
     private void balance() {
         long nowNs = System.nanoTime();
         if (notes.peers().joining().isMissingItsMesh()) {
@@ -294,7 +301,7 @@ public final class RouterVerticle extends VerticleBase {
         DispatchBatch batch =
                 dispatch.publishes(envelopes, System.nanoTime(), bus.spans().maker());
         tap.flush();
-        balance();
+        balanceIfDue();
         countPublishes(envelopes, batch.refused());
         meters.targets(batch.targets());
         return batch;
@@ -318,8 +325,11 @@ public final class RouterVerticle extends VerticleBase {
         Future<List<OverflowCount>> atLinks = forward(batch);
         Future<Void> stored =
                 batch.hasRetained() ? retained.committed().otherwise(batch::failRetained) : Future.succeededFuture();
-        return replay.whenWitnessed(jobs.confirmed(batch))
-                .compose(v -> stored)
+        Future<?> safe = replay.whenWitnessed(jobs.confirmed(batch));
+        if (safe.succeeded() && stored.succeeded() && atLinks.succeeded()) {
+            return atSubscribers.map(here -> batch.published(here, atLinks.result()));
+        }
+        return safe.compose(v -> stored)
                 .compose(v -> atSubscribers)
                 .compose(here -> atLinks.map(there -> batch.published(here, there)));
     }
@@ -353,7 +363,7 @@ public final class RouterVerticle extends VerticleBase {
     private Future<Received> onPeerMessages(PeerMessages messages) {
         replay.onPeerMessages(messages.messages());
         DispatchBatch batch = dispatch.peerMessages(messages, bus.spans().maker());
-        balance();
+        balanceIfDue();
         tap.flush();
         meters.targets(batch.targets());
         if (!batch.unassigned().isEmpty()) {
