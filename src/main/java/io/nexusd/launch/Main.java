@@ -60,6 +60,7 @@ public final class Main {
             case "token" -> exit(TokenCommand.run(rest, System.out, System.err));
             case "cds-train-cli" -> exit(CdsTraining.run());
             case "cds-train-daemon" -> DaemonTraining.run(rest);
+            case "cds-train-traffic" -> exit(TrafficTraining.run(rest));
             case "cds-train-resume" -> exit(ResumeTraining.run(rest));
             default -> daemon(args);
         }
