@@ -6,3 +6,4 @@ jobs:
   groups:
     - billing/orders/placed
     - repair/failed/orders
+    - reminders/reminders/due

@@ -1,4 +1,4 @@
-"""Writes an invoice for each order. Any number of these workers share the jobs."""
+"""Writes an invoice for each order, and schedules a reminder. Any number of these workers share the jobs."""
 
 import json
 import logging
@@ -6,11 +6,14 @@ import signal
 
 import nexusd
 
+REMINDER_DELAY_S = 5
+
 
 def bill(client: nexusd.Client, job: nexusd.Message) -> None:
     """Returning acknowledges the job. After an exception it comes again, and bad JSON is a dead letter at once."""
     order = job.json()
     invoice = {"cents": order["cents"], "text": f"{order['quantity']} x {order['item']}"}
+    client.publish("reminders/due", order["id"], delay=REMINDER_DELAY_S, dedup_id=order["id"])
     # A job can run twice after a failure. The id of the order lets receivers recognize a repeated invoice.
     client.publish(f"invoices/{order['id']}", json.dumps(invoice), content_type="application/json")
 

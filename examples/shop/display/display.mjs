@@ -1,4 +1,4 @@
-// Shows what happens in the shop. It is in no group, so each display gets every message.
+// Shows what happens in the shop. Each display gets every event, and one of them each reminder.
 import { NexusdClient } from 'nexusd-client';
 
 /** @param {import('nexusd-client').Message} message */
@@ -20,4 +20,6 @@ process.on('SIGTERM', () => client.drain());
 const filters = ['invoices/+', 'failed/orders', 'sensors/+/celsius'];
 const events = await client.subscribe(filters, show, { retained: true, awaitInterestMs: 5000 });
 events.on('gap', ({ missed, reason }) => console.log(`missing: ${missed ?? 'some'} messages (${reason})`));
+// A delay applies to jobs, so reminders need a consumer group.
+await client.subscribe('reminders/due', (job) => console.log(`reminder ${job.text()}: please pay`), { group: 'reminders', acknowledge: true });
 console.log('the display is on');

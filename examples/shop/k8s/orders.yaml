@@ -19,7 +19,7 @@ spec:
         - name: nexusd
           env:
             - name: NEXUSD_JOBS_GROUPS
-              value: billing/orders/placed,repair/failed/orders
+              value: billing/orders/placed,repair/failed/orders,reminders/reminders/due
       containers:
         - name: orders
           image: shop-orders:1

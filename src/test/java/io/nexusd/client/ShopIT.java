@@ -72,6 +72,10 @@ class ShopIT {
 
             await().atMost(LIMIT).until(() -> order("caviar").statusCode() == 422);
             assertBilled(shop, "milk", "2.40");
+            if (examples.equals(Path.of("examples"))) {
+                assertThat(order("milk").body()).contains("\"duplicate\":true");
+                shop.awaitLines("display | reminder ", 1);
+            }
             try (NexusdClient client = NexusdClient.connect("127.0.0.1:" + ports.get(2))) {
                 client.publish("orders/placed", "garbage");
             }
@@ -112,6 +116,7 @@ class ShopIT {
     private HttpResponse<String> order(String item) {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(0) + "/orders"))
                 .header("Content-Type", "application/json")
+                .header("Idempotency-Key", item)
                 .POST(HttpRequest.BodyPublishers.ofString(
                         JsonObject.of("item", item, "quantity", 2).encode()))
                 .build();

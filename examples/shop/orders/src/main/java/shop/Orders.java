@@ -5,7 +5,10 @@ import io.nexusd.client.NexusdException;
 import io.nexusd.client.Receipt;
 import io.nexusd.client.ResponderFailedException;
 import io.nexusd.spring.NexusdTemplate;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -14,6 +17,7 @@ import org.springframework.http.ProblemDetail;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -23,12 +27,12 @@ import org.springframework.web.bind.annotation.RestController;
 public class Orders {
     private static final Duration PRICE_TIMEOUT = Duration.ofSeconds(5);
 
-    record Cart(String item, int quantity) {}
+    record Cart(String item, int quantity, String customer) {}
 
     record Order(String id, String item, int quantity, long cents) {}
 
     /** With two copies, the order is billed even if one node is killed now. */
-    record Confirmation(Order order, int copies) {}
+    record Confirmation(Order order, int copies, boolean duplicate) {}
 
     private final NexusdClient client;
     private final NexusdTemplate nexusd;
@@ -44,11 +48,16 @@ public class Orders {
 
     @PostMapping("/orders")
     @ResponseStatus(HttpStatus.ACCEPTED)
-    Confirmation place(@RequestBody Cart cart) {
+    Confirmation place(@RequestBody Cart cart, @RequestHeader("Idempotency-Key") Optional<String> key) {
         String cents = client.request(nexusd.message("prices/quote", cart), PRICE_TIMEOUT).text();
-        Order order = new Order(UUID.randomUUID().toString(), cart.item(), cart.quantity(), Long.parseLong(cents));
-        Receipt receipt = nexusd.publishJob("orders/placed", order);
-        return new Confirmation(order, receipt.copies());
+        String customer = Objects.requireNonNullElse(cart.customer(), "guest");
+        // A repeated request gets the same id, and so places no second order.
+        String id = key.map(text -> UUID.nameUUIDFromBytes((customer + "\n" + text).getBytes(StandardCharsets.UTF_8)))
+                .orElseGet(UUID::randomUUID)
+                .toString();
+        Order order = new Order(id, cart.item(), cart.quantity(), Long.parseLong(cents));
+        Receipt receipt = nexusd.publishJob("orders/placed", order, job -> job.dedupId(id).orderKey(customer));
+        return new Confirmation(order, receipt.copies(), receipt.isDuplicate());
     }
 
     @ExceptionHandler
@@ -58,7 +67,7 @@ public class Orders {
 
     @ExceptionHandler
     ProblemDetail unavailable(NexusdException failure) {
-        // An unconfirmed order may have been placed, so the customer must not simply repeat it.
+        // An unconfirmed order may have been placed, so it is safe to repeat only with an Idempotency-Key.
         boolean isInDoubt = failure.reason() == NexusdException.Reason.UNCONFIRMED;
         HttpStatus status = isInDoubt ? HttpStatus.BAD_GATEWAY : HttpStatus.SERVICE_UNAVAILABLE;
         return ProblemDetail.forStatusAndDetail(status, failure.getMessage());
