@@ -1,4 +1,4 @@
-"""What the two programs for the shared scenarios have in common. docs/reference/client-contract.md describes their commands."""
+"""The common part of the two scenario programs. docs/reference/client-contract.md describes their commands."""
 
 import os
 import signal

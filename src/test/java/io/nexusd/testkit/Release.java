@@ -46,14 +46,23 @@ public enum Release {
         return directory;
     }
 
-    /** Returns a directory of the checkout, and a copy of it from this release unless the two are equal. */
+    /** Returns a directory of the checkout, and a copy of it from this release unless they differ only in the version of NexusD. */
     public List<Path> withCurrent(Path sources, Path scratch) {
         if (Needs.BASELINE.unmet(sources.getFileName() + " of the last release").isPresent()) {
             return List.of(sources);
         }
         Path released = extract(scratch, sources.toString()).resolve(sources);
-        List<String> diff =
-                List.of("diff", "-rq", "-x", "*.md", "-x", "target", sources.toString(), released.toString());
+        List<String> diff = List.of(
+                "diff",
+                "-rq",
+                "-I",
+                "<version>0\\.[0-9]\\.0</version>",
+                "-x",
+                "*.md",
+                "-x",
+                "target",
+                sources.toString(),
+                released.toString());
         return ShellCommand.attempt("", diff).exitCode() == 0 ? List.of(sources) : List.of(sources, released);
     }
 
