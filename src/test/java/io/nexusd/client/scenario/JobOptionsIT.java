@@ -2,16 +2,28 @@ package io.nexusd.client.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
+import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperty;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PublishResult.Mqtt5Qos1Result;
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscribe;
+import io.nexusd.testkit.CliRun;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TcpProxy;
 import io.nexusd.testkit.TestDaemon;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +40,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(ShowLogs.class)
 class JobOptionsIT {
     private static final int DELAY_MS = 2000;
+    private static final int MQTT_PORT = FreePort.tcp();
     private static final List<TestDaemon> NODES = new ArrayList<>();
     private static List<Application> applications = List.of();
     private static NexusdClient observer;
@@ -37,6 +50,8 @@ class JobOptionsIT {
         applications = Application.inEachLanguage();
         int seed = FreePort.tcp();
         NODES.add(TestDaemon.onLoopback("options-a")
+                .environment("NEXUSD_MQTT_PORT", String.valueOf(MQTT_PORT))
+                .environment("NEXUSD_MQTT_BIND", "127.0.0.1")
                 .environment("NEXUSD_MESH_PORT", String.valueOf(seed))
                 .start());
         NODES.add(TestDaemon.onLoopback("options-b")
@@ -160,6 +175,52 @@ class JobOptionsIT {
                         .isEqualTo(confirmed);
             }
         }
+    }
+
+    @Test
+    void shouldShareIdsAmongTheCommandLineHttpAndMqtt() throws IOException, InterruptedException {
+        observer.subscribe(workers("mixed"), job -> {});
+        JsonObject first = cli("--json PUB mixed x --dedup-id 7 --delay 2h")
+                .ends(0)
+                .objects()
+                .get(0);
+        assertThat(first.getBoolean("duplicate")).isFalse();
+        assertThat(cli("JOBS LIST workers/mixed --state delayed").ends(0).text())
+                .contains(first.getString("id"));
+        assertThat(cli("PUB mixed x --delay 367d").ends(2).err()).contains("366 days");
+        cli("PUB mixed x --delay 1s --order-key a").ends(6);
+
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + at(0) + "/v1/publish/mixed"))
+                .header("Nexusd-Dedup-Id", "7")
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .build();
+        assertThat(new JsonObject(HttpClient.newHttpClient()
+                                .send(request, HttpResponse.BodyHandlers.ofString())
+                                .body())
+                        .getMap())
+                .containsEntry("duplicate", true)
+                .containsEntry("message_id", first.getString("id"));
+
+        Mqtt5BlockingClient device = Mqtt5Client.builder()
+                .serverHost("127.0.0.1")
+                .serverPort(MQTT_PORT)
+                .buildBlocking();
+        device.connect();
+        Mqtt5Qos1Result result = (Mqtt5Qos1Result) device.publishWith()
+                .topic("mixed")
+                .qos(MqttQos.AT_LEAST_ONCE)
+                .userProperties()
+                .add("nexusd-dedup-id", "7")
+                .applyUserProperties()
+                .send();
+        device.disconnect();
+        assertThat(result.getPubAck().getUserProperties().asList())
+                .singleElement()
+                .isEqualTo(Mqtt5UserProperty.of("nexusd-duplicate-of", first.getString("id")));
+    }
+
+    private static CliRun cli(String command) {
+        return CliRun.start("127.0.0.1", NODES.get(1).appPort(), "", command.split(" ", -1));
     }
 
     private static Subscribe workers(String topic) {
