@@ -28,6 +28,7 @@ public final class EnvironmentLayer {
             CONFIG,
             BRIDGE_CONFIG,
             "NEXUSD_JAR",
+            "NEXUSD_ADDRESS",
             "NEXUSD_BRIDGE_JAR",
             "NEXUSD_JAVA_OPTS",
             "NEXUSD_CLI_HISTORY",
