@@ -51,13 +51,13 @@ class Role {
   async job() {
     try {
       const { topic, text = '0,sleep,0', awaits, delay, due, id, key } = this.options;
-      const { copies, missedGroups, duplicate, messageId } = await this.client.publish(topic, text.replaceAll(',', ' '), {
+      const { copies, missedGroups, duplicate, messageId } = await this.client.publish(topic, String(text).replaceAll(',', ' '), {
         awaitDeliveryMs: awaits && 60_000,
         requireJob: 'required' in this.options,
         resend: 'resends' in this.options,
-        delayMs: delay && Number(delay),
-        deliverAt: due && new Date(Number(due)),
-        dedupId: id,
+        delayMs: delay,
+        deliverAt: due && new Date(due),
+        dedupId: id?.toString(),
         orderKey: key,
       });
       this.#print(duplicate ? 'duplicate' : 'accepted', messageId);
