@@ -409,15 +409,12 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Each pod is a control group, and the kernel may give each group as much time as all other tests together. -->
+            <!-- These share a namespace of a cluster, and run on its node. -->
             <id>pods</id>
             <goals>
               <goal>integration-test</goal>
             </goals>
             <configuration>
-              <forkCount>3</forkCount>
-              <!-- The test of TLS may wait for a minute, so it begins first. -->
-              <runOrder>reversealphabetical</runOrder>
               <groups>pods</groups>
               <skipITs>${release-tier.skip}</skipITs>
             </configuration>

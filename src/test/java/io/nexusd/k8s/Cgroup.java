@@ -1,7 +1,6 @@
 package io.nexusd.k8s;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -75,23 +74,6 @@ public final class Cgroup implements AutoCloseable {
         return isEnforced()
                 ? ""
                 : "-XX:MaxRAM=" + memoryBytes + " -XX:ActiveProcessorCount=" + Math.max(1, (cpuMillis + 999) / 1000);
-    }
-
-    /** Returns the peak memory of the processes, or 0 if it is not recorded. */
-    long peakBytes() {
-        for (Path group : groups) {
-            for (String file : List.of("memory.max_usage_in_bytes", "memory.peak")) {
-                if (Files.exists(group.resolve(file))) {
-                    try {
-                        return Long.parseLong(
-                                Files.readString(group.resolve(file)).strip());
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
-                }
-            }
-        }
-        return 0;
     }
 
     /** Ends the limits of a running process. */

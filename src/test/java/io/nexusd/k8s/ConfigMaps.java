@@ -2,7 +2,6 @@ package io.nexusd.k8s;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
-import io.fabric8.kubernetes.api.model.Secret;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
@@ -55,13 +54,6 @@ final class ConfigMaps {
         texts.forEach((name, text) ->
                 data.put(name, Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8))));
         return data;
-    }
-
-    static Map<String, byte[]> files(Secret secret) {
-        Map<String, byte[]> files = new HashMap<>();
-        secret.getData()
-                .forEach((name, base64) -> files.put(name, Base64.getDecoder().decode(base64)));
-        return files;
     }
 
     /** Returns the settings of a YAML file by their full paths. */

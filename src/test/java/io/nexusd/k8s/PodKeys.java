@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 final class PodKeys {
     static final Map<String, String> PORTS = Map.of("mesh.port", "5771", "app.port", "5772", "admin.port", "9190");
 
-    /** Keys that need files or directories which the manifests of the base do not mount. {@link TlsOverlaysLabIT} and others change them. */
+    /** Keys that need files or directories which the manifests of the base do not mount. {@link TlsOverlaysPodIT} and others change them. */
     private static final Pattern NEED_VOLUMES =
             Pattern.compile("(tls|auth|acl)\\..*|(mesh|app|admin)\\.tls\\..*|discovery\\.(keys|verify)|app\\.socket.*");
 
@@ -30,7 +30,7 @@ final class PodKeys {
     static Map<String, String> fitting() {
         Map<String, String> fitting = new HashMap<>(PORTS);
         List.of("mesh.bind", "app.bind", "admin.bind").forEach(key -> fitting.put(key, "::"));
-        fitting.put("discovery.multicast.interface", "mesh");
+        fitting.put("discovery.multicast.interface", "eth0");
         // One pod by its name as well, and a name that does not exist.
         fitting.put("peers.static", "nexusd-0.nexusd-headless:5671,nobody.nexusd-headless:5671");
         fitting.put("peers.dns", "nexusd-headless:5671,nexusd-headless:" + PORTS.get("mesh.port"));

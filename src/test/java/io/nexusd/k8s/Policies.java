@@ -58,10 +58,9 @@ final class Policies {
     }
 
     private static String chain(String hook, String device, boolean isLimited, CharSequence allowed) {
-        // The kubelet reaches its pods over the management network to run the probes.
         return "chain pods_" + hook + " {\ntype filter hook " + hook + " priority 0; policy accept;\n"
                 + (isLimited
-                        ? device + " != \"mesh\" accept\nct state established,related accept\n" + allowed + "drop\n"
+                        ? device + " \"lo\" accept\nct state established,related accept\n" + allowed + "drop\n"
                         : "")
                 + "}\n";
     }

@@ -87,22 +87,6 @@ public final class Host {
                 .start());
     }
 
-    /**
-     * Starts another program in place of a daemon.
-     *
-     * @param outside command line prefix outside the network namespace
-     * @param command the command inside
-     */
-    public TestDaemon startCommand(String nodeName, List<String> outside, List<String> command) {
-        List<String> prefix = new ArrayList<>(outside);
-        prefix.addAll(inside());
-        return remember(TestDaemon.builder(lab.name() + nodeName)
-                .prefix(prefix)
-                .reachedAt(managementAddress == null ? address : managementAddress, 5672, 9090)
-                .command(command)
-                .start());
-    }
-
     private TestDaemon.Builder builder(String nodeName, int appPort, int adminPort, Options options) {
         String reach = managementAddress == null ? address : managementAddress;
         return TestDaemon.builder(lab.name() + nodeName)

@@ -22,8 +22,8 @@ public final class Measure implements Runnable {
     @Option(
             names = "--only",
             split = ",",
-            defaultValue = "interest,idle,pods",
-            description = "What to measure; ${DEFAULT-VALUE}. pods needs root and network namespaces.")
+            defaultValue = "interest,idle",
+            description = "What to measure; by default ${DEFAULT-VALUE}. Also pods, on the node of a cluster.")
     private List<String> only;
 
     @Option(

@@ -18,12 +18,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** A namespace that one test has to itself, on the cluster of {@code -Dnexusd.kube.context}. Closing deletes the namespace. */
-final class Kube implements AutoCloseable {
+public final class Kube implements AutoCloseable {
     static final Duration LIMIT = Duration.ofMinutes(4);
     static final Duration POLL = Duration.ofSeconds(1);
     private static final String MANIFEST_IMAGE =
             read("k8s/base/statefulset.yaml").replaceFirst("(?s).*\\simage: (\\S+).*", "$1");
-    static final String IMAGE = System.getProperty("nexusd.kube.image", MANIFEST_IMAGE);
+    public static final String IMAGE = System.getProperty("nexusd.kube.image", MANIFEST_IMAGE);
 
     /** Binds the commands of a script to the context and the namespace, and applies kustomizations with the image under test. */
     private static final String PREAMBLE = """
@@ -43,7 +43,7 @@ final class Kube implements AutoCloseable {
     private final FileChannel lock;
 
     /** Waits until tests in other JVMs are done with the namespace. Does not create it. */
-    Kube(String namespace) throws IOException {
+    public Kube(String namespace) throws IOException {
         Needs.KUBERNETES.require();
         this.namespace = namespace;
         lock = FileChannel.open(
@@ -88,6 +88,10 @@ final class Kube implements AutoCloseable {
 
     /** Starts a script of bash. */
     Program start(String script) {
+        return new Program(command(script));
+    }
+
+    public List<String> command(String script) {
         List<String> command = new ArrayList<>(
                 List.of(System.getProperty("nexusd.kube.prefix", "env").split(" +", -1)));
         command.addAll(List.of(
@@ -98,11 +102,11 @@ final class Kube implements AutoCloseable {
                 System.getProperty("nexusd.kube.context"),
                 namespace,
                 "s|image: " + MANIFEST_IMAGE + "|image: " + IMAGE + "|"));
-        return new Program(command);
+        return command;
     }
 
     /** Returns the output of a script that must succeed. */
-    String run(String script) {
+    public String run(String script) {
         try (Program program = start(script)) {
             return program.awaitSuccess();
         }
@@ -131,7 +135,7 @@ final class Kube implements AutoCloseable {
     }
 
     /** Waits until a StatefulSet has exactly this many pods, all current and ready. */
-    void awaitPods(String set, int count) {
+    public void awaitPods(String set, int count) {
         run("kubectl rollout status --timeout=4m statefulset " + set);
         awaitOutput(
                 "kubectl get -o jsonpath='<{.status.replicas} {.status.readyReplicas}>' statefulset " + set,

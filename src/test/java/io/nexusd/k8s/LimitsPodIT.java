@@ -8,7 +8,6 @@ import io.nexusd.lab.Flood;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.testkit.Figures;
 import io.nexusd.testkit.LedgerCheck;
-import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShowLogs;
 import java.time.Duration;
@@ -24,8 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Tag("pods")
 @ExtendWith(ShowLogs.class)
-@LongRun
-class PodLimitsLabIT {
+class LimitsPodIT {
     private static final int PER_SECOND = 10_000;
     private static final int SECONDS = Integer.getInteger("nexusd.pod-load-seconds", 5);
 
@@ -34,11 +32,11 @@ class PodLimitsLabIT {
 
     @Test
     void shouldStayWithinTheLimitsUnderLoad() {
-        try (Cluster cluster = Cluster.withPods(2)) {
+        try (PodSet cluster = new PodSet()) {
             cluster.apply(Manifests.render(KustomizationTest.BASE));
             cluster.scale(2);
-            List<Pod> pods = cluster.awaitReady(2, Cluster.SOON);
-            MeshState.awaitFull(Cluster.SOON, cluster.daemons());
+            List<RunningPod> pods = cluster.awaitReady(2);
+            MeshState.awaitFull(PodSet.SOON, cluster.daemons());
             int count = PER_SECOND * SECONDS;
             ForeignSubscription subscription = pods.get(1)
                     .daemon()
@@ -48,32 +46,28 @@ class PodLimitsLabIT {
                             .setAcceptBatches(true)
                             .build())
                     .counting();
-            MeshState.awaitInterest(pods.get(0).daemon(), "load", 1, Cluster.SOON);
+            MeshState.awaitInterest(pods.get(0).daemon(), "load", 1, PodSet.SOON);
             Flood flood = Flood.start(pods.get(0).daemon().client(), "load", count, PER_SECOND);
             assertThat(flood.awaitEnd(LIMIT)).isEqualTo(count);
             await("each message received or counted as dropped")
                     .atMost(LIMIT)
                     .until(() -> subscription.received() + dropped(pods) == count);
-            for (Pod pod : pods) {
+            for (RunningPod pod : pods) {
                 LedgerCheck.awaitBalance(pod.daemon());
             }
             Figures.note("received %d, dropped %d of %d".formatted(subscription.received(), dropped(pods), count));
-            for (Pod pod : pods) {
-                long peakBytes = pod.files().peakBytes();
-                Figures.note("%s: peak %d MiB of %d MiB, limits enforced: %s"
-                        .formatted(
-                                pod.name(),
-                                peakBytes >> 20,
-                                pod.memoryLimitBytes() >> 20,
-                                pod.files().isLimited()));
+            for (RunningPod pod : pods) {
+                long peakBytes = pod.peakBytes();
+                Figures.note("%s: peak %d MiB of %d MiB"
+                        .formatted(pod.name(), peakBytes >> 20, pod.memoryLimitBytes() >> 20));
                 assertThat(pod.restarts()).as("restarts of %s", pod.name()).isZero();
-                assertThat(pod.isReady()).as("%s ready", pod.name()).isTrue();
+                assertThat(pod.hasStayedReady()).as("%s ready", pod.name()).isTrue();
                 assertThat(peakBytes).isLessThan(pod.memoryLimitBytes());
             }
         }
     }
 
-    private static long dropped(List<Pod> pods) {
+    private static long dropped(List<RunningPod> pods) {
         return pods.stream()
                 .mapToLong(pod -> (long) pod.daemon().metric("nexusd_messages_dropped_total", ""))
                 .sum();

@@ -7,7 +7,6 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.nexusd.certs.CertificateAuthority;
 import io.nexusd.certs.PemPair;
-import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -26,8 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The deployments with TLS: with renewed certificates, and during the change from a mesh without TLS and back. */
 @Tag("pods")
 @ExtendWith(ShowLogs.class)
-@LongRun
-class TlsOverlaysLabIT {
+class TlsOverlaysPodIT {
     private static final String SECRETS = "k8s/overlays/tls-secrets";
     private static final String CERT_MANAGER = "k8s/overlays/tls-cert-manager";
     private static final String SERVER_NAME = "nexusd-lb.nexusd.svc";
@@ -43,7 +41,7 @@ class TlsOverlaysLabIT {
         CertManager issuer = new CertManager();
         String overlay = Manifests.text(CERT_MANAGER);
         Path authorities = Files.writeString(dir.resolve("ca.crt"), issuer.authorityPem());
-        try (Cluster cluster = Cluster.withPods(PODS)) {
+        try (PodSet cluster = new PodSet()) {
             cluster.apply(issuer.issue(overlay));
             List<TestDaemon> daemons = assertEncrypted(cluster, authorities);
             try (PodLoad load = new PodLoad(daemons)) {
@@ -59,12 +57,12 @@ class TlsOverlaysLabIT {
     void shouldChangeARunningMeshToTlsAndBackWithoutALoss() {
         CertificateAuthority old = CertificateAuthority.create("default", VALIDITY);
         CertificateAuthority fresh = CertificateAuthority.create("default", VALIDITY);
-        try (Cluster cluster = Cluster.withPods(PODS)) {
+        try (PodSet cluster = new PodSet()) {
             cluster.apply(secret(old, old.certificatePem()));
             cluster.apply(withModes(Manifests.render(SECRETS), "off", "off"));
-            cluster.awaitReady(PODS, Cluster.SOON);
+            cluster.awaitReady(PODS);
             List<TestDaemon> daemons = cluster.daemons();
-            MeshState.awaitFull(Cluster.SOON, daemons);
+            MeshState.awaitFull(PodSet.SOON, daemons);
             try (PodLoad load = new PodLoad(daemons)) {
                 load.awaitFlow();
                 TlsChanges.awaitApplied(daemons, () -> setModes(cluster, "optional"));
@@ -88,11 +86,11 @@ class TlsOverlaysLabIT {
     }
 
     /** Checks that the pods use TLS for each other and for applications, and returns them. */
-    private static List<TestDaemon> assertEncrypted(Cluster cluster, Path authorities) {
-        cluster.awaitReady(PODS, Cluster.SOON);
+    private static List<TestDaemon> assertEncrypted(PodSet cluster, Path authorities) {
+        cluster.awaitReady(PODS);
         List<TestDaemon> daemons = cluster.daemons();
         daemons.forEach(daemon -> daemon.withTls(authorities, SERVER_NAME));
-        MeshState.awaitFull(Cluster.SOON, daemons);
+        MeshState.awaitFull(PodSet.SOON, daemons);
         MeshState.assertMessagesCross(daemons);
         awaitLinks(daemons, PODS - 1);
         return daemons;
@@ -110,8 +108,8 @@ class TlsOverlaysLabIT {
     }
 
     /** The listener for applications keeps serving clients without TLS. */
-    private static void setModes(Cluster cluster, String mesh) {
-        ConfigMap map = cluster.configMap("nexusd-config");
+    private static void setModes(PodSet cluster, String mesh) {
+        ConfigMap map = cluster.configMap();
         cluster.apply(withModes(new Manifests(List.of(map)), mesh, mesh.equals("off") ? "off" : "optional"));
     }
 

@@ -11,7 +11,6 @@ import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.nexusd.config.KeyValues;
 import io.nexusd.testkit.Figures;
 import io.nexusd.testkit.LiveFile;
-import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -45,8 +44,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Tag("pods")
 @ExtendWith(ShowLogs.class)
-@LongRun
-class LiveEditsLabIT {
+class LiveEditsPodIT {
     private static final int PODS = 3;
     private static final int INVALID_EDITS = Integer.getInteger("nexusd.invalid-edits", 15);
 
@@ -67,7 +65,7 @@ class LiveEditsLabIT {
     /** The port of the probes. If it changes while the probes stay the same, the pods are restarted. */
     private static final Set<String> PUT_BACK_AT_ONCE = Set.of("cluster.id", "admin.port");
 
-    private static Cluster cluster;
+    private static PodSet cluster;
     private static List<TestDaemon> daemons;
     private static PodLoad load;
 
@@ -78,16 +76,17 @@ class LiveEditsLabIT {
 
     @BeforeAll
     static void start() {
-        cluster = Cluster.withPods(PODS);
+        cluster = new PodSet();
         Manifests manifests = Manifests.render(KustomizationTest.BASE);
         // The NetworkPolicy has to allow a new port before the port changes.
         List<NetworkPolicy> policies = manifests.all(NetworkPolicy.class).stream()
                 .map(policy -> Policies.withPort(policy, "mesh", Integer.parseInt(PodKeys.PORTS.get("mesh.port"))))
                 .toList();
         cluster.apply(manifests.replacing(policies));
-        cluster.awaitReady(PODS, Cluster.SOON);
+        cluster.awaitReady(PODS);
+        cluster.enforcePolicies(manifests.replacing(policies));
         daemons = cluster.daemons();
-        MeshState.awaitFull(Cluster.SOON, daemons);
+        MeshState.awaitFull(PodSet.SOON, daemons);
         load = new PodLoad(daemons);
     }
 
@@ -96,7 +95,9 @@ class LiveEditsLabIT {
         if (load != null) {
             load.close();
         }
-        cluster.close();
+        if (cluster != null) {
+            cluster.close();
+        }
     }
 
     @BeforeEach
@@ -142,7 +143,7 @@ class LiveEditsLabIT {
         change(PodKeys.back(changed, usual), false);
         change(live, false);
         change(PodKeys.back(live.keySet(), usual), false);
-        cluster.awaitReady(PODS, LIMIT);
+        cluster.awaitReady(PODS);
         assertUndisturbed();
     }
 
@@ -153,9 +154,9 @@ class LiveEditsLabIT {
             before.put(key, file.get(key) == null ? KeyValues.defaultText(key) : file.get(key));
             file.set(key, value);
         });
-        cluster.edit(MAP, old -> ConfigMaps.withFiles(old, yaml(file)));
+        cluster.edit(old -> ConfigMaps.withFiles(old, yaml(file)));
         if (isLogged) {
-            LiveFile.hangUp(daemons.toArray(TestDaemon[]::new));
+            cluster.pods().forEach(pod -> pod.signal("HUP"));
         }
         String what = values.size() == 1 ? values.toString() : values.size() + " keys at once";
         values.forEach((key, value) -> {
@@ -219,7 +220,7 @@ class LiveEditsLabIT {
     private static void refuse(InvalidConfigMaps.Edit edit, String what) {
         List<JsonObject> before = daemons.stream().map(LiveFile::shown).toList();
         List<Long> refusals =
-                daemons.stream().map(LiveEditsLabIT::loggedRefusals).toList();
+                daemons.stream().map(LiveEditsPodIT::loggedRefusals).toList();
         List<Double> failures = daemons.stream()
                 .map(daemon -> daemon.metric("nexusd_config_reloads_total", "failure"))
                 .toList();
@@ -250,9 +251,9 @@ class LiveEditsLabIT {
 
     /** Waits until every pod has read its current files. */
     private static void editAndAwaitReading(UnaryOperator<ConfigMap> change) {
+        cluster.edit(change);
         long nowMs = System.currentTimeMillis();
-        cluster.edit(MAP, change);
-        LiveFile.hangUp(daemons.toArray(TestDaemon[]::new));
+        cluster.pods().forEach(pod -> pod.signal("HUP"));
         daemons.forEach(daemon ->
                 awaitSoon("reading by " + daemon, () -> lastReload(daemon).getLong("at_ms") >= nowMs));
     }
@@ -286,7 +287,7 @@ class LiveEditsLabIT {
         load.assertNothingLost("at the end");
         Figures.note("published under edits: " + load.published());
         List<String> complaints = new ArrayList<>();
-        for (Pod pod : cluster.pods()) {
+        for (RunningPod pod : cluster.pods()) {
             assertThat(pod.restarts()).as("restarts of %s", pod.name()).isZero();
             pod.daemon().logLines().stream()
                     .filter(line -> line.contains("bus handler failed") || line.startsWith("\tat "))

@@ -3,7 +3,6 @@ package io.nexusd.k8s;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.testkit.LiveFile;
-import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -15,11 +14,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Other deployments on Kubernetes: static peers and multicast. */
 @Tag("pods")
 @ExtendWith(ShowLogs.class)
-@LongRun
-class OverlaysLabIT {
+class OverlaysPodIT {
     @Test
     void shouldFormAMeshWithStaticPeers() {
-        try (Cluster cluster = Cluster.withPods(3)) {
+        try (PodSet cluster = new PodSet()) {
             cluster.apply(Manifests.render(KustomizationTest.STATIC));
             List<TestDaemon> daemons = meshed(cluster, 3);
             assertThat(LiveFile.inForce(daemons.get(0), "peers.static"))
@@ -30,20 +28,32 @@ class OverlaysLabIT {
 
     @Test
     void shouldFormAMeshByMulticastOnTheHostNetwork() {
-        try (Cluster cluster = Cluster.onLan(2)) {
+        try (PodSet cluster = new PodSet()) {
             cluster.apply(Manifests.render(KustomizationTest.MULTICAST));
-            cluster.scale(2);
-            List<TestDaemon> daemons = meshed(cluster, 2);
-            assertThat(daemons.get(0).metric("nexusd_discovery_beacons_received_total"))
-                    .isPositive();
+            // The overlay allows one pod on a node, so the second daemon runs on the node itself.
+            cluster.scale(1);
+            TestDaemon pod = cluster.awaitReady(1).get(0).daemon();
+            try (TestDaemon beside = TestDaemon.onLoopback("beside")
+                    // JDK 17 cannot read the control groups of a node that it has entered from outside.
+                    .quickWith("-Xmx128m", "-XX:-UseContainerSupport")
+                    .environment("NEXUSD_MESH_BIND", pod.address())
+                    .environment("NEXUSD_NODE_ADVERTISE", pod.address())
+                    .environment("NEXUSD_DISCOVERY_MULTICAST_ENABLED", "true")
+                    .start()
+                    .awaitReady()) {
+                MeshState.awaitFull(PodSet.SOON, List.of(pod, beside));
+                MeshState.assertMessagesCross(List.of(pod, beside));
+                assertThat(pod.metric("nexusd_discovery_beacons_received_total"))
+                        .isPositive();
+            }
         }
     }
 
     /** Waits until the pods form a mesh and checks that messages are delivered. */
-    static List<TestDaemon> meshed(Cluster cluster, int count) {
-        cluster.awaitReady(count, Cluster.SOON);
+    static List<TestDaemon> meshed(PodSet cluster, int count) {
+        cluster.awaitReady(count);
         List<TestDaemon> daemons = cluster.daemons();
-        MeshState.awaitFull(Cluster.SOON, daemons);
+        MeshState.awaitFull(PodSet.SOON, daemons);
         MeshState.assertMessagesCross(daemons);
         return daemons;
     }
