@@ -1,6 +1,5 @@
 package io.nexusd.model;
 
-import io.nexusd.telemetry.SafeText;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.OffsetDateTime;
@@ -22,6 +21,9 @@ public record JobOptions(boolean isRequired, String resendId, long dueMs, String
     private static final List<String> KEYS = List.of(JobHeaders.DEDUP_ID, JobHeaders.ORDER_KEY, JobHeaders.RESEND_ID);
     private static final int LAST_YEAR = 9999;
     private static final long MALFORMED = -1;
+
+    /** A header, and the rule that it breaks with its remedy. */
+    public record Problem(String header, String rule) {}
 
     /** A dead letter has the headers of its message, but no options. */
     public static JobOptions of(Envelope message) {
@@ -60,16 +62,15 @@ public record JobOptions(boolean isRequired, String resendId, long dueMs, String
     }
 
     /** The rule that the headers of a publish with this lifetime break; empty if they are valid. */
-    public static Optional<String> problemWith(Map<String, String> headers, long ttlMs, long wallMs) {
+    public static Optional<Problem> problemWith(Map<String, String> headers, long ttlMs, long wallMs) {
         String required = headers.getOrDefault(JobHeaders.REQUIRE_JOB, "false");
         if (!required.equals("true") && !required.equals("false")) {
-            return problem(headers, JobHeaders.REQUIRE_JOB, "it must be true or false");
+            return problem(JobHeaders.REQUIRE_JOB, "it must be true or false");
         }
         for (String name : KEYS) {
             String key = headers.get(name);
             if (key != null && (key.isEmpty() || key.getBytes(StandardCharsets.UTF_8).length > MAX_KEY_BYTES)) {
                 return problem(
-                        headers,
                         name,
                         "it must have 1 to " + MAX_KEY_BYTES + " bytes; omit it, or send a digest of a longer value");
             }
@@ -77,16 +78,15 @@ public record JobOptions(boolean isRequired, String resendId, long dueMs, String
         return problemWithDelay(headers, ttlMs, wallMs);
     }
 
-    private static Optional<String> problemWithDelay(Map<String, String> headers, long ttlMs, long wallMs) {
+    private static Optional<Problem> problemWithDelay(Map<String, String> headers, long ttlMs, long wallMs) {
         boolean isRelative = headers.containsKey(JobHeaders.DELAY_MS);
         String name = isRelative ? JobHeaders.DELAY_MS : JobHeaders.DELIVER_AT;
         long delayMs = parseDelayMs(headers, wallMs);
         if (isRelative && headers.containsKey(JobHeaders.DELIVER_AT)) {
-            return problem(headers, name, "it cannot be combined with " + JobHeaders.DELIVER_AT + "; send one of them");
+            return problem(name, "it cannot be combined with " + JobHeaders.DELIVER_AT + "; send one of them");
         }
         if (delayMs == MALFORMED || delayMs > MAX_DELAY_MS) {
             return problem(
-                    headers,
                     name,
                     isRelative
                             ? "it must be a whole number of milliseconds from 0 to " + MAX_DELAY_MS + " (366 days)"
@@ -94,14 +94,12 @@ public record JobOptions(boolean isRequired, String resendId, long dueMs, String
         }
         if (delayMs > 0 && headers.containsKey(JobHeaders.ORDER_KEY)) {
             return problem(
-                    headers,
                     name,
                     "it cannot be combined with " + JobHeaders.ORDER_KEY
                             + ", because a job cannot both keep its place and start on time; send one of them");
         }
         if (ttlMs > 0 && ttlMs <= delayMs) {
             return problem(
-                    headers,
                     name,
                     "the message would expire before it is due, since its lifetime of " + ttlMs
                             + " ms counts from the publish; send a longer ttl_ms");
@@ -109,8 +107,8 @@ public record JobOptions(boolean isRequired, String resendId, long dueMs, String
         return Optional.empty();
     }
 
-    private static Optional<String> problem(Map<String, String> headers, String name, String rule) {
-        return Optional.of("the header " + name + " is '" + SafeText.excerpt(headers.get(name)) + "'; " + rule);
+    private static Optional<Problem> problem(String header, String rule) {
+        return Optional.of(new Problem(header, rule));
     }
 
     /** A time in the past is no delay. */

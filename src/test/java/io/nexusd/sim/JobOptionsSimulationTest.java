@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexusd.bus.Storage.Table;
-import io.nexusd.model.JobOptions;
 import io.nexusd.proto.jobs.ChangeJobsRequest;
 import io.nexusd.proto.jobs.JobState;
 import io.nexusd.proto.sidecar.AckRequest;
@@ -79,8 +78,9 @@ class JobOptionsSimulationTest {
         "nexusd-dedup-id, '', 1 to 256"
     })
     void shouldNameValueAndRuleOfABadHeader(String header, String value, String rule) {
-        assertThat(JobOptions.problemWith(Map.of(header, value), 0, 0).orElseThrow())
-                .contains(header, "'" + value + "'", rule);
+        JobDesk desk = new JobDesk(JobDesk.mesh(1, 1, false).up(), 0);
+        assertThatThrownBy(() -> desk.client().publish(job(header, value)))
+                .hasMessageContainingAll(header, "'" + value + "'", rule);
     }
 
     @Test

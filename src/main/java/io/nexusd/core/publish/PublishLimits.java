@@ -4,6 +4,7 @@ import io.nexusd.codec.EventSize;
 import io.nexusd.codec.HeaderDecoder;
 import io.nexusd.model.JobOptions;
 import io.nexusd.model.Settings;
+import io.nexusd.telemetry.SafeText;
 import java.util.Map;
 import java.util.Optional;
 
@@ -59,7 +60,10 @@ public final class PublishLimits {
     /** The same for the options of jobs among the headers that the publisher has set. */
     static Optional<PublishRefusal> problemWithOptions(Map<String, String> headers, long ttlMs) {
         return JobOptions.problemWith(headers, ttlMs, System.currentTimeMillis())
-                .flatMap(text -> refused(PublishRefusal.Reason.INVALID, text));
+                .flatMap(problem -> refused(
+                        PublishRefusal.Reason.INVALID,
+                        "the header " + problem.header() + " is '" + SafeText.excerpt(headers.get(problem.header()))
+                                + "'; " + problem.rule()));
     }
 
     private static Optional<PublishRefusal> refused(PublishRefusal.Reason reason, String text) {
