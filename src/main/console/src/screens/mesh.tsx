@@ -121,7 +121,7 @@ function Peers({ mesh: data, from, isPartial }: { mesh: MeshView; from: NodeInfo
     { id: "queued", title: "Waiting", unit: "messages", number: true, value: (row) => row.queued ?? Number.NaN, cell: (row) => count(row.queued) },
     { id: "tls", title: "TLS", minor: true, value: (row) => tlsOf(row.view), cell: (row) => tlsOf(row.view) },
     { id: "silent", title: "Last heard", number: true, minor: true, value: (row) => row.view?.silent_ms ?? Number.NaN, cell: (row) => (row.view?.silent_ms === undefined ? NONE : `${duration(row.view.silent_ms)} ago`) },
-    { id: "uptime", title: "Started", number: true, minor: true, value: (row) => row.node.started_at_ms, cell: (row) => `${duration(data.at_ms - row.node.started_at_ms)} ago` },
+    { id: "uptime", title: "Started", number: true, minor: true, value: (row) => row.node.started_at_ms ?? 0, cell: (row) => (row.node.started_at_ms ? `${duration(data.at_ms - row.node.started_at_ms)} ago` : "") },
   ];
   return (
     <Table

@@ -153,7 +153,7 @@ export function Nodes() {
                 caption="Nodes"
                 columns={[
                   ...columns(health, true),
-                  { id: "up", title: "Up", number: true, minor: true, value: (row) => -row.started_at_ms, cell: (row) => (row.started_at_ms > 0 ? duration(health.at_ms - row.started_at_ms) : NONE) },
+                  { id: "up", title: "Up", number: true, minor: true, value: (row) => -(row.started_at_ms ?? 0), cell: (row) => (row.started_at_ms ? duration(health.at_ms - row.started_at_ms) : NONE) },
                 ]}
                 rows={health.nodes}
                 keyOf={(row) => row.id}

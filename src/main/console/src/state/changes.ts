@@ -56,7 +56,7 @@ function comparePeers(before: LivePeer, after: LivePeer, add: (level: Level, tex
 /** All known changes, the newest first: those seen on this page, starts of nodes in the last hour, and the last reload. */
 export function allChanges(seen: Change[], mesh: Mesh | undefined, config: Config | undefined, nowMs: number): Change[] {
   const joined = new Set(seen.flatMap((change) => change.node ?? []));
-  const starts = startsOf((mesh?.nodes ?? []).filter((node) => nowMs - node.started_at_ms < HOUR_MS && !joined.has(node.id)));
+  const starts = startsOf((mesh?.nodes ?? []).filter((node) => nowMs - startOf(node) < HOUR_MS && !joined.has(node.id)));
   const reload = config?.last_reload;
   const reloads: Change[] =
     reload === undefined || !isChange(reload)
@@ -76,16 +76,21 @@ export function isChange(reload: NonNullable<Config["last_reload"]>): boolean {
   return !reload.successful || reload.changed.length > 0;
 }
 
+/** A node that only others know states no start. */
+function startOf(node: NodeInfo): number {
+  return node.started_at_ms ?? 0;
+}
+
 /** Nodes that started within a minute of each other are one change. */
 function startsOf(nodes: NodeInfo[]): Change[] {
   const started: NodeInfo[][] = [];
-  for (const node of [...nodes].sort((a, b) => a.started_at_ms - b.started_at_ms)) {
+  for (const node of [...nodes].sort((a, b) => startOf(a) - startOf(b))) {
     const last = started.at(-1);
-    if (last !== undefined && node.started_at_ms - last[0]!.started_at_ms < TOGETHER_MS) {
+    if (last !== undefined && startOf(node) - startOf(last[0]!) < TOGETHER_MS) {
       last.push(node);
     } else {
       started.push([node]);
     }
   }
-  return started.map((group) => ({ atMs: group.at(-1)!.started_at_ms, level: "good", text: `${names(group.map(({ name }) => name))} started` }));
+  return started.map((group) => ({ atMs: startOf(group.at(-1)!), level: "good", text: `${names(group.map(({ name }) => name))} started` }));
 }

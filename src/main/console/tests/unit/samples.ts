@@ -14,6 +14,8 @@ export function sampleWith(changed: Partial<Sample> = {}): Sample {
     config_differs: 0,
     peers: [],
     topics: [],
+    others: { published: 0, from_peers: 0, bytes: 0 },
+    memory: { limit_bytes: 1_000_000, held_bytes: {} },
     total_clients: 0,
     clients: [],
     ...changed,
@@ -21,7 +23,7 @@ export function sampleWith(changed: Partial<Sample> = {}): Sample {
 }
 
 export function peer(name: string, changed: Partial<LivePeer> = {}): LivePeer {
-  return { id: `id-${name}`, name, state: "alive", linked: true, queued: 0, ...changed };
+  return { id: `id-${name}`, name, state: "alive", silent_ms: 0, linked: true, queued: 0, ...changed };
 }
 
 export function client(id: string, changed: Partial<Client> = {}): Client {
@@ -47,11 +49,12 @@ export function meshOf(names: string[], broken: string[] = []): Mesh {
   return {
     at_ms: 1_000_000,
     self: names[0]!,
+    sparse: false,
     whole: broken.length === 0,
-    nodes: names.map((name) => ({ id: name, name, cluster: "c", version: "1", started_at_ms: 0, endpoint: `${name}:5671`, app_port: 5672 })),
+    nodes: names.map((name) => ({ id: name, name, cluster: "c", version: "1", started_at_ms: 0, endpoint: `${name}:5671`, app_port: 5672, protocol: 2 })),
     views: names.map((from) => ({
       id: from,
-      peers: names.filter((to) => to !== from).map((to) => ({ id: to, state: "alive" as const, linked: !broken.includes(`${from}>${to}`) })),
+      peers: names.filter((to) => to !== from).map((to) => ({ id: to, state: "alive" as const, silent_ms: 0, linked: !broken.includes(`${from}>${to}`) })),
     })),
     problems: broken.map((pair) => {
       const [from, to] = pair.split(">") as [string, string];

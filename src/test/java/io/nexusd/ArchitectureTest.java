@@ -31,8 +31,8 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.SecurityOptions;
 import io.nexusd.core.routing.RouterVerticle;
-import io.nexusd.frontend.admin.inspect.MeshReport;
 import io.nexusd.launch.sidecar.SidecarVerticle;
+import io.nexusd.proto.views.MeshReport;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.VerticleBase;
 
@@ -74,9 +74,14 @@ class ArchitectureTest {
         "io.nexusd.proto.."
     };
 
-    /** The generated messages, except for the control messages that all layers share (ADR 231). */
+    /** The generated messages, except for the control messages that all layers share (ADR 280). */
     private static final DescribedPredicate<JavaClass> WIRE_MESSAGES = resideInAnyPackage("io.nexusd.proto..")
-            .and(DescribedPredicate.not(resideInAnyPackage("io.nexusd.proto.jobs..")));
+            .and(DescribedPredicate.not(resideInAnyPackage(
+                    "io.nexusd.proto.admin..",
+                    "io.nexusd.proto.jobs..",
+                    "io.nexusd.proto.notes..",
+                    "io.nexusd.proto.survey..",
+                    "io.nexusd.proto.views..")));
 
     @ArchTest
     static final ArchRule MODEL_KNOWS_NOTHING_ABOVE_IT = noClasses()
@@ -123,9 +128,9 @@ class ArchitectureTest {
             .that()
             .resideInAPackage("io.nexusd..admin.inspect..")
             .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(
-                    "io.nexusd.proto..", "io.nexusd.transport..", "io.vertx.core.json..", "io.vertx.core.http..");
+            .dependOnClassesThat(
+                    resideInAnyPackage("io.nexusd.transport..", "io.vertx.core.json..", "io.vertx.core.http..")
+                            .or(WIRE_MESSAGES));
 
     @ArchTest
     static final ArchRule CORE_KNOWS_NO_PROTOCOL = noClasses()
@@ -227,7 +232,7 @@ class ArchitectureTest {
             .resideOutsideOfPackage("io.nexusd.core.cluster..")
             .should()
             .accessTargetWhere(JavaAccess.Predicates.target(nameMatching("(?i).*sparse.*"))
-                    .and(not(JavaAccess.Predicates.targetOwner(type(MeshReport.class)))));
+                    .and(not(JavaAccess.Predicates.targetOwner(type(MeshReport.Builder.class)))));
 
     @ArchTest
     static final ArchRule THE_CLUSTER_LAYER_DOES_NOT_KNOW_ITS_USERS = noClasses()
@@ -265,7 +270,7 @@ class ArchitectureTest {
                     "io.nexusd.frontend..",
                     "io.nexusd.mesh.link..",
                     "io.nexusd.transport.http..",
-                    "io.nexusd.core.jobs..",
+                    "io.nexusd.core..",
                     "io.nexusd.mesh.dialer..",
                     "io.nexusd.cli..",
                     "io.nexusd.bench..",

@@ -8,19 +8,21 @@ import static io.nexusd.bus.Component.MESH_GOSSIP;
 import static io.nexusd.bus.Component.MESH_LINK;
 import static io.nexusd.bus.Component.SYSTEMD;
 
+import io.nexusd.proto.admin.GetConfigResponse;
+import io.nexusd.proto.survey.SurveyWire.Config;
 import java.util.List;
 
 /** The effective configuration and reloads of it. A changed configuration is sent to {@link Lifecycle#CONFIG_CHANGED}. */
 public final class Configuration {
     /** Requests the effective configuration and the outcome of the last reload. */
     @Flow(from = FRONTEND_ADMIN, to = CONFIG)
-    public static final Query<Void, Effective> EFFECTIVE = new Query<>("configuration.effective");
+    public static final Query<Void, GetConfigResponse> EFFECTIVE = new Query<>("configuration.effective");
 
     /** Requests the values that should be the same on all nodes, for this node or for a peer that compares them. */
     @Flow(
             from = {FRONTEND_ADMIN, MESH_LINK},
             to = CONFIG)
-    public static final Query<Void, Shared> SHARED = new Query<>("configuration.shared");
+    public static final Query<Void, Config> SHARED = new Query<>("configuration.shared");
 
     /** The hash of these values, which heartbeats carry. Sent at the start and after each change. */
     @Flow(from = CONFIG, to = MESH_GOSSIP)
@@ -71,35 +73,6 @@ public final class Configuration {
      * @param isDefault whether the value is the default, so that running without it is no failure
      */
     public record NotApplied(String keys, String problem, boolean isDefault) {}
-
-    /**
-     * Every key with its value.
-     *
-     * @param digest SHA-256 over all keys and values, hexadecimal
-     * @param file configuration file or directory in use, empty when there is none
-     * @param watching whether edits of the files are detected
-     * @param lastReload the last reload that failed or changed something; the start counts as a successful one
-     */
-    public record Effective(
-            List<Entry> entries, String digest, String file, boolean watching, ReloadResult lastReload) {
-        public Effective {
-            entries = List.copyOf(entries);
-        }
-    }
-
-    /** The values that should be the same on all nodes. */
-    public record Shared(List<SharedValue> values) {
-        public Shared {
-            values = List.copyOf(values);
-        }
-    }
-
-    /**
-     * A key and its value as other nodes may see it.
-     *
-     * @param hidden whether the value is only a fingerprint, of a secret or of the content of a file
-     */
-    public record SharedValue(String key, String value, boolean hidden) {}
 
     /** The hash of the values that should be the same on all nodes. */
     public record SharedHash(long hash) {}

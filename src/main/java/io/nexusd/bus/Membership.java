@@ -187,21 +187,5 @@ public final class Membership {
                     clockAheadMs,
                     true);
         }
-
-        /** The same entry with a part of its interest. */
-        public PeerView withFilters(List<String> shown) {
-            return new PeerView(
-                    peer,
-                    state,
-                    lastHeardMs,
-                    topicHash,
-                    shown,
-                    linked,
-                    encrypted,
-                    reachedAt,
-                    roundTripUs,
-                    clockAheadMs,
-                    neighbour);
-        }
     }
 }

@@ -4,22 +4,20 @@ import static io.nexusd.bus.Component.CORE_ROUTING;
 import static io.nexusd.bus.Component.FRONTEND_ADMIN;
 import static io.nexusd.bus.Component.LAUNCH;
 
+import io.nexusd.proto.admin.RetireRequest;
 import java.util.Optional;
 
 /** How a node gives away all that its data directory holds: by a drain without a time limit, after which it waits to be stopped. */
 public final class Retirement {
     /** Begins to retire this node, unless that has begun, and requests the progress. */
     @Flow(from = FRONTEND_ADMIN, to = LAUNCH)
-    public static final Query<Order, Progress> RETIRE = new Query<>("retirement.retire");
+    public static final Query<RetireRequest, Progress> RETIRE = new Query<>("retirement.retire");
 
     /** Tells the router how far the drain is, and requests the progress. The first one is refused if no other node can take over. */
     @Flow(from = LAUNCH, to = CORE_ROUTING)
     public static final Query<Step, Progress> PROCEED = new Query<>("retirement.proceed");
 
     private Retirement() {}
-
-    /** The name of the node that the operator means. */
-    public record Order(String node) {}
 
     /** Whether the clients have left. */
     public record Step(boolean areClientsGone) {}

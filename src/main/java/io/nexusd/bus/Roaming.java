@@ -4,12 +4,13 @@ import static io.nexusd.bus.Component.CORE_ROUTING;
 import static io.nexusd.bus.Component.FRONTEND_ADMIN;
 import static io.nexusd.bus.Component.FRONTEND_GRPC;
 
-import io.nexusd.model.MqttClients;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.note.RoamingNote.Parcel;
 import io.nexusd.model.note.RoamingNote.Testament;
 import io.nexusd.model.note.RoamingNote.Title;
-import java.util.List;
+import io.nexusd.proto.admin.GetMqttClientsResponse;
+import io.nexusd.proto.notes.Wire.Roll;
+import io.nexusd.proto.notes.Wire.RollCall;
 import java.util.Optional;
 
 /**
@@ -17,6 +18,9 @@ import java.util.Optional;
  * frontend has their state. The records of each direction arrive in order, so none of them is a reply.
  */
 public final class Roaming {
+    /** The most sessions in the answer to a census. */
+    public static final int MAX_LISTED = 1000;
+
     /** A client has connected. DECIDED follows. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
     public static final Address<Claim> CLAIM = new Address<>("roaming.claim");
@@ -71,7 +75,7 @@ public final class Roaming {
 
     /** Lists or ends the names of this node. */
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
-    public static final Query<MqttClients.Selection, MqttClients> NAMES = new Query<>("roaming.names");
+    public static final Query<RollCall, Roll> NAMES = new Query<>("roaming.names");
 
     /** This node holds a session from its disk. Another node may have a later one. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
@@ -95,11 +99,11 @@ public final class Roaming {
 
     /** Lists or ends the sessions of all nodes. */
     @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
-    public static final Query<MqttClients.Selection, Census> CENSUS = Query.patient("roaming.census");
+    public static final Query<RollCall, GetMqttClientsResponse> CENSUS = Query.patient("roaming.census");
 
     /** Lists or ends the sessions of this node. */
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
-    public static final Query<MqttClients.Selection, MqttClients> CLIENTS = new Query<>("roaming.clients");
+    public static final Query<RollCall, Roll> CLIENTS = new Query<>("roaming.clients");
 
     private Roaming() {}
 
@@ -119,13 +123,6 @@ public final class Roaming {
      * @param lateMs the time since the connection is known to have ended; 0 if nothing can have been published since
      */
     public record DueWill(Testament will, NodeId holder, long lateMs) {}
-
-    /** The sessions of the mesh, and the names of the nodes that did not answer or cannot. */
-    public record Census(MqttClients clients, List<String> silent) {
-        public Census {
-            silent = List.copyOf(silent);
-        }
-    }
 
     /**
      * A request for a client id.

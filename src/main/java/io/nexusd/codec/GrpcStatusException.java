@@ -1,6 +1,7 @@
 package io.nexusd.codec;
 
 import io.vertx.grpc.common.GrpcStatus;
+import java.util.Optional;
 
 /** The status and text with which a gRPC call ends. It has no stack trace, because clients can cause any number of them. */
 public final class GrpcStatusException extends RuntimeException {
@@ -17,6 +18,17 @@ public final class GrpcStatusException extends RuntimeException {
         super(message, null, false, false);
         this.status = status;
         this.isOverQuota = isOverQuota;
+    }
+
+    public static GrpcStatusException invalid(String message) {
+        return new GrpcStatusException(GrpcStatus.INVALID_ARGUMENT, message);
+    }
+
+    /** Throws INVALID_ARGUMENT if a check has found a problem. */
+    public static void refuseIf(Optional<String> problem) {
+        if (problem.isPresent()) {
+            throw invalid(problem.get());
+        }
     }
 
     /** The status of a caller who has reached a limit of the access rules. */

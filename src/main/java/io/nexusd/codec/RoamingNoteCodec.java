@@ -54,9 +54,9 @@ final class RoamingNoteCodec {
                             .map(RoamingNoteCodec::toWire)
                             .toList());
         } else if (note instanceof RollCall call) {
-            out.setRollCall(RollCodec.toWire(call));
+            out.setRollCall(call.message());
         } else if (note instanceof Roll roll) {
-            out.setRoll(RollCodec.toWire(roll));
+            out.setRoll(roll.message());
         } else if (note instanceof Piece piece) {
             Parcel content = piece.content();
             out.getPieceBuilder()
@@ -122,8 +122,8 @@ final class RoamingNoteCodec {
                 new Executed(in.getExecuted().getTitlesList().stream()
                         .map(RoamingNoteCodec::fromWire)
                         .toList());
-            case ROLL_CALL -> RollCodec.fromWire(in.getRollCall());
-            case ROLL -> RollCodec.fromWire(in.getRoll());
+            case ROLL_CALL -> new RollCall(in.getRollCall());
+            case ROLL -> new Roll(in.getRoll());
             case PIECE -> fromWire(in.getPiece(), nowNs);
             case TAKEN -> new Taken(in.getTaken());
             case SESSION_DECLINED -> new RoamingNote.Declined(in.getSessionDeclined());

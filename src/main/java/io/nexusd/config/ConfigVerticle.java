@@ -3,10 +3,8 @@ package io.nexusd.config;
 import io.micrometer.core.instrument.Counter;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Configuration;
-import io.nexusd.bus.Configuration.Effective;
 import io.nexusd.bus.Configuration.NotApplied;
 import io.nexusd.bus.Configuration.ReloadResult;
-import io.nexusd.bus.Configuration.Shared;
 import io.nexusd.bus.Configuration.SharedHash;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Lifecycle.ConfigChanged;
@@ -22,6 +20,8 @@ import io.nexusd.config.source.Problem;
 import io.nexusd.config.source.Snapshot;
 import io.nexusd.config.source.StoreContent;
 import io.nexusd.model.Settings;
+import io.nexusd.proto.admin.GetConfigResponse;
+import io.nexusd.proto.survey.SurveyWire.Config;
 import io.nexusd.security.SecuritySettings;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
@@ -107,7 +107,11 @@ public final class ConfigVerticle extends VerticleBase {
         registerMeters();
         warnOfDroppedJobs(List.of());
         bus.answer(Configuration.EFFECTIVE, () -> Future.succeededFuture(effective()));
-        bus.answer(Configuration.SHARED, () -> Future.succeededFuture(new Shared(SharedConfig.values(current))));
+        bus.answer(
+                Configuration.SHARED,
+                () -> Future.succeededFuture(Config.newBuilder()
+                        .addAllValues(SharedConfig.values(current))
+                        .build()));
         bus.answer(Configuration.RELOAD, this::reload);
         bus.on(Configuration.NOT_APPLIED, this::onNotApplied);
         providerKeys = new Providers(vertx, meters.registry(), () -> publishChange(current.settings()));
@@ -335,8 +339,23 @@ public final class ConfigVerticle extends VerticleBase {
         result.problems().forEach(problem -> LOG.warn("config problem {}", problem));
     }
 
-    private Effective effective() {
-        return new Effective(current.entries(), current.digest(), current.file().orElse(""), watch, outcome());
+    private GetConfigResponse effective() {
+        ReloadResult last = outcome();
+        GetConfigResponse.Builder response = GetConfigResponse.newBuilder()
+                .setDigest(current.digest())
+                .setFile(current.file().orElse(""))
+                .setWatching(watch)
+                .setLastReloadMs(last.atMs())
+                .setLastReloadSuccessful(last.successful())
+                .addAllLastReloadChanged(last.changedKeys())
+                .addAllLastReloadProblems(last.problems());
+        for (Configuration.Entry entry : current.entries()) {
+            response.addEntriesBuilder()
+                    .setKey(entry.key())
+                    .setValue(entry.value())
+                    .setSource(entry.source());
+        }
+        return response.build();
     }
 
     private void registerMeters() {

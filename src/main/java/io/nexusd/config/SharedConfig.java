@@ -1,11 +1,11 @@
 package io.nexusd.config;
 
-import io.nexusd.bus.Configuration.SharedValue;
 import io.nexusd.config.keys.Keys;
 import io.nexusd.config.keys.SecurityKeys;
 import io.nexusd.config.schema.Key;
 import io.nexusd.config.schema.SafeValue;
 import io.nexusd.model.Crc64;
+import io.nexusd.proto.survey.SurveyWire.ConfigValue;
 import io.nexusd.security.Sha256;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +20,7 @@ final class SharedConfig {
     private SharedConfig() {}
 
     /** The values of all keys that should be the same, in the order of the documentation. */
-    static List<SharedValue> values(EffectiveConfig config) {
+    static List<ConfigValue> values(EffectiveConfig config) {
         return Keys.ALL.stream()
                 .filter(key -> !Keys.OF_ONE_NODE.contains(key))
                 .map(key -> value(config, key))
@@ -36,20 +36,24 @@ final class SharedConfig {
         lines.add("configuration");
         for (Key<?> key : Keys.ALL) {
             if (!Keys.OF_ONE_NODE.contains(key) && !config.isDefault(key)) {
-                SharedValue value = value(config, key);
-                lines.add(value.key() + "=" + value.value());
+                ConfigValue value = value(config, key);
+                lines.add(value.getKey() + "=" + value.getValue());
             }
         }
         return Crc64.ofLines(lines);
     }
 
-    private static SharedValue value(EffectiveConfig config, Key<?> key) {
+    private static ConfigValue value(EffectiveConfig config, Key<?> key) {
         String text = config.value(key).text();
         String content = config.fileContent(key).orElse(text);
         boolean isHidden = !text.isEmpty() && (key.secret() || SecurityKeys.FILES.contains(key));
-        return new SharedValue(
-                key.path(),
-                isHidden ? Sha256.hex(content).substring(0, FINGERPRINT_DIGITS) : SafeValue.withoutPassword(text),
-                isHidden);
+        return ConfigValue.newBuilder()
+                .setKey(key.path())
+                .setValue(
+                        isHidden
+                                ? Sha256.hex(content).substring(0, FINGERPRINT_DIGITS)
+                                : SafeValue.withoutPassword(text))
+                .setHidden(isHidden)
+                .build();
     }
 }

@@ -4,6 +4,7 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Retirement;
 import io.nexusd.model.Settings;
+import io.nexusd.proto.admin.RetireRequest;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -37,11 +38,11 @@ final class Drains {
         return hasBegun.getAndSet(true) ? clientsGone.future().compose(v -> plan.leave()) : plan.run();
     }
 
-    Future<Retirement.Progress> retire(Retirement.Order order) {
+    Future<Retirement.Progress> retire(RetireRequest order) {
         String name = settings.get().node().name();
-        if (!order.node().equals(name)) {
+        if (!order.getNode().equals(name)) {
             return Future.succeededFuture(Retirement.Progress.refused("this node is '" + name + "', not '"
-                    + SafeText.excerpt(order.node()) + "'; connect to the node that is to retire"));
+                    + SafeText.excerpt(order.getNode()) + "'; connect to the node that is to retire"));
         }
         return proceed().onSuccess(progress -> {
             if (progress.refusal().isEmpty() && !hasBegun.getAndSet(true)) {

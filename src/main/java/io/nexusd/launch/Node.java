@@ -23,6 +23,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.Level;
 import io.nexusd.model.Version;
+import io.nexusd.proto.admin.LogLevelResponse;
 import io.nexusd.security.SecuritySettings;
 import io.nexusd.storage.StorageVerticle;
 import io.nexusd.systemd.ServiceManager;
@@ -204,14 +205,17 @@ public final class Node implements ProcessSignals.Running {
         return stopped.future();
     }
 
-    private Future<LogControl.LevelInForce> onLogLevel(LogControl.ChangeLevel wanted) {
+    private Future<LogLevelResponse> onLogLevel(LogControl.ChangeLevel wanted) {
         Level configured = settings.log().level();
         wanted.level().ifPresent(level -> {
             LOG.info("log level changed old={} new={}", levelOverride.orElse(configured), level);
             levelOverride = Optional.of(level);
             onLevel.accept(level);
         });
-        return Future.succeededFuture(new LogControl.LevelInForce(levelOverride.orElse(configured), configured));
+        return Future.succeededFuture(LogLevelResponse.newBuilder()
+                .setLevel(levelOverride.orElse(configured).name())
+                .setConfigured(configured.name())
+                .build());
     }
 
     private void reportDataDir(String inUse) {

@@ -2,6 +2,8 @@ package io.nexusd.bus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Internal;
+import com.google.protobuf.MessageLite;
 import io.nexusd.certs.CertificateAuthority;
 import io.nexusd.certs.PemPair;
 import io.nexusd.model.Bytes;
@@ -172,7 +174,10 @@ class RecordsTest {
         } else if (type instanceof Class<?> plain && plain.isRecord()) {
             checkTypes(plain, records, problems);
         } else if (!(type instanceof Class<?> plain
-                && (plain.isPrimitive() || plain.isEnum() || VALUES.contains(plain)))) {
+                && (plain.isPrimitive()
+                        || plain.isEnum()
+                        || VALUES.contains(plain)
+                        || MessageLite.class.isAssignableFrom(plain)))) {
             problems.add(name + " is a " + type.getTypeName() + ", which may change");
         }
     }
@@ -224,6 +229,8 @@ class RecordsTest {
                     Stream.of(plain.getRecordComponents())
                             .map(component -> sample(component.getGenericType()))
                             .toArray());
+        } else if (MessageLite.class.isAssignableFrom(plain)) {
+            return Internal.getDefaultInstance(plain.asSubclass(MessageLite.class));
         } else if (plain.isEnum()) {
             return plain.getEnumConstants()[0];
         } else if (plain == boolean.class || plain == Boolean.class) {

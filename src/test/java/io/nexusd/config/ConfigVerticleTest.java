@@ -9,12 +9,12 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Configuration;
-import io.nexusd.bus.Configuration.Effective;
-import io.nexusd.bus.Configuration.Entry;
 import io.nexusd.bus.Configuration.ReloadResult;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Lifecycle.ConfigChanged;
 import io.nexusd.config.keys.Keys;
+import io.nexusd.proto.admin.ConfigEntry;
+import io.nexusd.proto.admin.GetConfigResponse;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -66,10 +66,10 @@ class ConfigVerticleTest {
         assertThat(change.after().mesh().port()).isEqualTo(7002);
         assertThat(change.after().log().level()).hasToString("DEBUG");
         assertThat(change.after().app()).isEqualTo(change.before().app());
-        Effective effective = effective();
-        assertThat(effective.lastReload().successful()).isTrue();
-        assertThat(effective.lastReload().changedKeys()).containsExactly("mesh.port", "log.level");
-        assertThat(effective.entries()).contains(new Entry("mesh.port", "7002", "file " + file));
+        GetConfigResponse effective = effective();
+        assertThat(effective.getLastReloadSuccessful()).isTrue();
+        assertThat(effective.getLastReloadChangedList()).containsExactly("mesh.port", "log.level");
+        assertThat(effective.getEntriesList()).contains(entry("mesh.port", "7002", "file " + file));
         assertThat(reloads("success")).isEqualTo(1);
     }
 
@@ -105,23 +105,23 @@ class ConfigVerticleTest {
         assertThat(change.after().log().level()).hasToString("ERROR");
         assertThat(change.after().mesh().port()).isEqualTo(7002);
         assertThat(changes).hasSize(1);
-        assertThat(effective().file()).isEqualTo(etc.toString());
+        assertThat(effective().getFile()).isEqualTo(etc.toString());
     }
 
     @Test
     void shouldRejectAnInvalidEditAndReportEveryProblem() throws IOException {
         start(true);
-        Effective before = effective();
+        GetConfigResponse before = effective();
         replaceFile("mesh.port: 70000\nmesh.prot: 1\nlog.level: debug\n");
-        await().atMost(LONG_ENOUGH).until(() -> !effective().lastReload().successful());
-        Effective after = effective();
-        assertThat(after.lastReload().problems())
+        await().atMost(LONG_ENOUGH).until(() -> !effective().getLastReloadSuccessful());
+        GetConfigResponse after = effective();
+        assertThat(after.getLastReloadProblemsList())
                 .hasSize(2)
                 .anySatisfy(problem -> assertThat(problem).contains("mesh.port: '70000'", "line 1"))
                 .anySatisfy(problem -> assertThat(problem).contains("mesh.prot", "did you mean 'mesh.port'?"));
-        assertThat(after.lastReload().changedKeys()).isEmpty();
-        assertThat(after.entries()).isEqualTo(before.entries());
-        assertThat(after.digest()).isEqualTo(before.digest());
+        assertThat(after.getLastReloadChangedList()).isEmpty();
+        assertThat(after.getEntriesList()).isEqualTo(before.getEntriesList());
+        assertThat(after.getDigest()).isEqualTo(before.getDigest());
         assertThat(lastReloadSuccessful()).isZero();
         assertThat(reloads("failure")).isEqualTo(1);
         assertThat(registry.scrape())
@@ -132,7 +132,7 @@ class ConfigVerticleTest {
         // Restoring the file counts as a successful reload, although nothing has changed since the start.
         replaceFile("mesh.port: 7001\n");
         await().atMost(LONG_ENOUGH).until(() -> lastReloadSuccessful() == 1);
-        assertThat(effective().lastReload().successful()).isTrue();
+        assertThat(effective().getLastReloadSuccessful()).isTrue();
         assertThat(reloads("success")).isEqualTo(1);
         assertThat(changes).isEmpty();
     }
@@ -142,7 +142,7 @@ class ConfigVerticleTest {
         start(true);
         Files.delete(file);
         await().atMost(LONG_ENOUGH).until(() -> lastReloadSuccessful() == 0);
-        assertThat(effective().lastReload().problems())
+        assertThat(effective().getLastReloadProblemsList())
                 .singleElement()
                 .asString()
                 .contains("was removed");
@@ -162,7 +162,7 @@ class ConfigVerticleTest {
         assertThat(reloads("failure")).isZero();
         replaceFile("");
         await().atMost(LONG_ENOUGH).until(() -> lastReloadSuccessful() == 0);
-        assertThat(effective().lastReload().problems())
+        assertThat(effective().getLastReloadProblemsList())
                 .singleElement()
                 .asString()
                 .contains("is empty");
@@ -173,10 +173,10 @@ class ConfigVerticleTest {
     void shouldLoadAFileCreatedAfterTheStart() throws IOException {
         Files.delete(file);
         start(true);
-        assertThat(effective().file()).isEmpty();
+        assertThat(effective().getFile()).isEmpty();
         write(dir, "conf/nexusd.yaml", "mesh.port: 7003\n");
         assertThat(nextChange(1).after().mesh().port()).isEqualTo(7003);
-        assertThat(effective().file()).isEqualTo(file.toString());
+        assertThat(effective().getFile()).isEqualTo(file.toString());
     }
 
     @Test
@@ -186,7 +186,7 @@ class ConfigVerticleTest {
         replaceFile("# words\nmesh:\n  port: '7001'\nlog.format: json\n");
         nextChange(1);
         assertThat(changes).hasSize(1);
-        assertThat(effective().lastReload().changedKeys()).containsExactly("log.format");
+        assertThat(effective().getLastReloadChangedList()).containsExactly("log.format");
     }
 
     @Test
@@ -195,21 +195,21 @@ class ConfigVerticleTest {
         deploy(initial, false);
         replaceFile("mesh.port: 7002\nlog.level: debug\napp.port: 7003\n");
         assertThat(reload().changedKeys()).containsExactly("app.port");
-        assertThat(effective().entries())
+        assertThat(effective().getEntriesList())
                 .contains(
-                        new Entry("mesh.port", "7777", "flag --mesh-port"),
-                        new Entry("log.level", "WARN", "environment LOG_LEVEL"),
-                        new Entry("app.port", "7003", "file " + file));
+                        entry("mesh.port", "7777", "flag --mesh-port"),
+                        entry("log.level", "WARN", "environment LOG_LEVEL"),
+                        entry("app.port", "7003", "file " + file));
     }
 
     @Test
     void shouldReloadOnRequestOnlyWithoutWatching() throws IOException {
         start(false);
-        Effective before = effective();
-        assertThat(before.watching()).isFalse();
-        assertThat(before.file()).isEqualTo(file.toString());
-        assertThat(before.lastReload().successful()).isTrue();
-        assertThat(before.entries()).hasSize(Keys.ALL.size());
+        GetConfigResponse before = effective();
+        assertThat(before.getWatching()).isFalse();
+        assertThat(before.getFile()).isEqualTo(file.toString());
+        assertThat(before.getLastReloadSuccessful()).isTrue();
+        assertThat(before.getEntriesList()).hasSize(Keys.ALL.size());
         replaceFile("mesh.port: 7002\n");
         // Wait for many scan intervals, without a scan.
         get(vertx.timer(10L * SCAN_INTERVAL_MS));
@@ -219,8 +219,14 @@ class ConfigVerticleTest {
         assertThat(result.successful()).isTrue();
         assertThat(result.changedKeys()).containsExactly("mesh.port");
         assertThat(nextChange(1).after().mesh().port()).isEqualTo(7002);
-        assertThat(effective().lastReload()).isEqualTo(result);
-        assertThat(effective().digest()).isNotEqualTo(before.digest());
+        GetConfigResponse after = effective();
+        assertThat(new ReloadResult(
+                        after.getLastReloadMs(),
+                        after.getLastReloadSuccessful(),
+                        after.getLastReloadChangedList(),
+                        after.getLastReloadProblemsList()))
+                .isEqualTo(result);
+        assertThat(effective().getDigest()).isNotEqualTo(before.getDigest());
     }
 
     @Test
@@ -254,7 +260,7 @@ class ConfigVerticleTest {
         get(Future.all(reloads));
         assertThat(reloads).allMatch(reload -> reload.result().successful());
         await().atMost(LONG_ENOUGH)
-                .until(() -> effective().entries().contains(new Entry("mesh.port", "7119", "file " + file)));
+                .until(() -> effective().getEntriesList().contains(entry("mesh.port", "7119", "file " + file)));
         // The old values of each change are the new values of the previous one.
         for (int i = 1; i < changes.size(); i++) {
             assertThat(changes.get(i).before()).isEqualTo(changes.get(i - 1).after());
@@ -289,7 +295,7 @@ class ConfigVerticleTest {
         return changes.get(count - 1);
     }
 
-    private Effective effective() {
+    private GetConfigResponse effective() {
         return get(bus.request(Configuration.EFFECTIVE));
     }
 
@@ -315,5 +321,13 @@ class ConfigVerticleTest {
         } catch (Exception e) {
             throw new AssertionError(e);
         }
+    }
+
+    private static ConfigEntry entry(String key, String value, String source) {
+        return ConfigEntry.newBuilder()
+                .setKey(key)
+                .setValue(value)
+                .setSource(source)
+                .build();
     }
 }

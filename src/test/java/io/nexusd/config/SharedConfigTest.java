@@ -2,10 +2,10 @@ package io.nexusd.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.bus.Configuration.SharedValue;
 import io.nexusd.config.keys.Keys;
 import io.nexusd.config.keys.SecurityKeys;
 import io.nexusd.config.schema.Key;
+import io.nexusd.proto.survey.SurveyWire.ConfigValue;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -25,9 +25,9 @@ class SharedConfigTest {
                 Samples.write(dir, "nexusd.yaml", yaml).toString());
     }
 
-    private static SharedValue value(EffectiveConfig config, Key<?> key) {
+    private static ConfigValue value(EffectiveConfig config, Key<?> key) {
         return SharedConfig.values(config).stream()
-                .filter(value -> value.key().equals(key.path()))
+                .filter(value -> value.getKey().equals(key.path()))
                 .findFirst()
                 .orElseThrow();
     }
@@ -46,7 +46,11 @@ class SharedConfigTest {
         assertThat(SharedConfig.hash(config("log.level: INFO"))).isEqualTo(SharedConfig.hash(unset));
         EffectiveConfig changed = config("log.level: DEBUG");
         assertThat(SharedConfig.hash(changed)).isNotEqualTo(SharedConfig.hash(unset));
-        assertThat(value(changed, Keys.LOG_LEVEL)).isEqualTo(new SharedValue("log.level", "DEBUG", false));
+        assertThat(value(changed, Keys.LOG_LEVEL))
+                .isEqualTo(ConfigValue.newBuilder()
+                        .setKey("log.level")
+                        .setValue("DEBUG")
+                        .build());
     }
 
     @Test
@@ -58,9 +62,9 @@ class SharedConfigTest {
         EffectiveConfig same = config("tls.denied: same");
         EffectiveConfig other = config("tls.denied: other");
         assertThat(SharedConfig.hash(one)).isEqualTo(SharedConfig.hash(same)).isNotEqualTo(SharedConfig.hash(other));
-        SharedValue shown = value(one, SecurityKeys.TLS_DENIED);
-        assertThat(shown.hidden()).isTrue();
-        assertThat(shown.value())
+        ConfigValue shown = value(one, SecurityKeys.TLS_DENIED);
+        assertThat(shown.getHidden()).isTrue();
+        assertThat(shown.getValue())
                 .isNotEqualTo(FINGERPRINT)
                 .doesNotContain("one")
                 .hasSize(16);
@@ -69,7 +73,7 @@ class SharedConfigTest {
     @Test
     void shouldHideThePasswordOfAUrl() {
         assertThat(value(config("tracing.endpoint: 'http://me:secret@collector/v1'"), Keys.TRACING_ENDPOINT)
-                        .value())
+                        .getValue())
                 .isEqualTo("http://me:(hidden)@collector/v1");
     }
 }

@@ -53,6 +53,7 @@ import picocli.CommandLine.ScopeType;
             Retire.class,
             Explain.class,
             Debug.class,
+            Invoke.class,
             Help.class,
             Help.Clear.class,
             Help.Quit.class

@@ -4,7 +4,7 @@ import io.nexusd.cli.CliException;
 import io.nexusd.cli.render.Text;
 import io.nexusd.proto.admin.RetireRequest;
 import io.nexusd.proto.admin.RetireResponse;
-import io.vertx.core.json.JsonObject;
+import io.nexusd.transport.http.ProtoJson;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -52,10 +52,7 @@ final class Retire extends Subcommand {
 
     private void show(RetireResponse progress) {
         if (output().isJson()) {
-            output().object(new JsonObject()
-                    .put("jobs", progress.getJobs())
-                    .put("sessions", progress.getSessions())
-                    .put("done", progress.getDone()));
+            output().object(ProtoJson.write(progress));
         } else {
             output().line(
                             progress.getDone()

@@ -1,53 +1,73 @@
 package io.nexusd.core.roaming;
 
-import io.nexusd.bus.Roaming.Census;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Polls;
 import io.nexusd.model.Capability;
-import io.nexusd.model.MqttClients;
-import io.nexusd.model.MqttClients.Selection;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.RoamingNote.Roll;
-import io.nexusd.model.note.RoamingNote.RollCall;
+import io.nexusd.model.note.RoamingNote;
+import io.nexusd.proto.admin.GetMqttClientsResponse;
+import io.nexusd.proto.admin.MqttClient;
+import io.nexusd.proto.notes.Wire.Roll;
+import io.nexusd.proto.notes.Wire.RollCall;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Lists and ends the sessions of all nodes for operators. Does no I/O. Not thread-safe. */
-public final class ClientCensus {
+final class ClientCensus {
     private static final long TIMEOUT_NS = 3_000_000_000L;
     private static final int MAX_OPEN = 64;
     /** All answers to one question together, which may be merged into one note on their way. */
     private static final int MAX_ROWS = 4000;
 
     private final NotePeers peers;
-    private final BiConsumer<Selection, Consumer<MqttClients>> own;
-    private final Polls<MqttClients> polls;
+    private final BiConsumer<RollCall, Consumer<Roll>> own;
+    private final Polls<Roll> polls;
 
     /** Creates a census that gets the sessions of this node from {@code own}, which answers later or never. */
-    public ClientCensus(NotePeers peers, BiConsumer<Selection, Consumer<MqttClients>> own) {
+    ClientCensus(NotePeers peers, BiConsumer<RollCall, Consumer<Roll>> own) {
         this.peers = peers;
         this.own = own;
-        polls = new Polls<>(peers, MqttClients.NONE, TIMEOUT_NS, MAX_OPEN);
+        polls = new Polls<>(peers, Roll.getDefaultInstance(), TIMEOUT_NS, MAX_OPEN);
     }
 
     /** Asks every node. In a large mesh, fewer sessions are listed than the limit allows. */
-    public void take(Selection wanted, Consumer<Census> reply) {
-        List<NodeId> members = peers.members(wanted.isOfNames() ? Capability.NAMES : Capability.FLEET);
-        int limit = Math.min(wanted.limit(), Math.max(1, MAX_ROWS / (members.size() + 1)));
-        Selection selection = wanted.limitedTo(limit);
+    void take(RollCall wanted, Consumer<GetMqttClientsResponse> reply) {
+        List<NodeId> members = peers.members(isOfNames(wanted) ? Capability.NAMES : Capability.FLEET);
+        int limit = Math.min(wanted.getLimit(), Math.max(1, MAX_ROWS / (members.size() + 1)));
         polls.ask(
                 members,
                 id -> {
-                    own.accept(selection, clients -> polls.onAnswer(peers.self(), id, clients));
-                    return new RollCall(id, selection);
+                    RollCall call = wanted.toBuilder().setId(id).setLimit(limit).build();
+                    own.accept(call, roll -> polls.onAnswer(peers.self(), id, roll));
+                    return new RoamingNote.RollCall(call);
                 },
-                (sum, clients) -> sum.plus(clients, limit),
-                (sum, silent) -> reply.accept(new Census(
-                        sum,
-                        Stream.concat(silent.stream(), wanted.isOfNames() ? Stream.empty() : olderNodes())
-                                .toList())));
+                ClientCensus::sum,
+                (sum, silent) -> reply.accept(GetMqttClientsResponse.newBuilder()
+                        .addAllClients(sum.getFirstList().stream()
+                                .sorted(Comparator.comparing(MqttClient::getClientId))
+                                .limit(limit)
+                                .toList())
+                        .setConnected(sum.getConnected())
+                        .setAway(sum.getAway())
+                        .addAllSilentNodes(silent)
+                        .addAllSilentNodes(
+                                isOfNames(wanted) ? List.of() : olderNodes().toList())
+                        .build()));
+    }
+
+    static boolean isOfNames(RollCall call) {
+        return !call.getNamePattern().isEmpty();
+    }
+
+    private static Roll sum(Roll some, Roll others) {
+        return some.toBuilder()
+                .addAllFirst(others.getFirstList())
+                .setConnected(some.getConnected() + others.getConnected())
+                .setAway(some.getAway() + others.getAway())
+                .build();
     }
 
     /** The names of the members that have sessions and cannot be asked for them. */
@@ -57,16 +77,24 @@ public final class ClientCensus {
                 .map(peers::name);
     }
 
-    public void onRollCall(NodeId from, RollCall call) {
-        own.accept(call.selection(), clients -> peers.waves().answer(from, call, new Roll(call.id(), clients)));
+    void onRollCall(NodeId from, RoamingNote.RollCall call) {
+        own.accept(
+                call.message(),
+                roll -> peers.waves()
+                        .answer(
+                                from,
+                                call,
+                                new RoamingNote.Roll(roll.toBuilder()
+                                        .setId(call.message().getId())
+                                        .build())));
     }
 
-    public void onRoll(NodeId from, Roll roll) {
-        polls.onAnswer(from, roll.id(), roll.clients());
+    void onRoll(NodeId from, Roll roll) {
+        polls.onAnswer(from, roll.getId(), roll);
     }
 
     /** Answers what is complete or overdue; returns whether anything remains. */
-    public boolean advance() {
+    boolean advance() {
         return polls.advance();
     }
 }

@@ -45,11 +45,11 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         node = new RoamingNode(notes.peers(), this);
         census = new ClientCensus(
                 notes.peers(),
-                (selection, reply) -> (selection.isOfNames()
+                (selection, reply) -> (ClientCensus.isOfNames(selection)
                                 ? bus.request(Roaming.NAMES, selection)
                                 : bus.request(Roaming.CLIENTS, selection))
                         // A deletion is reported after its commit.
-                        .compose(clients -> hasDisk && selection.ends()
+                        .compose(clients -> hasDisk && selection.getEnds()
                                 ? bus.request(Roaming.STORED)
                                         .compose(v -> disk.committed())
                                         .map(clients)
@@ -204,7 +204,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         if (note instanceof RoamingNote.RollCall call) {
             census.onRollCall(from, call);
         } else if (note instanceof RoamingNote.Roll roll) {
-            census.onRoll(from, roll);
+            census.onRoll(from, roll.message());
         } else if (note instanceof RoamingNote roaming) {
             node.onNote(from, roaming);
         }

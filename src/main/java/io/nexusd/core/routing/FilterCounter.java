@@ -1,7 +1,8 @@
 package io.nexusd.core.routing;
 
-import io.nexusd.bus.Inspection.FilterCounts;
 import io.nexusd.model.TopicTrie;
+import io.nexusd.proto.admin.GetTopicsResponse;
+import io.nexusd.proto.admin.TopicInterest;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,9 +19,12 @@ final class FilterCounter {
      * @param numbered by topic, the number of its messages
      * @param retained topics with a retained message
      */
-    static FilterCounts count(Set<String> filters, Map<String, Long> numbered, Collection<String> retained) {
+    static GetTopicsResponse count(GetTopicsResponse filters, Map<String, Long> numbered, Collection<String> retained) {
         TopicTrie<String> trie = new TopicTrie<>();
-        filters.forEach(filter -> trie.add(filter, filter));
+        filters.getTopicsList().stream()
+                .map(TopicInterest::getFilter)
+                .distinct()
+                .forEach(filter -> trie.add(filter, filter));
         Map<String, Long> messages = new HashMap<>();
         Set<String> matched = new HashSet<>();
         numbered.forEach((topic, count) -> {
@@ -30,6 +34,13 @@ final class FilterCounter {
         });
         Set<String> held = new HashSet<>();
         retained.forEach(topic -> trie.match(topic, held));
-        return new FilterCounts(messages, held);
+        GetTopicsResponse.Builder counted = filters.toBuilder();
+        for (TopicInterest.Builder row : counted.getTopicsBuilderList()) {
+            row.setRetained(held.contains(row.getFilter()));
+            if (row.getSubscriptions() > 0) {
+                row.setMessages(messages.getOrDefault(row.getFilter(), 0L));
+            }
+        }
+        return counted.build();
     }
 }

@@ -1,12 +1,13 @@
 package io.nexusd.core.routing;
 
 import io.nexusd.bus.Bus;
-import io.nexusd.bus.Inspection.TopicTraffic;
-import io.nexusd.bus.Inspection.Traffic;
 import io.nexusd.bus.Tap;
 import io.nexusd.bus.Tap.TappedMessage;
 import io.nexusd.bus.Tap.TappedMessages;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.MonotonicClock;
+import io.nexusd.proto.admin.GetTrafficResponse;
+import io.nexusd.proto.admin.TopicTraffic;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
@@ -36,8 +37,8 @@ final class MessageTap {
     private final Vertx vertx;
     private final Bus bus;
     private final List<TappedMessage> unsent = new ArrayList<>();
-    private Map<String, Counts> byTopic;
-    private Counts others;
+    private Map<String, TopicTraffic.Builder> byTopic;
+    private TopicTraffic.Builder others;
     /** The frontends whose clients watch messages. */
     private final Map<Tap.Frontend, Watcher> watchers = new EnumMap<>(Tap.Frontend.class);
 
@@ -57,16 +58,6 @@ final class MessageTap {
             } else {
                 missed++;
             }
-        }
-    }
-
-    private static final class Counts {
-        long published;
-        long fromPeers;
-        long bytes;
-
-        TopicTraffic of(String topic) {
-            return new TopicTraffic(topic, published, fromPeers, bytes);
         }
     }
 
@@ -93,12 +84,12 @@ final class MessageTap {
             unsent.add(new TappedMessage(envelope, fromPeer, subscriptions, peers));
         }
         if (byTopic != null) {
-            Counts counts = byTopic.size() < MAX_TOPICS
-                    ? byTopic.computeIfAbsent(envelope.topic(), topic -> new Counts())
+            TopicTraffic.Builder counts = byTopic.size() < MAX_TOPICS
+                    ? byTopic.computeIfAbsent(envelope.topic(), topic -> TopicTraffic.newBuilder())
                     : byTopic.getOrDefault(envelope.topic(), others);
-            counts.published += fromPeer ? 0 : 1;
-            counts.fromPeers += fromPeer ? 1 : 0;
-            counts.bytes += envelope.payload().size();
+            counts.setPublished(counts.getPublished() + (fromPeer ? 0 : 1))
+                    .setFromPeers(counts.getFromPeers() + (fromPeer ? 1 : 0))
+                    .setBytes(counts.getBytes() + envelope.payload().size());
         }
     }
 
@@ -137,10 +128,10 @@ final class MessageTap {
     }
 
     /** The counts by topic. The first request starts the counting. */
-    Traffic traffic() {
+    GetTrafficResponse traffic() {
         if (byTopic == null) {
             byTopic = new HashMap<>();
-            others = new Counts();
+            others = TopicTraffic.newBuilder();
             on = true;
         } else {
             vertx.cancelTimer(countTimer);
@@ -149,8 +140,8 @@ final class MessageTap {
             byTopic = null;
             on = !watchers.isEmpty();
         });
-        List<TopicTraffic> topics = new ArrayList<>(byTopic.size());
-        byTopic.forEach((topic, counts) -> topics.add(counts.of(topic)));
-        return new Traffic(topics, others.of(""));
+        GetTrafficResponse.Builder traffic = GetTrafficResponse.newBuilder().setOthers(others);
+        byTopic.forEach((topic, counts) -> traffic.addTopics(counts.setTopic(topic)));
+        return traffic.setAtMonoMs(MonotonicClock.nowMs()).build();
     }
 }

@@ -9,6 +9,7 @@ import io.nexusd.bus.Lifecycle.ReadinessChanged;
 import io.nexusd.frontend.admin.console.ConsoleFrontend;
 import io.nexusd.frontend.admin.inspect.Inspector;
 import io.nexusd.frontend.admin.inspect.OwnSummary;
+import io.nexusd.frontend.admin.operation.Operations;
 import io.nexusd.frontend.admin.survey.SurveyService;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.TlsMode;
@@ -108,10 +109,11 @@ public final class AdminVerticle extends VerticleBase {
         bus.answer(Lifecycle.LIVENESS, () -> Future.succeededFuture(new Lifecycle.Liveness(watchdog.stuck())));
         Inspector inspector =
                 new Inspector(vertx, bus, meters, () -> new ReadinessChanged(readiness.isReady(), readiness.reasons()));
-        views = new HttpViews(vertx, inspector, registry, watchdog, readiness, () -> security.access(), audit);
-        console = new ConsoleFrontend(vertx, bus, inspector, () -> settings, () -> security, audit);
+        Operations operations = new Operations(inspector, audit);
+        views = new HttpViews(vertx, operations, registry, watchdog, readiness, () -> security.access(), audit);
+        console = new ConsoleFrontend(vertx, bus, inspector, operations, () -> settings, () -> security, audit);
         summary = new OwnSummary(vertx, bus, meters, readiness::isReady);
-        new SurveyService(vertx, bus, summary).listen();
+        new SurveyService(vertx, bus, summary, operations).listen();
         callTheRoll();
         listener = new RebindableListener(
                 vertx,

@@ -3,16 +3,11 @@ package io.nexusd.frontend.admin;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Tap;
 import io.nexusd.bus.Tap.TappedMessage;
-import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.RefusalStatus;
-import io.nexusd.frontend.admin.inspect.InspectionException;
 import io.nexusd.frontend.admin.inspect.MessageWatch;
-import io.nexusd.model.Bytes;
-import io.nexusd.model.Envelope;
 import io.nexusd.proto.admin.WatchEvent;
 import io.nexusd.proto.admin.WatchRequest;
-import io.nexusd.proto.admin.WatchedMessage;
 import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
 import io.nexusd.security.Caller;
@@ -61,12 +56,9 @@ final class Watchers {
 
     /** Serves a call until either side ends it. */
     void watch(Caller caller, WatchRequest request, ServerCall call) {
-        MessageWatch.Watch watch;
-        try {
-            watch = messages.open(request.getFiltersList(), new CallViewer(call, request.getMaxPayloadBytes()));
-        } catch (InspectionException e) {
-            throw AdminService.refusal(e);
-        }
+        MessageWatch.Watch watch =
+                messages.open(request.getFiltersList(), new CallViewer(call, request.getMaxPayloadBytes()));
+
         Optional<Refusal> refusal = access.get().watching(caller, request.getFiltersList());
         if (refusal.isPresent()) {
             watch.close();
@@ -98,7 +90,7 @@ final class Watchers {
 
         CallViewer(ServerCall call, int maxPayloadBytes) {
             this.call = call;
-            this.maxPayloadBytes = maxPayloadBytes;
+            this.maxPayloadBytes = maxPayloadBytes > 0 ? maxPayloadBytes : Integer.MAX_VALUE;
         }
 
         @Override
@@ -109,7 +101,7 @@ final class Watchers {
         @Override
         public void write(TappedMessage message, long missed) {
             frames.appendBuffer(GrpcFrames.frame(WatchEvent.newBuilder()
-                    .setMessage(render(message))
+                    .setMessage(MessageWatch.view(message, maxPayloadBytes))
                     .setMissed(missed)
                     .build()));
             if (frames.length() > WRITE_BYTES) {
@@ -129,28 +121,6 @@ final class Watchers {
                 call.write(frames);
                 frames = Buffer.buffer();
             }
-        }
-
-        private WatchedMessage render(TappedMessage tapped) {
-            Envelope envelope = tapped.envelope();
-            Bytes payload = envelope.payload();
-            boolean isCut = maxPayloadBytes > 0 && payload.size() > maxPayloadBytes;
-            return WatchedMessage.newBuilder()
-                    .setMessageId(envelope.messageId())
-                    .setTopic(envelope.topic())
-                    .setPayload(EnvelopeEncoder.toProto(isCut ? payload.slice(0, maxPayloadBytes) : payload))
-                    .setPayloadBytes(payload.size())
-                    .setContentType(envelope.contentType())
-                    .setTimestampMs(envelope.timestampMs())
-                    .setSourceNodeId(envelope.source())
-                    .setCorrelationId(envelope.correlationId())
-                    .setRetain(envelope.retain())
-                    .setTtlMs(envelope.ttlMs())
-                    .putAllHeaders(envelope.headers())
-                    .setFromPeer(tapped.fromPeer())
-                    .setSubscriptions(tapped.subscriptions())
-                    .setPeers(tapped.peers())
-                    .build();
         }
     }
 }

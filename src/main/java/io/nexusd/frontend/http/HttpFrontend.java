@@ -9,16 +9,16 @@ import io.nexusd.transport.grpc.RequestHead;
 import io.nexusd.transport.grpc.StatusTexts;
 import io.nexusd.transport.http.DnsRebinding;
 import io.nexusd.transport.http.Problem;
+import io.nexusd.transport.http.Router;
+import io.nexusd.transport.http.Router.Route;
 import io.nexusd.transport.http2.GuardedConnections;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.grpc.common.GrpcStatus;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +36,7 @@ public final class HttpFrontend {
     private final CallDispatcher grpc;
     private final Admission admission;
     private final Supplier<HttpRules> rules;
-    private final List<HttpRoute> routes;
+    private final Router<HttpRoutes.Handler> routes;
     private final WebSockets webSockets;
     private boolean draining;
 
@@ -53,11 +53,6 @@ public final class HttpFrontend {
         JsonMessages encoder = new JsonMessages();
         webSockets = new WebSockets(calls, subscriptions, admission, encoder, rules);
         routes = new HttpRoutes(calls, subscriptions, admission, encoder, rules).with(webSockets);
-    }
-
-    /** The table of routes. */
-    List<HttpRoute> routes() {
-        return routes;
     }
 
     /** Refuses new requests, and closes WebSockets as soon as their subscriptions have ended. */
@@ -126,21 +121,18 @@ public final class HttpFrontend {
     private void route(HttpExchange exchange) {
         HttpServerRequest request = exchange.request();
         String path = request.path() == null ? "" : request.path();
-        List<HttpRoute> found =
-                routes.stream().filter(route -> route.matches(path)).toList();
-        if (found.isEmpty()) {
+        String methods = routes.allowed(path);
+        if (methods.isEmpty()) {
             admission.identify(request);
             exchange.refuse(unknownPath(path));
             return;
         }
-        String methods = found.stream().map(route -> route.method().name()).collect(Collectors.joining(", "));
+
         if (request.method() == HttpMethod.OPTIONS) {
             allow(exchange, methods);
             return;
         }
-        Optional<HttpRoute> route = found.stream()
-                .filter(one -> one.method().equals(request.method()))
-                .findFirst();
+        Optional<Route<HttpRoutes.Handler>> route = routes.find(request.method(), path);
         if (route.isEmpty()) {
             exchange.put(HttpHeaders.ALLOW, methods);
             exchange.refuse(new Problem(
@@ -165,18 +157,17 @@ public final class HttpFrontend {
         }
         return Problem.of(
                 GrpcStatus.NOT_FOUND,
-                "the path '" + SafeText.excerpt(path) + "' is unknown; there are "
-                        + routes.stream().map(HttpRoute::path).distinct().collect(Collectors.joining(", ")));
+                "the path '" + SafeText.excerpt(path) + "' is unknown; there are " + String.join(", ", routes.paths()));
     }
 
-    private void serve(HttpExchange exchange, HttpRoute route, String path) {
+    private void serve(HttpExchange exchange, Route<HttpRoutes.Handler> route, String path) {
         Caller caller = admission.admit(exchange.request(), route.requirement(), exchange);
         if (caller == null) {
             return;
         }
         exchange.setCaller(caller);
         try {
-            route.handler().serve(exchange, route.topic(path));
+            route.handler().serve(exchange, UrlText.decode(route.topic(path)));
         } catch (GrpcStatusException e) {
             exchange.refuse(e);
         } catch (RuntimeException e) {

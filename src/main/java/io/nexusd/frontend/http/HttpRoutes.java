@@ -10,6 +10,7 @@ import io.nexusd.telemetry.SafeText;
 import io.nexusd.transport.EventLoops;
 import io.nexusd.transport.grpc.Admission;
 import io.nexusd.transport.http.Problem;
+import io.nexusd.transport.http.Router;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
@@ -45,6 +46,12 @@ final class HttpRoutes {
     /** What libraries for Server-Sent Events add to a URL, against caches and for old browsers. */
     private static final Set<String> LIBRARY_PARAMETERS = Set.of("", "_", "r", "evs_buffer_size_limit", "evs_preamble");
 
+    /** Serves a request, whose topic is empty for a path without one. It may throw a {@link GrpcStatusException} before it answers. */
+    @FunctionalInterface
+    interface Handler {
+        void serve(HttpExchange exchange, String topic);
+    }
+
     private final ApplicationCalls calls;
     private final Subscriptions subscriptions;
     private final Admission admission;
@@ -65,16 +72,16 @@ final class HttpRoutes {
     }
 
     /** Returns the whole table. */
-    List<HttpRoute> with(WebSockets webSockets) {
-        return List.of(
-                new HttpRoute(HttpMethod.POST, "/v1/publish/{topic}", Requirement.PUBLISH, this::publish),
-                new HttpRoute(HttpMethod.GET, "/v1/subscribe", Requirement.SUBSCRIBE, this::subscribe),
-                new HttpRoute(HttpMethod.GET, "/v1/retained/{topic}", Requirement.SUBSCRIBE, this::retained),
-                new HttpRoute(HttpMethod.DELETE, "/v1/retained/{topic}", Requirement.PUBLISH, this::clear),
-                new HttpRoute(HttpMethod.GET, "/v1/topics", Requirement.READ_TOPICS, this::topics),
-                new HttpRoute(HttpMethod.GET, "/v1/peers", Requirement.READ_TOPICS, this::peers),
-                new HttpRoute(HttpMethod.GET, "/v1/ws", Requirement.IDENTITY, webSockets::open),
-                new HttpRoute(HttpMethod.GET, "/v1/openapi.json", Requirement.NONE, HttpRoutes::description));
+    Router<Handler> with(WebSockets webSockets) {
+        return new Router<Handler>()
+                .add(HttpMethod.POST, "/v1/publish/{topic}", Requirement.PUBLISH, this::publish)
+                .add(HttpMethod.GET, "/v1/subscribe", Requirement.SUBSCRIBE, this::subscribe)
+                .add(HttpMethod.GET, "/v1/retained/{topic}", Requirement.SUBSCRIBE, this::retained)
+                .add(HttpMethod.DELETE, "/v1/retained/{topic}", Requirement.PUBLISH, this::clear)
+                .add(HttpMethod.GET, "/v1/topics", Requirement.READ_TOPICS, this::topics)
+                .add(HttpMethod.GET, "/v1/peers", Requirement.READ_TOPICS, this::peers)
+                .add(HttpMethod.GET, "/v1/ws", Requirement.IDENTITY, webSockets::open)
+                .add(HttpMethod.GET, "/v1/openapi.json", Requirement.NONE, HttpRoutes::description);
     }
 
     private void publish(HttpExchange exchange, String topic) {

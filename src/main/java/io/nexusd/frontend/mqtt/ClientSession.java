@@ -3,10 +3,10 @@ package io.nexusd.frontend.mqtt;
 import io.nexusd.bus.Roaming;
 import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.core.session.storage.Journal;
-import io.nexusd.model.MqttClients;
 import io.nexusd.model.note.RoamingNote.Parcel;
 import io.nexusd.model.note.RoamingNote.Testament;
 import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.proto.admin.MqttClient;
 import io.nexusd.security.Access;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.SafeText;
@@ -243,19 +243,21 @@ final class ClientSession {
     }
 
     /** The session as operators see it. */
-    MqttClients.Client view(long nowNs) {
-        return new MqttClients.Client(
-                clientId,
-                node.settings().node().name(),
-                caller.principal(),
-                caller.address(),
-                connection != null,
-                connection == null ? "" : connection.wire().dialect().text(),
-                filters.all().size(),
-                filters.waiting(),
-                connection == null ? 0 : connection.published(),
-                (nowNs - sinceNs) / 1_000_000,
-                connection == null ? Math.max(0, endsNs() - nowNs) / 1_000_000 : 0);
+    MqttClient view(long nowNs) {
+        return MqttClient.newBuilder()
+                .setClientId(clientId)
+                .setNode(node.settings().node().name())
+                .setPrincipal(caller.principal())
+                .setAddress(caller.address())
+                .setConnected(connection != null)
+                .setVersion(
+                        connection == null ? "" : connection.wire().dialect().text())
+                .setFilters(filters.all().size())
+                .setQueued(filters.waiting())
+                .setPublished(connection == null ? 0 : connection.published())
+                .setSinceMs((nowNs - sinceNs) / 1_000_000)
+                .setExpiresInMs(connection == null ? Math.max(0, endsNs() - nowNs) / 1_000_000 : 0)
+                .build();
     }
 
     Journal journal() {

@@ -8,10 +8,12 @@ import io.nexusd.core.session.durable.HeldSessions;
 import io.nexusd.core.session.storage.Journal;
 import io.nexusd.core.session.storage.SessionStore;
 import io.nexusd.model.ClientIdPattern;
-import io.nexusd.model.MqttClients;
 import io.nexusd.model.note.RoamingNote.Parcel;
 import io.nexusd.model.note.RoamingNote.Testament;
 import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.proto.admin.MqttClient;
+import io.nexusd.proto.notes.Wire.Roll;
+import io.nexusd.proto.notes.Wire.RollCall;
 import io.nexusd.security.Action;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Refusal;
@@ -60,26 +62,30 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
         node.bus().answer(Roaming.CLIENTS, selection -> Future.succeededFuture(select(selection)));
     }
 
-    private MqttClients select(MqttClients.Selection selection) {
-        ClientIdPattern pattern = new ClientIdPattern(selection.pattern());
+    private Roll select(RollCall selection) {
+        ClientIdPattern pattern = new ClientIdPattern(selection.getPattern());
         List<ClientSession> matching = held.all().stream()
                 .filter(session -> pattern.matches(session.clientId()))
-                .filter(session -> !selection.isAwayOnly() || session.connection() == null)
+                .filter(session -> !selection.getAwayOnly() || session.connection() == null)
                 .toList();
         int connected = (int) matching.stream()
                 .filter(session -> session.connection() != null)
                 .count();
         long nowNs = System.nanoTime();
-        List<MqttClients.Client> first = matching.stream()
-                .filter(session -> session.clientId().compareTo(selection.after()) > 0)
+        List<MqttClient> first = matching.stream()
+                .filter(session -> session.clientId().compareTo(selection.getAfter()) > 0)
                 .sorted(Comparator.comparing(ClientSession::clientId))
-                .limit(selection.limit())
+                .limit(selection.getLimit())
                 .map(session -> session.view(nowNs))
                 .toList();
-        if (selection.ends()) {
+        if (selection.getEnds()) {
             matching.forEach(session -> session.end(Reason.ADMINISTRATIVE_ACTION, "an operator has ended its session"));
         }
-        return new MqttClients(first, connected, matching.size() - connected);
+        return Roll.newBuilder()
+                .addAllFirst(first)
+                .setConnected(connected)
+                .setAway(matching.size() - connected)
+                .build();
     }
 
     /** Finds or creates the session of a connection, which is then accepted or refused. */

@@ -210,8 +210,8 @@ public final class DialerVerticle extends VerticleBase {
                 fetch -> overLink(
                         fetch.id(), link -> link.fetchRetainedDigest(fetch.bucketHashes(), fetch.fromBucket())));
         bus.answer(Retention.FETCH_MESSAGES, fetch -> overLink(fetch.id(), link -> link.fetchRetained(fetch.topics())));
-        bus.answer(Inspection.FETCH_VIEW, fetch -> overLink(fetch.id(), Link::fetchView));
-        bus.answer(Inspection.FETCH_CONFIG, fetch -> overLink(fetch.id(), Link::fetchConfig));
+        bus.answer(Inspection.FETCH_VIEW, id -> overLink(id, Link::fetchView));
+        bus.answer(Inspection.FETCH_CONFIG, id -> overLink(id, Link::fetchConfig));
         bus.answer(Surveys.ASK, ask -> SurveyCall.over(channels.link(ask.neighbour()), ask.question()));
         bus.answer(Inspection.QUEUES, () -> Future.succeededFuture(new Inspection.Queues(channels.queues())));
         bus.answer(

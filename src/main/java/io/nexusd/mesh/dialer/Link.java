@@ -1,6 +1,5 @@
 package io.nexusd.mesh.dialer;
 
-import io.nexusd.bus.Configuration;
 import io.nexusd.bus.Links.HeartbeatReceived;
 import io.nexusd.bus.Links.KnownMembers;
 import io.nexusd.bus.Links.LocalHeartbeat;
@@ -12,6 +11,7 @@ import io.nexusd.model.Endpoint;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.mesh.EnvelopeReceipt;
+import io.nexusd.proto.survey.SurveyWire.Config;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
@@ -89,7 +89,7 @@ public interface Link {
     Future<Peers> fetchView();
 
     /** Fetches the configuration of the peer. Fails for a peer of protocol version 1. */
-    default Future<Configuration.Shared> fetchConfig() {
+    default Future<Config> fetchConfig() {
         return Future.failedFuture("protocol version 1 does not provide it");
     }
 

@@ -1,7 +1,6 @@
 package io.nexusd.mesh.dialer;
 
 import com.google.protobuf.MessageLite;
-import io.nexusd.bus.Configuration;
 import io.nexusd.bus.Links.NodeInterest;
 import io.nexusd.bus.Membership.Peers;
 import io.nexusd.bus.Retention;
@@ -24,7 +23,7 @@ import io.nexusd.proto.mesh.RetainedDigestResponse;
 import io.nexusd.proto.mesh.RetainedMessagesRequest;
 import io.nexusd.proto.mesh.RetainedMessagesResponse;
 import io.nexusd.proto.mesh.SharedConfigRequest;
-import io.nexusd.proto.mesh.SharedConfigResponse;
+import io.nexusd.proto.survey.SurveyWire.Config;
 import io.nexusd.security.TlsSettings;
 import io.nexusd.transport.connect.ConnectionActivity;
 import io.nexusd.transport.grpc.ClientCall;
@@ -192,13 +191,9 @@ public final class MeshClient {
     }
 
     /** Fetches the values of the peer's configuration that should be the same on all nodes. */
-    Future<Configuration.Shared> sharedConfig() {
+    Future<Config> sharedConfig() {
         return unary("SharedConfig", SharedConfigRequest.getDefaultInstance())
-                .map(bytes ->
-                        new Configuration.Shared(bytes.parsed(SharedConfigResponse.parser()).getValuesList().stream()
-                                .map(value -> new Configuration.SharedValue(
-                                        value.getKey(), value.getValue(), value.getHidden()))
-                                .toList()))
+                .map(bytes -> bytes.parsed(Config.parser()))
                 .recover(e -> Future.failedFuture(
                         e instanceof GrpcStatusException refused && refused.status() == GrpcStatus.UNIMPLEMENTED
                                 ? new IllegalStateException("its version does not provide the configuration")

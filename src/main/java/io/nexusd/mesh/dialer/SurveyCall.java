@@ -1,9 +1,8 @@
 package io.nexusd.mesh.dialer;
 
-import io.nexusd.bus.Surveys.Answer;
-import io.nexusd.bus.Surveys.Question;
-import io.nexusd.codec.SurveyCodec;
-import io.nexusd.proto.survey.SurveyWire;
+import io.nexusd.codec.SurveyRules;
+import io.nexusd.proto.survey.SurveyWire.Answer;
+import io.nexusd.proto.survey.SurveyWire.Question;
 import io.vertx.core.Future;
 import java.util.Optional;
 
@@ -19,8 +18,8 @@ final class SurveyCall {
     static Future<Answer> over(Link link, Question question) {
         return Optional.ofNullable(link)
                 .flatMap(Link::client)
-                .map(client -> client.unary("Survey", SurveyCodec.toWire(question))
-                        .map(bytes -> SurveyCodec.fromWire(bytes.parsed(SurveyWire.Answer.parser()))))
+                .map(client -> client.unary("Survey", question)
+                        .map(bytes -> SurveyRules.checked(bytes.parsed(Answer.parser()))))
                 .orElseGet(() -> Future.failedFuture("the link is down"));
     }
 }

@@ -1,6 +1,5 @@
 package io.nexusd.mesh.dialer;
 
-import io.nexusd.bus.Configuration;
 import io.nexusd.bus.Links.HeartbeatReceived;
 import io.nexusd.bus.Links.KnownMember;
 import io.nexusd.bus.Links.KnownMembers;
@@ -20,6 +19,7 @@ import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.mesh.LinkFrame;
 import io.nexusd.proto.mesh.LinkHello;
 import io.nexusd.proto.mesh.Members;
+import io.nexusd.proto.survey.SurveyWire.Config;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.transport.connect.SilenceLimit;
 import io.nexusd.transport.connect.SilenceWatch;
@@ -242,7 +242,7 @@ final class V2Link implements Link {
     }
 
     @Override
-    public Future<Configuration.Shared> fetchConfig() {
+    public Future<Config> fetchConfig() {
         return client.sharedConfig();
     }
 

@@ -8,7 +8,7 @@ import io.nexusd.bus.Retention;
 import io.nexusd.bus.Surveys;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MeshProtoMapper;
-import io.nexusd.codec.SurveyCodec;
+import io.nexusd.codec.SurveyRules;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.mesh.MeshViewRequest;
 import io.nexusd.proto.mesh.MeshViewResponse;
@@ -19,7 +19,6 @@ import io.nexusd.proto.mesh.RetainedDigestResponse;
 import io.nexusd.proto.mesh.RetainedMessagesRequest;
 import io.nexusd.proto.mesh.RetainedMessagesResponse;
 import io.nexusd.proto.mesh.SharedConfigRequest;
-import io.nexusd.proto.mesh.SharedConfigResponse;
 import io.nexusd.proto.survey.SurveyWire;
 import io.nexusd.security.Caller;
 import io.vertx.core.Future;
@@ -104,25 +103,11 @@ final class MeshQueryCalls {
 
     /** Returns the answers of this node and of those to which it passes the question. */
     Future<SurveyWire.Answer> survey(Caller caller, SurveyWire.Question request) {
-        Surveys.Question question;
-        try {
-            question = SurveyCodec.fromWire(request);
-        } catch (IllegalArgumentException e) {
-            throw new GrpcStatusException(GrpcStatus.INVALID_ARGUMENT, e.getMessage());
-        }
-        return bus.request(Surveys.ASKED, question).map(SurveyCodec::toWire);
+        return bus.request(Surveys.ASKED, SurveyRules.checked(request));
     }
 
     /** Returns the configuration of this node, where it should be the same on all nodes. */
-    Future<SharedConfigResponse> sharedConfig(Caller caller, SharedConfigRequest request) {
-        return bus.request(Configuration.SHARED).map(shared -> {
-            SharedConfigResponse.Builder response = SharedConfigResponse.newBuilder();
-            shared.values()
-                    .forEach(value -> response.addValuesBuilder()
-                            .setKey(value.key())
-                            .setValue(value.value())
-                            .setHidden(value.hidden()));
-            return response.build();
-        });
+    Future<SurveyWire.Config> sharedConfig(Caller caller, SharedConfigRequest request) {
+        return bus.request(Configuration.SHARED);
     }
 }

@@ -3,8 +3,8 @@ package io.nexusd.model.note;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Capability;
 import io.nexusd.model.Envelope;
-import io.nexusd.model.MqttClients;
 import io.nexusd.model.NodeId;
+import io.nexusd.proto.notes.Wire;
 import java.util.List;
 import java.util.Optional;
 
@@ -109,10 +109,10 @@ public sealed interface RoamingNote extends Note {
     }
 
     /** An operator lists or ends sessions. */
-    record RollCall(long id, MqttClients.Selection selection) implements RoamingNote {}
+    record RollCall(Wire.RollCall message) implements RoamingNote {}
 
     /** The answer to the {@link RollCall} with this id. */
-    record Roll(long id, MqttClients clients) implements RoamingNote {}
+    record Roll(Wire.Roll message) implements RoamingNote {}
 
     /**
      * A piece of a parcel. The last one has the state.

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
-import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.telemetry.SafeText;
@@ -161,8 +160,9 @@ public final class ProtoJson {
             if (field.isMapField()) {
                 JsonObject entries = new JsonObject();
                 for (Object entry : (List<?>) value) {
-                    MapEntry<?, ?> one = (MapEntry<?, ?>) entry;
-                    entries.put(String.valueOf(one.getKey()), one.getValue());
+                    Message one = (Message) entry;
+                    List<FieldDescriptor> parts = field.getMessageType().getFields();
+                    entries.put(String.valueOf(one.getField(parts.get(0))), json(one.getField(parts.get(1))));
                 }
                 json.put(field.getName(), entries);
             } else if (value instanceof ByteString bytes) {
@@ -183,7 +183,7 @@ public final class ProtoJson {
     }
 
     private static boolean isStated(Message message, FieldDescriptor field) {
-        boolean isOptional = field.getJavaType() == JavaType.MESSAGE
+        boolean isOptional = field.hasPresence()
                 || field.getName().equals("error_code")
                 || field.getName().equals("copies")
                 || field.getName().equals("duplicate");

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nexusd.bus.Bus;
-import io.nexusd.bus.Inspection;
-import io.nexusd.bus.Inspection.TopicTraffic;
 import io.nexusd.bus.Tap;
 import io.nexusd.bus.Tap.Switched;
 import io.nexusd.bus.Tap.TappedMessages;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Envelopes;
+import io.nexusd.proto.admin.GetTrafficResponse;
+import io.nexusd.proto.admin.TopicTraffic;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -125,9 +125,9 @@ class MessageTapTest {
     @Test
     void shouldCountTopicsFromTheFirstRequest() throws Exception {
         see(4);
-        assertThat(onContext(() -> tap.traffic()).topics()).isEmpty();
+        assertThat(onContext(() -> tap.traffic()).getTopicsList()).isEmpty();
         see(3);
-        assertThat(onContext(() -> tap.traffic()).topics()).containsExactly(new TopicTraffic("a/b", 2, 1, 15));
+        assertThat(onContext(() -> tap.traffic()).getTopicsList()).containsExactly(counts("a/b", 2, 1, 15));
     }
 
     @Test
@@ -139,8 +139,17 @@ class MessageTapTest {
             }
             return null;
         });
-        Inspection.Traffic traffic = onContext(() -> tap.traffic());
-        assertThat(traffic.topics()).hasSize(2000);
-        assertThat(traffic.others().published()).isEqualTo(3000);
+        GetTrafficResponse traffic = onContext(() -> tap.traffic());
+        assertThat(traffic.getTopicsList()).hasSize(2000);
+        assertThat(traffic.getOthers().getPublished()).isEqualTo(3000);
+    }
+
+    private static TopicTraffic counts(String topic, long published, long fromPeers, long bytes) {
+        return TopicTraffic.newBuilder()
+                .setTopic(topic)
+                .setPublished(published)
+                .setFromPeers(fromPeers)
+                .setBytes(bytes)
+                .build();
     }
 }

@@ -1,29 +1,26 @@
 package io.nexusd.frontend.admin;
 
+import static io.nexusd.testkit.Messages.parse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Inspection;
-import io.nexusd.bus.Inspection.Explanation;
-import io.nexusd.bus.Inspection.GroupMatch;
-import io.nexusd.bus.Inspection.LocalMatch;
-import io.nexusd.bus.Inspection.PeerMatch;
 import io.nexusd.bus.Inspection.Queues;
-import io.nexusd.bus.Inspection.SubscriptionState;
-import io.nexusd.bus.Inspection.SubscriptionStatus;
-import io.nexusd.bus.Inspection.Subscriptions;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Membership.PeerView;
 import io.nexusd.bus.Membership.Peers;
 import io.nexusd.bus.Membership.State;
 import io.nexusd.frontend.admin.inspect.Inspector;
-import io.nexusd.frontend.admin.json.JsonRenderer;
+import io.nexusd.frontend.admin.operation.Operations;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.proto.admin.Client;
+import io.nexusd.proto.admin.ExplainResponse;
+import io.nexusd.proto.admin.GetClientsResponse;
 import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
 import io.nexusd.security.Caller;
@@ -54,7 +51,9 @@ class HttpViewsTest {
     private final Meters meters = new Meters(registry);
     private final HttpViews views = new HttpViews(
             vertx,
-            new Inspector(vertx, bus, meters, () -> new ReadinessChanged(false, readiness.reasons())),
+            new Operations(
+                    new Inspector(vertx, bus, meters, () -> new ReadinessChanged(false, readiness.reasons())),
+                    new Audit(meters.security())),
             registry,
             watchdog,
             readiness,
@@ -115,26 +114,26 @@ class HttpViewsTest {
         for (int i = 0; i < members; i++) {
             JsonObject member = body.getJsonArray("peers").getJsonObject(i);
             int topics = member.getJsonArray("topics").size();
-            assertThat(topics).isLessThanOrEqualTo(JsonRenderer.MAX_FILTERS);
+            assertThat(topics).isLessThanOrEqualTo(100);
             assertThat(topics + member.getInteger("topics_not_shown")).isEqualTo(filters.size());
             shown += topics;
         }
-        assertThat(members + shown).isEqualTo(JsonViews.MAX_ENTRIES_IN_ALL);
+        assertThat(members + shown).isEqualTo(Operations.MAX_VIEW_ENTRIES);
     }
 
     @Test
     void shouldBoundSubscriptionsAndCountAllOfThem() throws Exception {
-        List<SubscriptionStatus> subscriptions = new ArrayList<>();
-        for (int i = 0; i < JsonRenderer.MAX_ENTRIES + 5; i++) {
-            subscriptions.add(subscription(i, "", SubscriptionState.LINGERING, "all/#", "one/" + i));
+        List<Client> subscriptions = new ArrayList<>();
+        for (int i = 0; i < 1000 + 5; i++) {
+            subscriptions.add(subscription(i, "", "away", "all/#", "one/" + i));
         }
-        bus.answer(Inspection.SUBSCRIPTIONS, () -> Future.succeededFuture(new Subscriptions(subscriptions)));
+        bus.answer(Inspection.SUBSCRIPTIONS, () -> Future.succeededFuture(clients(subscriptions)));
         JsonObject body = json("/subz");
         assertThat(body.getInteger("total")).isEqualTo(subscriptions.size());
-        assertThat(body.getJsonArray("subscriptions")).hasSize(JsonRenderer.MAX_ENTRIES);
+        assertThat(body.getJsonArray("subscriptions")).hasSize(1000);
         assertThat(body.getInteger("subscriptions_not_shown")).isEqualTo(5);
         assertThat(body.getJsonObject("topics").getInteger("all/#")).isEqualTo(subscriptions.size());
-        assertThat(body.getJsonObject("topics")).hasSize(JsonRenderer.MAX_ENTRIES);
+        assertThat(body.getJsonObject("topics")).hasSize(1000);
         assertThat(body.getInteger("topics_not_shown")).isEqualTo(6);
         JsonObject first = body.getJsonArray("subscriptions").getJsonObject(0);
         assertThat(first.getString("state")).isEqualTo("away");
@@ -146,27 +145,20 @@ class HttpViewsTest {
         answerPeers(member(2, List.of("a/+")));
         bus.answer(
                 Inspection.SUBSCRIPTIONS,
-                () -> Future.succeededFuture(new Subscriptions(List.of(
-                        subscription(10, "", SubscriptionState.STREAMING, "a/b"),
-                        subscription(11, "workers", SubscriptionState.STREAMING, "a/#")))));
+                () -> Future.succeededFuture(clients(List.of(
+                        subscription(10, "", "streaming", "a/b"), subscription(11, "workers", "streaming", "a/#")))));
         NodeId removed = identity(9).id();
         bus.answer(
                 Inspection.EXPLANATION,
-                wanted -> Future.succeededFuture(new Explanation(
-                        List.of(new LocalMatch(10, List.of(wanted.topic())), new LocalMatch(12, List.of("ended"))),
-                        List.of(
-                                new PeerMatch(identity(2).id(), List.of("a/+")),
-                                new PeerMatch(removed, List.of("a/+"))),
-                        List.of(new GroupMatch(
-                                "workers",
-                                "a/#",
-                                List.of(11L),
-                                List.of(identity(2).id(), removed),
-                                Optional.of(11L),
-                                Optional.empty(),
-                                false)),
-                        Optional.empty(),
-                        4)));
+                wanted -> Future.succeededFuture(parse(ExplainResponse.class, """
+    subscriptions { subscription_id: "10" filters: "%1$s" }
+    subscriptions { subscription_id: "12" filters: "ended" }
+    peers { instance_uuid: "%2$s" filters: "a/+" }
+    peers { instance_uuid: "%3$s" filters: "a/+" }
+    groups { group: "workers" filter: "a/#" subscription_ids: "11" nodes: ["%2$s", "%3$s"] next: "11" next_is_local: true }
+    peers_if_retained: 4
+    """.formatted(
+                                wanted.getTopic(), identity(2).id(), removed))));
         HttpAnswer answer = get("/explainz", Map.of("topic", "a/b"), true);
         assertThat(answer.status()).isEqualTo(200);
         assertThat(new JsonObject(answer.body()))
@@ -202,7 +194,7 @@ class HttpViewsTest {
     @Test
     void shouldShowNoIdOfASubscriptionOnAnyPathToACallerWhoMayNotAdminister() throws Exception {
         answerPeers();
-        Subscriptions one = new Subscriptions(List.of(subscription(4711, "", SubscriptionState.STREAMING, "a")));
+        GetClientsResponse one = clients(List.of(subscription(4711, "", "streaming", "a")));
         bus.answer(Inspection.SUBSCRIPTIONS, () -> Future.succeededFuture(one));
         List<String> served = new ArrayList<>();
         for (Object path : new JsonObject(get("/nothing", Map.of(), false).body()).getJsonArray("paths")) {
@@ -241,7 +233,7 @@ class HttpViewsTest {
         answerPeers(linked, broken, unlinked(4));
         bus.answer(
                 Inspection.FETCH_VIEW,
-                fetch -> fetch.id().equals(linked.peer().id())
+                id -> id.equals(linked.peer().id())
                         ? Future.succeededFuture(new Peers(linked.peer(), List.of(broken)))
                         : Future.failedFuture("the link was closed"));
         JsonObject body = json("/meshz");
@@ -314,9 +306,17 @@ class HttpViewsTest {
                 OptionalLong.empty());
     }
 
-    private static SubscriptionStatus subscription(
-            long handle, String group, SubscriptionState state, String... filters) {
-        return new SubscriptionStatus(
-                handle, "s" + handle, List.of(filters), group, state, "", 0, 0, 100, 0, 0, 0, 0, false, false, 0, 0);
+    private static Client subscription(long handle, String group, String state, String... filters) {
+        return Client.newBuilder()
+                .setHandle(handle)
+                .setSubscriptionId("s" + handle)
+                .setGroup(group)
+                .setState(state)
+                .addAllTopics(List.of(filters))
+                .build();
+    }
+
+    private static GetClientsResponse clients(List<Client> all) {
+        return GetClientsResponse.newBuilder().addAllClients(all).build();
     }
 }

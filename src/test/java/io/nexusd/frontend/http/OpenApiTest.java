@@ -13,6 +13,7 @@ import io.nexusd.proto.sidecar.NodeReceipt;
 import io.nexusd.proto.sidecar.PeerInfo;
 import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.transport.http.Problem;
+import io.nexusd.transport.http.Router.Route;
 import io.vertx.core.json.JsonObject;
 import io.vertx.grpc.common.GrpcStatus;
 import java.io.IOException;
@@ -42,8 +43,9 @@ class OpenApiTest {
                 .forEach(path -> ((JsonObject) path.getValue())
                         .fieldNames()
                         .forEach(method -> described.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
-        List<HttpRoute> routes =
-                new HttpRoutes(null, null, null, null, null).with(new WebSockets(null, null, null, null, null));
+        List<Route<HttpRoutes.Handler>> routes = new HttpRoutes(null, null, null, null, null)
+                .with(new WebSockets(null, null, null, null, null))
+                .routes();
         assertThat(routes.stream().map(route -> route.method() + " " + route.path()))
                 .containsExactlyInAnyOrderElementsOf(described);
         assertThat(routes).allMatch(route -> route.requirement() != null);

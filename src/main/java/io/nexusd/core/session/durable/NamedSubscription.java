@@ -14,7 +14,6 @@ import io.nexusd.core.session.storage.Journal;
 import io.nexusd.core.session.storage.SessionStore;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Loss;
-import io.nexusd.model.MqttClients;
 import io.nexusd.model.NameTexts;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Position;
@@ -22,6 +21,7 @@ import io.nexusd.model.Topic;
 import io.nexusd.model.note.RoamingNote.Parcel;
 import io.nexusd.model.note.RoamingNote.Testament;
 import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.proto.admin.MqttClient;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
@@ -502,18 +502,17 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
     }
 
     /** The name as operators see it. */
-    MqttClients.Client view(String node, long keptMs) {
-        return new MqttClients.Client(
-                SafeText.excerpt(name),
-                node,
-                principal(),
-                subscription.caller().address(),
-                holder != null,
-                "",
-                subscription.options().filters().size(),
-                subscription.waiting(),
-                0,
-                (System.nanoTime() - sinceNs) / NS_PER_MS,
-                holder == null ? Math.max(0, keptMs - awayMs()) : 0);
+    MqttClient view(String node, long keptMs) {
+        return MqttClient.newBuilder()
+                .setClientId(SafeText.excerpt(name))
+                .setNode(node)
+                .setPrincipal(principal())
+                .setAddress(subscription.caller().address())
+                .setConnected(holder != null)
+                .setFilters(subscription.options().filters().size())
+                .setQueued(subscription.waiting())
+                .setSinceMs((System.nanoTime() - sinceNs) / NS_PER_MS)
+                .setExpiresInMs(holder == null ? Math.max(0, keptMs - awayMs()) : 0)
+                .build();
     }
 }

@@ -7,10 +7,12 @@ import io.nexusd.core.session.SessionException;
 import io.nexusd.core.session.registry.SessionRegistry;
 import io.nexusd.core.session.storage.Journal;
 import io.nexusd.model.ClientIdPattern;
-import io.nexusd.model.MqttClients;
 import io.nexusd.model.Settings;
 import io.nexusd.model.note.RoamingNote.Parcel;
 import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.proto.admin.MqttClient;
+import io.nexusd.proto.notes.Wire.Roll;
+import io.nexusd.proto.notes.Wire.RollCall;
 import io.nexusd.security.Sha256;
 import io.nexusd.telemetry.LogValue;
 import io.nexusd.telemetry.Meters;
@@ -312,27 +314,31 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
         return sent;
     }
 
-    private MqttClients select(MqttClients.Selection selection) {
-        ClientIdPattern pattern = new ClientIdPattern(selection.pattern());
+    private Roll select(RollCall selection) {
+        ClientIdPattern pattern = new ClientIdPattern(selection.getNamePattern());
         List<NamedSubscription> matching = held.all().stream()
                 .filter(named -> pattern.matches(named.name()))
-                .filter(named ->
-                        selection.principal().isEmpty() || selection.principal().equals(named.principal()))
-                .filter(named -> !selection.isAwayOnly() || !named.hasHolder())
+                .filter(named -> selection.getPrincipal().isEmpty()
+                        || selection.getPrincipal().equals(named.principal()))
+                .filter(named -> !selection.getAwayOnly() || !named.hasHolder())
                 .toList();
         int connected =
                 (int) matching.stream().filter(NamedSubscription::hasHolder).count();
         Settings present = settings.get();
-        List<MqttClients.Client> first = matching.stream()
+        List<MqttClient> first = matching.stream()
                 .map(named ->
                         named.view(present.node().name(), present.history().durableSubscriptionTtlMs()))
-                .filter(view -> view.id().compareTo(selection.after()) > 0)
-                .sorted(Comparator.comparing(MqttClients.Client::id))
-                .limit(selection.limit())
+                .filter(view -> view.getClientId().compareTo(selection.getAfter()) > 0)
+                .sorted(Comparator.comparing(MqttClient::getClientId))
+                .limit(selection.getLimit())
                 .toList();
-        if (selection.ends()) {
+        if (selection.getEnds()) {
             matching.forEach(named -> named.end(EndReason.NOT_FOUND, true));
         }
-        return new MqttClients(first, connected, matching.size() - connected);
+        return Roll.newBuilder()
+                .addAllFirst(first)
+                .setConnected(connected)
+                .setAway(matching.size() - connected)
+                .build();
     }
 }

@@ -1,7 +1,6 @@
 package io.nexusd.core.session.registry;
 
-import io.nexusd.bus.Inspection.SubscriptionState;
-import io.nexusd.bus.Inspection.SubscriptionStatus;
+import io.nexusd.bus.Inspection;
 import io.nexusd.bus.Interests.Replayed;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.core.flow.BoundedQueue;
@@ -20,6 +19,7 @@ import io.nexusd.core.session.resume.ResumeDecision;
 import io.nexusd.core.session.resume.StartPosition;
 import io.nexusd.model.Position;
 import io.nexusd.model.Settings;
+import io.nexusd.proto.admin.Client;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.Meters;
 import java.util.List;
@@ -372,31 +372,31 @@ public final class Session {
     }
 
     /** The subscription as operators see it. */
-    SubscriptionStatus view() {
+    Client view(long nowMs) {
         boolean attached = !isAway();
         SubscribeOptions options = options();
         Mailbox.Counts counts = mailbox.counts();
-        return new SubscriptionStatus(
-                handle(),
-                id(),
-                options.filters(),
-                options.group(),
-                attached
-                        ? SubscriptionState.STREAMING
-                        : state instanceof SessionState.Paused || sink() != null
-                                ? SubscriptionState.PAUSED
-                                : SubscriptionState.LINGERING,
-                attached ? caller().address() : "",
-                createdMs,
-                mailbox.queued(),
-                counts.limit(),
-                writer.delivered(),
-                counts.dropped(),
-                counts.expired(),
-                missedCount(),
-                options.batches(),
-                options.retained(),
-                mailbox.inFlight(),
-                counts.redelivered());
+        boolean isPaused = state instanceof SessionState.Paused || sink() != null;
+        return Client.newBuilder()
+                .setHandle(handle())
+                .setSubscriptionId(id())
+                .addAllTopics(options.filters())
+                .setGroup(options.group())
+                .setState(attached ? Inspection.STREAMING : isPaused ? "paused" : "away")
+                .setAddress(attached ? caller().address() : "")
+                .setCreatedMs(createdMs)
+                .setNowMs(nowMs)
+                .setAgeDurationMs(Math.max(0, nowMs - createdMs))
+                .setQueueDepth(mailbox.queued())
+                .setQueueLimit(counts.limit())
+                .setDelivered(writer.delivered())
+                .setDropped(counts.dropped())
+                .setExpired(counts.expired())
+                .setMissed(missedCount())
+                .setBatches(options.batches())
+                .setRetained(options.retained())
+                .setInFlight(mailbox.inFlight())
+                .setRedelivered(counts.redelivered())
+                .build();
     }
 }

@@ -1,7 +1,6 @@
 package io.nexusd.core.session.registry;
 
 import io.nexusd.bus.Bus;
-import io.nexusd.bus.Inspection.Subscriptions;
 import io.nexusd.bus.Interests;
 import io.nexusd.bus.Jobs;
 import io.nexusd.bus.Routing.Assignment;
@@ -26,6 +25,7 @@ import io.nexusd.core.session.storage.Journal;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Settings;
 import io.nexusd.model.note.JobNote;
+import io.nexusd.proto.admin.GetClientsResponse;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.Spans;
@@ -455,8 +455,11 @@ public final class SessionRegistry {
     }
 
     /** The subscriptions as operators see them. */
-    public Subscriptions views() {
-        return new Subscriptions(byId.values().stream().map(Session::view).toList());
+    public GetClientsResponse views() {
+        long nowMs = System.currentTimeMillis();
+        GetClientsResponse.Builder views = GetClientsResponse.newBuilder();
+        byId.values().forEach(session -> views.addClients(session.view(nowMs)));
+        return views.build();
     }
 
     private void addUnflushed(Session session) {

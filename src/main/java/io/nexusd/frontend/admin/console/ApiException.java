@@ -1,9 +1,11 @@
 package io.nexusd.frontend.admin.console;
 
-import io.nexusd.frontend.admin.inspect.InspectionException;
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.security.Refusal;
 import io.nexusd.transport.grpc.StatusTexts;
+import io.nexusd.transport.http.Problem;
 import io.vertx.core.eventbus.ReplyException;
+import io.vertx.grpc.common.GrpcStatus;
 
 /** The refusal of a request: an HTTP status, and a text for the caller that names the value, the rule and the remedy. */
 final class ApiException extends RuntimeException {
@@ -33,13 +35,10 @@ final class ApiException extends RuntimeException {
         if (failure instanceof ApiException refusal) {
             return refusal;
         }
-        if (failure instanceof InspectionException refusal) {
-            return switch (refusal.reason()) {
-                case INVALID -> invalid(refusal.getMessage());
-                case NOT_FOUND -> new ApiException(404, refusal.getMessage());
-                case EXHAUSTED, UNAVAILABLE -> new ApiException(503, refusal.getMessage());
-                case DENIED -> new ApiException(403, refusal.getMessage());
-            };
+        if (failure instanceof GrpcStatusException refusal) {
+            // A limit of the node, which the caller cannot avoid by asking less often.
+            boolean isBusy = refusal.status() == GrpcStatus.RESOURCE_EXHAUSTED;
+            return new ApiException(isBusy ? 503 : Problem.of(refusal).status(), refusal.getMessage());
         }
         return failure instanceof ReplyException
                 ? new ApiException(503, StatusTexts.NOT_READY)

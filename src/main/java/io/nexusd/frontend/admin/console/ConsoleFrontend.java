@@ -5,20 +5,22 @@ import static io.nexusd.security.Requirement.NONE;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Tap;
-import io.nexusd.frontend.admin.console.ApiRoutes.Route;
-import io.nexusd.frontend.admin.inspect.Durables;
 import io.nexusd.frontend.admin.inspect.Inspector;
 import io.nexusd.frontend.admin.inspect.MessageWatch;
-import io.nexusd.frontend.admin.inspect.MqttSessions;
-import io.nexusd.frontend.admin.operation.JobCalls;
+import io.nexusd.frontend.admin.operation.ApiRequest;
+import io.nexusd.frontend.admin.operation.Operations;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.TlsMode;
 import io.nexusd.security.Access;
 import io.nexusd.security.Action;
 import io.nexusd.security.Audit;
+import io.nexusd.security.Caller;
 import io.nexusd.security.Refusal;
+import io.nexusd.security.Requirement;
 import io.nexusd.security.SecuritySettings;
 import io.nexusd.transport.grpc.RequestHead;
+import io.nexusd.transport.http.Router;
+import io.nexusd.transport.http.Router.Route;
 import io.nexusd.transport.listen.Callers;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -26,8 +28,12 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,18 +67,24 @@ public final class ConsoleFrontend {
             "cross-origin-resource-policy",
             "same-origin");
 
+    /** Serves a request whose caller meets the requirement of its route. It may throw its refusal. */
+    @FunctionalInterface
+    interface Handler {
+        void serve(HttpServerRequest request, ApiRequest head);
+    }
+
     private final Supplier<Settings> settings;
     private final Supplier<SecuritySettings> security;
     private final Audit audit;
     private final ConsoleFiles files;
     private final OpenStreams streams;
+    private final Set<String> streamPaths = new HashSet<>();
     private final RequestBodies bodies = new RequestBodies();
-    private final ApiRoutes routes;
+    private final Router<Handler> routes = new Router<>();
 
     /**
      * Creates the console of one node.
      *
-     * @param inspector the read model, which shows everything
      * @param settings the settings in force
      * @param security the access rules in force
      */
@@ -80,6 +92,7 @@ public final class ConsoleFrontend {
             Vertx vertx,
             Bus bus,
             Inspector inspector,
+            Operations operations,
             Supplier<Settings> settings,
             Supplier<SecuritySettings> security,
             Audit audit) {
@@ -89,43 +102,51 @@ public final class ConsoleFrontend {
         Supplier<Access> access = () -> security.get().access();
         files = new ConsoleFiles(vertx, "console");
         streams = new OpenStreams(vertx, access, audit);
-        NodeQueries node = new NodeQueries(inspector);
-        MeshQueries mesh = new MeshQueries(inspector);
+
         MessagePublisher publisher = new MessagePublisher(bus, settings, audit);
         LiveStreams live = new LiveStreams(vertx, new LiveSampler(inspector), access);
         MessageStreams messages = new MessageStreams(vertx, new MessageWatch(bus, Tap.Frontend.CONSOLE));
-        MqttQueries mqtt = new MqttQueries(new MqttSessions(bus, audit));
-        DurableQueries durables = new DurableQueries(new Durables(bus, audit));
-        routes = new ApiRoutes()
-                        .answer("GET", "/caller", NONE, CallerQuery::answer)
-                        .answer("GET", "/node", INSPECT, node::node)
-                        .answer("GET", "/mesh", INSPECT, mesh::mesh)
-                        .answer("GET", "/health", INSPECT, mesh::health)
-                        .answer("GET", "/topics", INSPECT, node::topics)
-                        .answer("GET", "/retained", INSPECT, node::retained)
-                        .answer("DELETE", "/retained", INSPECT, publisher::clearRetained)
-                        .answer("GET", "/clients", INSPECT, node::clients)
-                        .answer("GET", "/groups", INSPECT, mesh::groups)
-                        .answer("GET", "/mqtt", INSPECT, mqtt::list)
-                        .answer("DELETE", "/mqtt", INSPECT, mqtt::end)
-                        .answer("GET", "/durables", INSPECT, durables::list)
-                        .answer("DELETE", "/durables", INSPECT, durables::delete)
-                        .answer("GET", "/explain", INSPECT, node::explain)
-                        .answer("GET", "/ledger", INSPECT, node::ledger)
-                        .answer("GET", "/config", INSPECT, node::configuration)
-                        .answer("GET", "/config/differences", INSPECT, mesh::differences)
-                        .answer("POST", "/messages", INSPECT, publisher::publish)
-                        .stream("/live", INSPECT, (rules, caller, request) -> Optional.empty(), live::open)
-                        .stream(
-                                "/messages",
-                                INSPECT,
-                                (rules, caller, request) -> rules.watching(caller, request.all("filter")),
-                                messages::open);
-        OperationRoutes.add(routes, new JobCalls(bus, audit).operations());
+        operations.api().forEach(route -> add(route.method(), route.path(), route.requirement(), route.handler()));
+        add(HttpMethod.DELETE, "/api/v1/retained", INSPECT, publisher::clearRetained);
+        add(HttpMethod.POST, "/api/v1/messages", INSPECT, publisher::publish);
+        addStream("/api/v1/live", (rules, head) -> Optional.empty(), live::open);
+        addStream(
+                "/api/v1/messages", (rules, head) -> rules.watching(head.caller(), head.all("filter")), messages::open);
+    }
+
+    private void add(HttpMethod method, String path, Requirement requirement, Operations.Page page) {
+        routes.add(method, path, requirement, (request, head) -> {
+            Future<ApiRequest> whole = method == HttpMethod.POST
+                    ? bodies.read(request, settings.get().app().maxPayloadBytes())
+                            .map(body -> withBody(requirement, head, body))
+                    : Future.succeededFuture(head);
+            whole.compose(page::answer)
+                    .onSuccess(json -> respond(request, json))
+                    .onFailure(e -> fail(request, e));
+        });
+    }
+
+    /** Adds an event stream, with a further rule that applies as long as it is open. */
+    private void addStream(
+            String path,
+            BiFunction<Access, ApiRequest, Optional<Refusal>> rule,
+            BiConsumer<ApiRequest, EventStream> events) {
+        streamPaths.add(path);
+        routes.add(HttpMethod.GET, path, INSPECT, (request, head) -> {
+            check(head.caller(), rule.apply(head.access(), head));
+            EventStream stream = new EventStream(request);
+            events.accept(head, stream);
+            streams.add(
+                    stream,
+                    head.caller(),
+                    rules -> lacksTls(request)
+                            ? Optional.of(REQUIRES_TLS)
+                            : rules.refusal(head.caller(), INSPECT).or(() -> rule.apply(rules, head)));
+        });
     }
 
     /** The methods of the API. */
-    ApiRoutes routes() {
+    Router<Handler> routes() {
         return routes;
     }
 
@@ -189,15 +210,14 @@ public final class ConsoleFrontend {
     }
 
     private void call(HttpServerRequest request) {
-        Map<String, Route> methods = routes.methods(request.path());
-        String method =
-                request.method() == HttpMethod.HEAD ? "GET" : request.method().name();
-        Route route = methods.get(method);
+        String methods = routes.allowed(request.path());
+        boolean isHead = request.method() == HttpMethod.HEAD && !streamPaths.contains(request.path());
+        Optional<Route<Handler>> route = routes.find(isHead ? HttpMethod.GET : request.method(), request.path());
         if (methods.isEmpty()) {
             refuse(request, new ApiException(404, "unknown path; the API has " + String.join(", ", routes.paths())));
-        } else if (route == null || route.events().isPresent() && request.method() == HttpMethod.HEAD) {
-            request.response().putHeader("allow", String.join(", ", methods.keySet()));
-            refuse(request, new ApiException(405, "this path supports " + String.join(", ", methods.keySet())));
+        } else if (route.isEmpty()) {
+            request.response().putHeader("allow", methods);
+            refuse(request, new ApiException(405, "this path supports " + methods));
         } else if (RequestOrigin.isFromOtherSite(request.headers(), request.getHeader("host"))) {
             refuse(request, new ApiException(403, "the request comes from a page of another site"));
         } else if (lacksTls(request)) {
@@ -207,7 +227,7 @@ public final class ConsoleFrontend {
             if (identified.refusal() != null) {
                 refuse(request, ApiException.of(identified.refusal()));
             } else {
-                call(request, route, identified);
+                call(request, route.get(), identified);
             }
         }
     }
@@ -216,62 +236,40 @@ public final class ConsoleFrontend {
         return security.get().tls().admin() == TlsMode.REQUIRED && !request.isSSL();
     }
 
-    private void call(HttpServerRequest request, Route route, Callers.Result identified) {
+    private void call(HttpServerRequest request, Route<Handler> route, Callers.Result identified) {
         Access access = security.get().access();
-        ApiRequest head;
+        ApiRequest head = new ApiRequest(identified.caller(), access, request::params, Buffer.buffer());
         try {
-            head = new ApiRequest(identified.caller(), access, request.params(), Buffer.buffer());
-        } catch (IllegalArgumentException e) {
-            refuse(request, ApiException.invalid("the query has an invalid percent-encoding"));
-            return;
-        }
-        var refusal = route.refusal(access, head);
-        if (refusal.isPresent()) {
-            audit.refused(head.caller(), refusal.get());
-            refuse(request, ApiException.of(refusal.get()));
-            return;
-        }
-        if (route.requirement() != NONE) {
-            audit.administered(head.caller(), request.path());
-        }
-        try {
-            if (route.events().isPresent()) {
-                open(request, route, head);
-            } else if (request.method() == HttpMethod.POST) {
-                bodies.read(request, settings.get().app().maxPayloadBytes())
-                        .compose(body -> answer(route, withBody(route, head, body)))
-                        .onSuccess(json -> respond(request, json))
-                        .onFailure(e -> fail(request, e));
-            } else {
-                answer(route, head).onSuccess(json -> respond(request, json)).onFailure(e -> fail(request, e));
+            // Refuses an invalid query even if the route has no parameters.
+            head.parameters();
+            check(head.caller(), access.refusal(head.caller(), route.requirement()));
+            if (route.requirement() != NONE) {
+                audit.administered(head.caller(), request.path());
             }
+            route.handler().serve(request, head);
         } catch (RuntimeException e) {
             fail(request, e);
         }
     }
 
     /** The rules may have changed since the head of the request came. */
-    private ApiRequest withBody(Route route, ApiRequest head, Buffer body) {
+    private ApiRequest withBody(Requirement requirement, ApiRequest head, Buffer body) {
         Access access = security.get().access();
-        ApiRequest request = new ApiRequest(head.caller(), access, head.parameters(), body);
-        access.expiry(head.caller()).or(() -> route.refusal(access, request)).ifPresent(refusal -> {
-            audit.revoked(head.caller(), refusal);
-            throw ApiException.of(refusal);
-        });
+        ApiRequest request = new ApiRequest(head.caller(), access, head.query(), body);
+        access.expiry(head.caller())
+                .or(() -> access.refusal(head.caller(), requirement))
+                .ifPresent(refusal -> {
+                    audit.revoked(head.caller(), refusal);
+                    throw ApiException.of(refusal);
+                });
         return request;
     }
 
-    private static Future<JsonObject> answer(Route route, ApiRequest request) {
-        return route.answer().orElseThrow().to(request);
-    }
-
-    private void open(HttpServerRequest request, Route route, ApiRequest head) {
-        EventStream stream = new EventStream(request);
-        route.events().orElseThrow().open(head, stream);
-        streams.add(
-                stream,
-                head.caller(),
-                rules -> lacksTls(request) ? Optional.of(REQUIRES_TLS) : route.refusal(rules, head));
+    private void check(Caller caller, Optional<Refusal> refusal) {
+        if (refusal.isPresent()) {
+            audit.refused(caller, refusal.get());
+            throw ApiException.of(refusal.get());
+        }
     }
 
     private static void respond(HttpServerRequest request, JsonObject json) {

@@ -1,20 +1,24 @@
 package io.nexusd.frontend.admin.console;
 
-import io.nexusd.bus.Inspection.SubscriptionStatus;
-import io.nexusd.bus.Inspection.Subscriptions;
-import io.nexusd.bus.Inspection.TopicTraffic;
-import io.nexusd.bus.Inspection.Traffic;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.nexusd.frontend.admin.inspect.Inspector;
-import io.nexusd.frontend.admin.inspect.Ledger;
-import io.nexusd.frontend.admin.inspect.PeerTable;
-import io.nexusd.model.MonotonicClock;
+import io.nexusd.frontend.admin.inspect.Ledgers;
+import io.nexusd.frontend.admin.inspect.MeterSums;
+import io.nexusd.frontend.admin.inspect.VisibleTopics;
+import io.nexusd.proto.admin.GetInfoResponse;
+import io.nexusd.proto.admin.GetPeersResponse;
+import io.nexusd.proto.admin.GetTrafficResponse;
+import io.nexusd.proto.admin.Peer;
+import io.nexusd.proto.views.ClientsView;
+import io.nexusd.proto.views.HistorySample;
+import io.nexusd.proto.views.Ledger;
+import io.nexusd.proto.views.LiveSample;
+import io.nexusd.proto.views.MembershipCounts;
+import io.nexusd.telemetry.MeterId;
 import io.vertx.core.Future;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /** Takes samples of the state of this node. Remembers the last ones, to sort topics by their activity and to judge the ledger. */
@@ -24,69 +28,71 @@ final class LiveSampler {
 
     private final Inspector inspector;
     private final Deque<Ledger> ledgers = new ArrayDeque<>();
-    private Map<String, Long> messagesByTopic = Map.of();
+    private final Map<String, Long> messagesByTopic = new HashMap<>();
 
     LiveSampler(Inspector inspector) {
         this.inspector = inspector;
     }
 
-    /** Takes a sample. The future fails when a component does not reply. */
+    /** Takes a sample with all topics. The future fails when a component does not reply. */
     Future<LiveSample> take() {
-        Future<PeerTable> peers = inspector.peers();
-        Future<Traffic> traffic = inspector.traffic();
-        Future<Subscriptions> subscriptions = inspector.subscriptions();
-        return Future.all(peers, traffic, subscriptions).map(all -> {
-            Ledger ledger = inspector.ledger();
-            long nowMs = System.currentTimeMillis();
-            return new LiveSample(
-                    nowMs,
-                    MonotonicClock.nowMs(),
-                    inspector.readiness(),
-                    ledger,
-                    judge(ledger),
-                    inspector.delivery(),
-                    inspector.budget(),
-                    inspector.membership(),
-                    peers.result(),
-                    busiestFirst(traffic.result()),
-                    inspector.droppedTopics().stream()
-                            .filter(one -> nowMs - one.lastAtMs() < LiveStreams.HISTORY_MS)
-                            .toList(),
-                    slowestFirst(subscriptions.result()));
+        Future<GetInfoResponse> info = inspector.status();
+        Future<GetPeersResponse> peers = inspector.peers(VisibleTopics.NONE);
+        Future<GetTrafficResponse> traffic = inspector.traffic(messagesByTopic);
+        Future<ClientsView> clients = inspector.slowestClients(VisibleTopics.ALL);
+        return Future.all(info, peers, traffic, clients).map(all -> {
+            messagesByTopic.clear();
+            traffic.result()
+                    .getTopicsList()
+                    .forEach(one -> messagesByTopic.put(one.getTopic(), Inspector.messages(one)));
+            Ledger ledger = Ledgers.read(inspector.meters(), System.currentTimeMillis() - LiveStreams.HISTORY_MS);
+            ledgers.add(ledger);
+            return LiveSample.newBuilder()
+                    .setInfo(info.result())
+                    .setMemory(inspector.budget())
+                    .setLedger(ledgers.size() > JUDGED_OVER_SAMPLES ? Ledgers.judged(ledger, ledgers.remove()) : ledger)
+                    .setMembership(membership(inspector.meters().registry()))
+                    .setPeers(links(peers.result(), ledger))
+                    .setTraffic(traffic.result())
+                    .setClients(clients.result())
+                    .build();
         });
     }
 
-    private LedgerShape.State judge(Ledger ledger) {
-        LedgerShape.State state;
-        if (ledgers.size() < JUDGED_OVER_SAMPLES) {
-            state = ledger.unaccounted() == 0 ? LedgerShape.State.BALANCED : LedgerShape.State.MOVING;
-        } else {
-            state = LedgerShape.judge(ledger, ledgers.poll());
+    private static LiveSample.Links.Builder links(GetPeersResponse peers, Ledger ledger) {
+        LiveSample.Links.Builder links = LiveSample.Links.newBuilder();
+        for (Peer peer : peers.getPeersList()) {
+            LiveSample.Link.Builder link = links.addLinksBuilder().setPeer(peer);
+            if (ledger.containsForwarded(peer.getName())) {
+                link.setForwarded(ledger.getForwardedOrThrow(peer.getName()));
+            }
         }
-        ledgers.add(ledger);
-        return state;
+        return links;
     }
 
-    private Traffic busiestFirst(Traffic traffic) {
-        Map<String, Long> before = messagesByTopic;
-        Map<String, Long> now = new HashMap<>();
-        traffic.topics().forEach(one -> now.put(one.topic(), messages(one)));
-        messagesByTopic = now;
-        List<TopicTraffic> sorted = new ArrayList<>(traffic.topics());
-        sorted.sort(Comparator.comparingLong((TopicTraffic one) -> messages(one) - before.getOrDefault(one.topic(), 0L))
-                .thenComparingLong(LiveSampler::messages)
-                .reversed()
-                .thenComparing(TopicTraffic::topic));
-        return new Traffic(sorted, traffic.others());
+    private static MembershipCounts.Builder membership(MeterRegistry registry) {
+        Map<String, Long> byState = MeterSums.by(registry, MeterId.MESH_PEERS, "state");
+        return MembershipCounts.newBuilder()
+                .setAlive(byState.getOrDefault("alive", 0L))
+                .setSuspected(byState.getOrDefault("suspected", 0L))
+                .putAllGone(MeterSums.by(registry, MeterId.MESH_PEERS_GONE, "reason"))
+                .setReconnects(MeterSums.of(registry, MeterId.MESH_RECONNECTS))
+                .setConfigDiffers(MeterSums.of(registry, MeterId.MESH_CONFIG_DIFFERS));
     }
 
-    private static long messages(TopicTraffic topic) {
-        return topic.published() + topic.fromPeers();
-    }
-
-    private static Subscriptions slowestFirst(Subscriptions all) {
-        List<SubscriptionStatus> sorted = new ArrayList<>(all.subscriptions());
-        sorted.sort(Shapes.SLOWEST_FIRST);
-        return new Subscriptions(sorted);
+    static HistorySample totals(LiveSample sample) {
+        Ledger ledger = sample.getLedger();
+        return HistorySample.newBuilder()
+                .setAtMs(sample.getInfo().getNowMs())
+                .setMonoMs(ledger.getMonoMs())
+                .setPublished(ledger.getPublished())
+                .setTargets(ledger.getTargets())
+                .setDelivered(MeterSums.sum(ledger.getDeliveredMap()))
+                .setForwarded(MeterSums.sum(ledger.getForwardedMap()))
+                .setDropped(MeterSums.sum(ledger.getDroppedMap()))
+                .setSuperseded(ledger.getDroppedOrDefault("superseded", 0))
+                .setGaps(MeterSums.sum(sample.getInfo().getDelivery().getGapsMap()))
+                .setQueued(MeterSums.sum(ledger.getQueuedMap()))
+                .build();
     }
 }

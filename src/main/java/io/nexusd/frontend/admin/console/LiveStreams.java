@@ -1,11 +1,15 @@
 package io.nexusd.frontend.admin.console;
 
-import io.nexusd.frontend.admin.console.LiveSample.Part;
 import io.nexusd.frontend.admin.inspect.VisibleTopics;
+import io.nexusd.frontend.admin.json.JsonRenderer;
+import io.nexusd.frontend.admin.operation.ApiRequest;
 import io.nexusd.model.MonotonicClock;
+import io.nexusd.proto.admin.Client;
+import io.nexusd.proto.views.LiveSample;
 import io.nexusd.security.Access;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.SafeText;
+import io.nexusd.transport.http.ProtoJson;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -28,6 +32,13 @@ final class LiveStreams {
     private static final long SAMPLE_MS = 1_000;
     static final long HISTORY_MS = 300_000;
 
+    /** The parts of a sample that a client can leave out. */
+    private enum Part {
+        PEERS,
+        TOPICS,
+        CLIENTS
+    }
+
     private static final class Viewer {
         private final Caller caller;
         private final EventStream stream;
@@ -42,10 +53,10 @@ final class LiveStreams {
     }
 
     /** What determines the content of a sample for a viewer. Callers with the same name and roles have the same rights. */
-    private record Content(Set<Part> parts, String principal, Set<String> roles, boolean isAnonymous) {
+    private record Content(Set<Part> parts, String principal, Set<String> roles, boolean isAnonymous, long missed) {
         static Content of(Viewer viewer) {
             Caller caller = viewer.caller;
-            return new Content(viewer.parts, caller.principal(), caller.roles(), caller.isAnonymous());
+            return new Content(viewer.parts, caller.principal(), caller.roles(), caller.isAnonymous(), viewer.missed);
         }
     }
 
@@ -114,7 +125,7 @@ final class LiveStreams {
         sampler.take()
                 .onSuccess(sample -> {
                     last = sample;
-                    history.add(sample.totals());
+                    history.add(ProtoJson.write(LiveSampler.totals(sample)));
                     forgetOld();
                     show(sample, List.copyOf(viewers));
                 })
@@ -130,13 +141,26 @@ final class LiveStreams {
                 viewer.missed++;
                 continue;
             }
-            String data = rendered.computeIfAbsent(
-                    Content.of(viewer),
-                    content -> sample.render(viewer.parts, VisibleTopics.to(viewer.caller, access.get()))
-                            .encode());
-            viewer.stream.send("sample", "{\"missed\":" + viewer.missed + "," + data.substring(1));
+            viewer.stream.send("sample", rendered.computeIfAbsent(Content.of(viewer), same -> render(sample, viewer)));
             viewer.missed = 0;
         }
+    }
+
+    private String render(LiveSample sample, Viewer viewer) {
+        VisibleTopics visible = VisibleTopics.to(viewer.caller, access.get());
+        LiveSample.Builder shown =
+                sample.toBuilder().setMissed(viewer.missed).clearTraffic().clearClients();
+        if (!viewer.parts.contains(Part.PEERS)) {
+            shown.clearPeers();
+        }
+        if (viewer.parts.contains(Part.TOPICS)) {
+            shown.setTraffic(visible.of(sample.getTraffic())).setLedger(visible.of(sample.getLedger()));
+        }
+        if (viewer.parts.contains(Part.CLIENTS)) {
+            List<Client> clients = visible.ofClients(sample.getClients().getClientsList());
+            shown.getClientsBuilder().setTotal(clients.size()).addAllClients(clients);
+        }
+        return JsonRenderer.render("Sample", shown.build()).encode();
     }
 
     private void forgetOld() {

@@ -11,12 +11,14 @@ import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.core.publish.Publication;
 import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.core.publish.Publisher;
+import io.nexusd.frontend.admin.json.JsonRenderer;
+import io.nexusd.frontend.admin.operation.ApiRequest;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.MessageIds;
 import io.nexusd.model.Settings;
+import io.nexusd.proto.views.PublishResult;
 import io.nexusd.security.Audit;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Locale;
@@ -62,7 +64,9 @@ final class MessagePublisher {
             Optional<PublishRefusal> refusal = publisher.admit(request.caller(), publication);
             return refusal.isPresent()
                     ? Future.failedFuture(failure(refusal.get()))
-                    : publisher.acceptOne(request.caller(), publication, envelope -> route(envelope, message.waitMs()));
+                    : publisher
+                            .acceptOne(request.caller(), publication, envelope -> route(envelope, message.waitMs()))
+                            .map(result -> JsonRenderer.render("PublishResult", result.build()));
         });
     }
 
@@ -75,7 +79,7 @@ final class MessagePublisher {
         };
     }
 
-    private Future<JsonObject> route(Envelope envelope, int waitMs) {
+    private Future<PublishResult.Builder> route(Envelope envelope, int waitMs) {
         if (waitMs == 0) {
             return bus.request(Routing.PUBLISH, new Routing.Publish(List.of(envelope)))
                     .map(published -> answer(envelope, published));
@@ -84,35 +88,33 @@ final class MessagePublisher {
                 .map(confirmed -> confirmed(envelope, confirmed));
     }
 
-    private static JsonObject answer(Envelope envelope, Published published) {
+    private static PublishResult.Builder answer(Envelope envelope, Published published) {
         if (!published.refused().isEmpty()) {
             throw new ApiException(503, published.refused().get(0).reason());
         }
         List<OverflowCount> counts = published.overflows();
-        JsonObject answer = new JsonObject()
-                .put("message_id", envelope.messageId())
-                .put("receivers", published.receivers().get(0))
-                .put("waiting", counts.stream().mapToInt(OverflowCount::waiting).sum())
-                .put("dropped", counts.stream().mapToInt(OverflowCount::dropped).sum())
-                .put("blocked", counts.stream().mapToInt(OverflowCount::blocked).sum());
+        PublishResult.Builder answer = PublishResult.newBuilder()
+                .setMessageId(envelope.messageId())
+                .setReceivers(published.receivers().get(0))
+                .setWaiting(counts.stream().mapToInt(OverflowCount::waiting).sum())
+                .setDropped(counts.stream().mapToInt(OverflowCount::dropped).sum())
+                .setBlocked(counts.stream().mapToInt(OverflowCount::blocked).sum());
         published
                 .repeats()
-                .forEach(repeat -> answer.put("message_id", repeat.messageId()).put("duplicate", repeat.isDuplicate()));
+                .forEach(repeat -> answer.setMessageId(repeat.messageId()).setDuplicate(repeat.isDuplicate()));
         return answer;
     }
 
-    private static JsonObject confirmed(Envelope envelope, Confirmed confirmed) {
-        JsonArray receipts = new JsonArray();
-        confirmed.receipts().forEach(receipt -> receipts.add(receipt(receipt)));
-        return answer(envelope, confirmed.published()).put("receipts", receipts);
-    }
-
-    private static JsonObject receipt(NodeReceipt receipt) {
-        return new JsonObject()
-                .put("id", receipt.id().value())
-                .put("name", receipt.name())
-                .put("outcome", receipt.outcome().name().toLowerCase(Locale.ROOT))
-                .put("subscribers", receipt.subscribers())
-                .put("dropped", receipt.dropped());
+    private static PublishResult.Builder confirmed(Envelope envelope, Confirmed confirmed) {
+        PublishResult.Builder result = answer(envelope, confirmed.published()).setConfirmed(true);
+        for (NodeReceipt receipt : confirmed.receipts()) {
+            result.addReceiptsBuilder()
+                    .setId(receipt.id().value())
+                    .setName(receipt.name())
+                    .setOutcome(receipt.outcome().name().toLowerCase(Locale.ROOT))
+                    .setSubscribers(receipt.subscribers())
+                    .setDropped(receipt.dropped());
+        }
+        return result;
     }
 }

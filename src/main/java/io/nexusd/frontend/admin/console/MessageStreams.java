@@ -2,6 +2,8 @@ package io.nexusd.frontend.admin.console;
 
 import io.nexusd.bus.Tap.TappedMessage;
 import io.nexusd.frontend.admin.inspect.MessageWatch;
+import io.nexusd.frontend.admin.json.JsonRenderer;
+import io.nexusd.frontend.admin.operation.ApiRequest;
 import io.nexusd.model.MonotonicClock;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -82,14 +84,7 @@ final class MessageStreams {
         @Override
         public void write(TappedMessage message, long missedBefore) {
             missed += missedBefore;
-            JsonObject json = Shapes.message(message.envelope())
-                    .put("payload", Shapes.base64(message.envelope().payload(), maxPayloadBytes))
-                    .put("retain", message.envelope().retain())
-                    .put("ttl_ms", message.envelope().ttlMs())
-                    .put("from_peer", message.fromPeer())
-                    .put("subscriptions", message.subscriptions())
-                    .put("peers", message.peers());
-            collected.add(json);
+            collected.add(JsonRenderer.render("LiveMessage", MessageWatch.view(message, maxPayloadBytes)));
             collectedBytes += message.envelope().memoryBytes()
                     - message.envelope().payload().size()
                     + Math.min(message.envelope().payload().size(), maxPayloadBytes);

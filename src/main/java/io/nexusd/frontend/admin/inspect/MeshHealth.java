@@ -1,63 +1,78 @@
 package io.nexusd.frontend.admin.inspect;
 
 import io.nexusd.bus.Surveys.Result;
-import io.nexusd.model.NodeId;
-import io.nexusd.model.NodeIdentity;
-import io.nexusd.model.NodeSummary;
+import io.nexusd.codec.MessageSums;
+import io.nexusd.proto.admin.GetMeshHealthResponse;
+import io.nexusd.proto.admin.NodeHealth;
+import io.nexusd.proto.admin.Peer;
+import io.nexusd.proto.survey.SurveyWire.NodeSummary;
+import io.nexusd.telemetry.Meters;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-/**
- * The verdicts on all nodes, the worst first.
- *
- * @param atMs the end of the survey, milliseconds since the epoch
- */
-public record MeshHealth(long atMs, NodeId self, List<NodeHealth> nodes) {
-    public MeshHealth {
-        nodes = List.copyOf(nodes);
+/** The verdicts on all nodes. */
+public final class MeshHealth {
+    private static final List<String> LEVELS =
+            Stream.of(NodeVerdict.Level.values()).map(Meters::text).toList();
+
+    private static final Comparator<NodeHealth> WORST_FIRST = Comparator.comparingInt(
+                    (NodeHealth one) -> LEVELS.indexOf(one.getLevel()))
+            .thenComparingLong(
+                    one -> -(one.getFigures().getDropped() + one.getFigures().getGaps()))
+            .thenComparing(one -> !one.getState().equals(NodeVerdict.SILENT))
+            .thenComparingLong(one -> -one.getFigures().getSlowSubscriptions())
+            // Short queues and the load change all the time; to sort by them would move every row of a healthy mesh.
+            .thenComparingLong(one -> -(one.getFigures().getBacklog() + one.getInbound()) / NodeVerdict.LONG_QUEUE)
+            .thenComparing(NodeHealth::getName)
+            .thenComparing(NodeHealth::getInstanceUuid);
+
+    private MeshHealth() {}
+
+    /** The totals of all nodes, and the worst nodes up to a limit. */
+    public static GetMeshHealthResponse of(Result survey, VisibleTopics visible, long limit) {
+        List<NodeHealth> nodes = verdicts(survey, visible).sorted(WORST_FIRST).toList();
+        GetMeshHealthResponse.Builder health = GetMeshHealthResponse.newBuilder()
+                .setAtMs(survey.atMs())
+                .setSelf(survey.members().self().id().value())
+                .setTotalNodes(nodes.size())
+                .addAllNodes(nodes.stream().limit(limit).toList())
+                .setOmitted(Math.max(0, nodes.size() - limit));
+        Map<String, Integer> versions = new TreeMap<>();
+        LEVELS.forEach(level -> health.putLevels(level, 0));
+        for (NodeHealth node : nodes) {
+            health.putLevels(node.getLevel(), health.getLevelsOrThrow(node.getLevel()) + 1);
+            versions.merge(node.getVersion(), 1, Integer::sum);
+            MessageSums.add(health.getTotalsBuilder(), node.getFigures());
+            if (node.getState().equals(NodeVerdict.SILENT)) {
+                health.addSilentNodes(node.getName());
+            }
+        }
+        return health.putAllVersions(versions).build();
     }
 
     /** Judges the members, those that have failed lately, and the nodes that have answered although this one does not know them yet. */
-    public static MeshHealth of(Result survey, VisibleTopics visible) {
-        Map<NodeId, NodeSummary> summaries = SurveyResults.summaries(survey);
-        Map<NodeId, Long> inbound = new HashMap<>();
+    private static Stream<NodeHealth> verdicts(Result survey, VisibleTopics visible) {
+        Map<String, NodeSummary> summaries = SurveyResults.summaries(survey);
+        Map<String, Peer> known = SurveyResults.identities(survey);
+        Map<String, Long> inbound = new HashMap<>();
         summaries.values().stream()
-                .flatMap(summary -> summary.contacts().stream())
-                .forEach(contact -> inbound.merge(contact.node(), (long) contact.queued(), Long::sum));
-        Map<NodeId, NodeIdentity> known = SurveyResults.identities(survey);
+                .flatMap(summary -> summary.getContactsList().stream())
+                .forEach(contact -> inbound.merge(contact.getNode(), (long) contact.getQueued(), Long::sum));
         Stream<NodeHealth> lost = survey.lost().stream()
-                .filter(one -> !known.containsKey(one.node().id()))
-                .map(one -> NodeHealth.lost(one.node(), one.agoMs()));
-        Stream<NodeHealth> present = known.values().stream().map(node -> {
-            NodeSummary summary = summaries.get(node.id());
-            String failure = survey.answer().failures().get(node.id());
-            long waiting = inbound.getOrDefault(node.id(), 0L);
-            if (summary != null) {
-                return NodeHealth.answered(summary, waiting, visible);
+                .filter(one -> !known.containsKey(one.node().id().value()))
+                .map(one -> new NodeVerdict(MemberViews.identity(one.node()), 0).lost(one.agoMs()));
+        Stream<NodeHealth> present = known.keySet().stream().map(id -> {
+            NodeVerdict verdict = new NodeVerdict(known.get(id), inbound.getOrDefault(id, 0L));
+            if (summaries.containsKey(id)) {
+                return verdict.answered(summaries.get(id), visible);
             }
-            return failure == null ? NodeHealth.older(node, waiting) : NodeHealth.silent(node, failure, waiting);
+            String failure = survey.answer().getFailuresMap().get(id);
+            return failure == null ? verdict.older() : verdict.silent(failure);
         });
-        List<NodeHealth> nodes =
-                Stream.concat(present, lost).sorted(NodeHealth.WORST_FIRST).toList();
-        return new MeshHealth(survey.atMs(), survey.members().self().id(), nodes);
-    }
-
-    /** The sum of a figure over the nodes that have answered. */
-    public long sum(ToLongFunction<NodeSummary> figure) {
-        return nodes.stream().mapToLong(node -> node.figure(figure)).sum();
-    }
-
-    /** The number of nodes by version, in alphabetical order. Nodes that state none have the empty one. */
-    public Map<String, Long> versions() {
-        Map<String, Long> versions = new TreeMap<>();
-        nodes.stream()
-                .map(NodeHealth::node)
-                .map(NodeIdentity::version)
-                .forEach(one -> versions.merge(one, 1L, Long::sum));
-        return versions;
+        return Stream.concat(present, lost);
     }
 }

@@ -4,12 +4,16 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Tap;
 import io.nexusd.bus.Tap.TappedMessage;
 import io.nexusd.bus.Tap.TappedMessages;
-import io.nexusd.frontend.admin.inspect.InspectionException.Reason;
+import io.nexusd.codec.EnvelopeEncoder;
+import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.model.Bytes;
+import io.nexusd.model.Envelope;
 import io.nexusd.model.Topic;
+import io.nexusd.proto.admin.WatchedMessage;
 import io.vertx.core.Future;
+import io.vertx.grpc.common.GrpcStatus;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -110,27 +114,44 @@ public final class MessageWatch {
      * Registers a viewer.
      *
      * @param filters the filters that a message has to match, empty for all messages
-     * @throws InspectionException when a filter is invalid, or when there are too many filters or viewers
+     * @throws GrpcStatusException when a filter is invalid, or when there are too many filters or viewers
      */
     public Watch open(List<String> filters, Viewer viewer) {
         if (watches.size() >= MAX_VIEWERS) {
-            throw new InspectionException(Reason.EXHAUSTED, "watcher limit (" + MAX_VIEWERS + ") reached");
+            throw new GrpcStatusException(GrpcStatus.RESOURCE_EXHAUSTED, "watcher limit (" + MAX_VIEWERS + ") reached");
         }
         if (filters.size() > MAX_FILTERS) {
-            throw new InspectionException(
-                    Reason.INVALID, "filters has " + filters.size() + " values; at most " + MAX_FILTERS);
+            throw GrpcStatusException.invalid("filters has " + filters.size() + " values; at most " + MAX_FILTERS);
         }
-        for (String filter : filters) {
-            Optional<String> problem = Topic.problemWithFilter(filter);
-            if (problem.isPresent()) {
-                throw new InspectionException(Reason.INVALID, problem.get());
-            }
-        }
+        filters.forEach(filter -> GrpcStatusException.refuseIf(Topic.problemWithFilter(filter)));
         Watch watch = new Watch(List.copyOf(filters), viewer);
         watches.add(watch);
         if (watches.size() == 1) {
             bus.publish(Tap.SWITCHED, new Tap.Switched(frontend, true));
         }
         return watch;
+    }
+
+    /** A message with the beginning of its payload, which is not copied. */
+    public static WatchedMessage view(TappedMessage tapped, int maxPayloadBytes) {
+        Envelope envelope = tapped.envelope();
+        Bytes payload = envelope.payload();
+        boolean isCut = payload.size() > maxPayloadBytes;
+        return WatchedMessage.newBuilder()
+                .setMessageId(envelope.messageId())
+                .setTopic(envelope.topic())
+                .setPayload(EnvelopeEncoder.toProto(isCut ? payload.slice(0, maxPayloadBytes) : payload))
+                .setPayloadBytes(payload.size())
+                .setContentType(envelope.contentType())
+                .setTimestampMs(envelope.timestampMs())
+                .setSourceNodeId(envelope.source())
+                .setCorrelationId(envelope.correlationId())
+                .setRetain(envelope.retain())
+                .setTtlMs(envelope.ttlMs())
+                .putAllHeaders(envelope.headers())
+                .setFromPeer(tapped.fromPeer())
+                .setSubscriptions(tapped.subscriptions())
+                .setPeers(tapped.peers())
+                .build();
     }
 }

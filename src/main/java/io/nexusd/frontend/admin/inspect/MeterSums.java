@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Sums of the counters and gauges of a meter. */
-final class MeterSums {
+public final class MeterSums {
     private MeterSums() {}
 
     /** The values by a label, in alphabetical order. */
-    static Map<String, Long> by(MeterRegistry registry, MeterId meterId, String tag) {
+    public static Map<String, Long> by(MeterRegistry registry, MeterId meterId, String tag) {
         Map<String, Long> byTag = new TreeMap<>();
         registry.find(meterId.id())
                 .meters()
@@ -23,14 +23,14 @@ final class MeterSums {
     }
 
     /** The sum of the values with any labels. */
-    static long of(MeterRegistry registry, MeterId meterId) {
+    public static long of(MeterRegistry registry, MeterId meterId) {
         return registry.find(meterId.id()).meters().stream()
                 .mapToLong(MeterSums::value)
                 .sum();
     }
 
-    static long sum(Map<String, Long> values) {
-        return values.values().stream().mapToLong(Long::longValue).sum();
+    public static long sum(Map<?, ? extends Number> values) {
+        return values.values().stream().mapToLong(Number::longValue).sum();
     }
 
     private static long value(Meter meter) {

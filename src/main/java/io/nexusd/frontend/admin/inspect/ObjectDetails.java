@@ -1,62 +1,56 @@
 package io.nexusd.frontend.admin.inspect;
 
-import io.nexusd.bus.Inspection.Explanation;
-import io.nexusd.bus.Inspection.SubscriptionStatus;
 import io.nexusd.bus.Inspection.TopicHoldings;
 import io.nexusd.bus.Membership.PeerView;
 import io.nexusd.model.Envelope;
-import java.util.Collections;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import io.nexusd.proto.admin.Client;
+import io.nexusd.proto.admin.ExplainResponse;
+import io.nexusd.proto.admin.GetObjectResponse;
+import io.nexusd.telemetry.Meters;
 
-/**
- * Everything that this node holds about one topic, subscription or peer, for debugging.
- *
- * @param kind {@code topic}, {@code subscription} or {@code peer}
- * @param fields values as text by name, in the order in which they are shown
- */
-public record ObjectDetails(String kind, Map<String, String> fields) {
-    private static final class Fields {
-        private final Map<String, String> byName = new LinkedHashMap<>();
+/** Everything that this node holds about one topic, subscription or peer, for debugging. */
+public final class ObjectDetails {
+    private final GetObjectResponse.Builder details = GetObjectResponse.newBuilder();
 
-        Fields add(String name, Object value) {
-            byName.put(name, String.valueOf(value));
-            return this;
-        }
+    private ObjectDetails() {}
 
-        ObjectDetails of(String kind) {
-            return new ObjectDetails(kind, Collections.unmodifiableMap(byName));
-        }
+    private ObjectDetails add(String name, Object value) {
+        details.addFieldsBuilder().setName(name).setValue(String.valueOf(value));
+        return this;
     }
 
-    static ObjectDetails of(SubscriptionStatus subscription) {
-        return new Fields()
-                .add("id", subscription.id())
-                .add("handle", subscription.handle())
-                .add("topics", String.join(" ", subscription.filters()))
-                .add("group", subscription.group())
-                .add("state", StateNames.of(subscription.state()))
-                .add("address", subscription.address())
-                .add("created_ms", subscription.createdMs())
-                .add("queue_depth", subscription.queueDepth())
-                .add("queue_limit", subscription.queueLimit())
-                .add("delivered", subscription.delivered())
-                .add("dropped", subscription.dropped())
-                .add("expired", subscription.expired())
-                .add("missed", subscription.missed())
-                .add("batches", subscription.batches())
-                .add("retained", subscription.retained())
-                .of("subscription");
+    private GetObjectResponse as(String kind) {
+        return details.setKind(kind).build();
     }
 
-    static ObjectDetails of(PeerView member) {
-        return new Fields()
+    public static GetObjectResponse of(Client subscription) {
+        return new ObjectDetails()
+                .add("id", subscription.getSubscriptionId())
+                .add("handle", subscription.getHandle())
+                .add("topics", String.join(" ", subscription.getTopicsList()))
+                .add("group", subscription.getGroup())
+                .add("state", subscription.getState())
+                .add("address", subscription.getAddress())
+                .add("created_ms", subscription.getCreatedMs())
+                .add("queue_depth", subscription.getQueueDepth())
+                .add("queue_limit", subscription.getQueueLimit())
+                .add("delivered", subscription.getDelivered())
+                .add("dropped", subscription.getDropped())
+                .add("expired", subscription.getExpired())
+                .add("missed", subscription.getMissed())
+                .add("batches", subscription.getBatches())
+                .add("retained", subscription.getRetained())
+                .as("subscription");
+    }
+
+    public static GetObjectResponse of(PeerView member, VisibleTopics visible) {
+        return new ObjectDetails()
                 .add("id", member.peer().id())
                 .add("name", member.peer().name())
                 .add("endpoint", member.peer().mesh())
                 .add("app_port", member.peer().appPort())
                 .add("cluster", member.peer().clusterId())
-                .add("state", StateNames.of(member.state()))
+                .add("state", Meters.text(member.state()))
                 .add("linked", member.linked())
                 .add("neighbour", member.neighbour())
                 .add("version", member.peer().version())
@@ -64,24 +58,24 @@ public record ObjectDetails(String kind, Map<String, String> fields) {
                 .add("started_ms", member.peer().startedAtMs())
                 .add("last_seen_ms", member.lastHeardMs())
                 .add("topic_state_hash", String.format("%016x", member.topicHash()))
-                .add("topics", String.join(" ", member.filters()))
-                .of("peer");
+                .add("topics", String.join(" ", visible.of(member.filters())))
+                .as("peer");
     }
 
-    static ObjectDetails of(String topic, TopicHoldings holdings, Explanation explanation) {
-        Fields fields = new Fields()
+    public static GetObjectResponse of(String topic, TopicHoldings holdings, ExplainResponse explanation) {
+        ObjectDetails fields = new ObjectDetails()
                 .add("topic", topic)
-                .add("subscriptions", explanation.subscriptions().size())
-                .add("peers", explanation.peers().size())
-                .add("groups", explanation.groups().size())
+                .add("subscriptions", explanation.getSubscriptionsCount())
+                .add("peers", explanation.getPeersCount())
+                .add("groups", explanation.getGroupsCount())
                 .add("last_sequence", holdings.lastSequence())
                 .add("history_messages", holdings.historyMessages())
                 .add("history_bytes", holdings.historyBytes());
         holdings.retained().ifPresent(envelope -> addRetained(fields, envelope));
-        return fields.of("topic");
+        return fields.as("topic");
     }
 
-    private static void addRetained(Fields fields, Envelope envelope) {
+    private static void addRetained(ObjectDetails fields, Envelope envelope) {
         fields.add("retained_id", envelope.messageId())
                 .add("retained_timestamp_ms", envelope.timestampMs())
                 .add("retained_source", envelope.source())

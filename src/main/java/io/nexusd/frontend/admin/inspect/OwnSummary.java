@@ -3,21 +3,23 @@ package io.nexusd.frontend.admin.inspect;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Inspection;
 import io.nexusd.bus.Inspection.Queues;
-import io.nexusd.bus.Inspection.SubscriptionStatus;
-import io.nexusd.bus.Inspection.Subscriptions;
 import io.nexusd.bus.Membership.PeerView;
 import io.nexusd.bus.Membership.Peers;
 import io.nexusd.bus.Membership.State;
 import io.nexusd.model.Capability;
 import io.nexusd.model.MonotonicClock;
-import io.nexusd.model.NodeSummary;
-import io.nexusd.model.NodeSummary.Backlog;
-import io.nexusd.model.NodeSummary.Contact;
-import io.nexusd.model.NodeSummary.LosingTopic;
-import io.nexusd.model.NodeSummary.Losses;
-import io.nexusd.model.NodeSummary.SlowSubscriber;
-import io.nexusd.model.NodeSummary.Subscribers;
-import io.nexusd.model.NodeSummary.Usage;
+import io.nexusd.model.NodeIdentity;
+import io.nexusd.proto.admin.Client;
+import io.nexusd.proto.admin.GetClientsResponse;
+import io.nexusd.proto.admin.GetMemoryResponse;
+import io.nexusd.proto.survey.SurveyWire.Backlog;
+import io.nexusd.proto.survey.SurveyWire.Contact;
+import io.nexusd.proto.survey.SurveyWire.Identity;
+import io.nexusd.proto.survey.SurveyWire.Losses;
+import io.nexusd.proto.survey.SurveyWire.NodeSummary;
+import io.nexusd.proto.survey.SurveyWire.SlowSubscriber;
+import io.nexusd.proto.survey.SurveyWire.Subscribers;
+import io.nexusd.proto.survey.SurveyWire.Usage;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.RecentCount;
@@ -62,23 +64,30 @@ public final class OwnSummary {
     /** Reads the summary. The future fails when a component does not reply. */
     public Future<NodeSummary> read(Peers members) {
         int cpuPercent = processor.percent();
-        Future<Subscriptions> subscriptions = bus.request(Inspection.SUBSCRIPTIONS);
+        NodeIdentity self = members.self();
+        Future<GetClientsResponse> clients = bus.request(Inspection.SUBSCRIPTIONS);
         Future<Queues> queues = bus.request(Inspection.QUEUES);
-        Future<ProcessMemory> memory = vertx.executeBlocking(ProcessMemory::read, false);
-        return Future.all(subscriptions, queues, memory)
-                .map(all -> new NodeSummary(
-                        members.self(),
-                        isReady.getAsBoolean(),
-                        members.peers().size(),
-                        losses(),
-                        backlog(),
-                        subscribers(
-                                subscriptions.result().subscriptions(),
-                                members.self().clusterId()),
-                        usage(cpuPercent, memory.result(), members),
-                        contacts(
-                                new PeerTable(members, queues.result().messagesByMember()),
-                                System.currentTimeMillis())));
+        Future<GetMemoryResponse> memory = vertx.executeBlocking(ProcessMemory::read, false);
+        return Future.all(clients, queues, memory)
+                .map(all -> NodeSummary.newBuilder()
+                        .setSelf(Identity.newBuilder()
+                                .setClusterId(self.clusterId())
+                                .setName(self.name())
+                                .setRpcHost(self.mesh().host())
+                                .setRpcPort(self.mesh().port())
+                                .setAppPort(self.appPort())
+                                .setProtocolVersion(self.protocolVersion())
+                                .setVersion(self.version())
+                                .setStartedAtMs(self.startedAtMs())
+                                .setCapabilities(self.capabilities()))
+                        .setReady(isReady.getAsBoolean())
+                        .setMembers(members.peers().size())
+                        .setLosses(losses())
+                        .setBacklog(backlog())
+                        .setSubscribers(subscribers(clients.result().getClientsList(), self.clusterId()))
+                        .setUsage(usage(cpuPercent, memory.result(), members))
+                        .addAllContacts(contacts(members.peers(), queues.result()))
+                        .build());
     }
 
     private Losses losses() {
@@ -86,45 +95,54 @@ public final class OwnSummary {
         long sinceMs = System.currentTimeMillis() - RecentCount.WINDOW_MS;
         RecentCount drops = meters.recentDrops();
         RecentCount gaps = meters.recentGaps();
-        return new Losses(
-                drops.sum(nowMonoMs),
-                gaps.sum(nowMonoMs),
-                LongStream.concat(drops.lastAgoMs(nowMonoMs).stream(), gaps.lastAgoMs(nowMonoMs).stream())
-                        .min(),
-                Stream.of(Meters.Dropped.values())
+        Losses.Builder losses = Losses.newBuilder()
+                .setDropped(drops.sum(nowMonoMs))
+                .setGaps(gaps.sum(nowMonoMs))
+                .setDroppedSinceStart(Stream.of(Meters.Dropped.values())
                         .filter(reason -> reason != Meters.Dropped.SUPERSEDED)
                         .mapToLong(meters::droppedSoFar)
-                        .sum(),
-                meters.droppedTopics().latest().stream()
-                        .filter(one -> one.lastAtMs() > sinceMs)
-                        .limit(MAX_EXAMPLES)
-                        .map(one -> new LosingTopic(one.topic(), one.byReason()))
-                        .toList());
+                        .sum());
+        LongStream.concat(drops.lastAgoMs(nowMonoMs).stream(), gaps.lastAgoMs(nowMonoMs).stream())
+                .min()
+                .ifPresent(losses::setLastAgoMs);
+        meters.droppedTopics().latest().stream()
+                .filter(one -> one.lastAtMs() > sinceMs)
+                .limit(MAX_EXAMPLES)
+                .forEach(one -> losses.addTopicsBuilder().setTopic(one.topic()).putAllDropped(one.byReason()));
+        return losses.build();
     }
 
-    private Backlog backlog() {
+    private Backlog.Builder backlog() {
         Map<String, Long> queued = MeterSums.by(meters.registry(), MeterId.MESSAGES_QUEUED, "where");
-        return new Backlog(
-                queued.getOrDefault("subscribers", 0L) + queued.getOrDefault("groups", 0L),
-                queued.getOrDefault("links", 0L),
-                queued.getOrDefault("jobs", 0L));
+        return Backlog.newBuilder()
+                .setSubscribers(queued.getOrDefault("subscribers", 0L) + queued.getOrDefault("groups", 0L))
+                .setLinks(queued.getOrDefault("links", 0L))
+                .setJobs(queued.getOrDefault("jobs", 0L));
     }
 
-    private static Subscribers subscribers(List<SubscriptionStatus> all, String cluster) {
+    private static Subscribers.Builder subscribers(List<Client> all, String cluster) {
         List<SlowSubscriber> slow = all.stream()
-                .filter(one -> one.queueDepth() >= NodeSummary.LONG_QUEUE
-                        || (one.queueLimit() > 0 && one.queueDepth() >= SLOW_FILL * one.queueLimit()))
-                .map(one -> new SlowSubscriber(
-                        application(one.id(), cluster),
-                        one.filters().stream().limit(MAX_EXAMPLES).toList(),
-                        one.queueDepth(),
-                        one.queueLimit(),
-                        one.dropped()))
-                .sorted(Comparator.comparingDouble(SlowSubscriber::fill)
-                        .thenComparingLong(SlowSubscriber::dropped)
+                .filter(one -> one.getQueueDepth() >= NodeVerdict.LONG_QUEUE
+                        || (one.getQueueLimit() > 0 && one.getQueueDepth() >= SLOW_FILL * one.getQueueLimit()))
+                .map(one -> SlowSubscriber.newBuilder()
+                        .setApplication(application(one.getSubscriptionId(), cluster))
+                        .addAllFilters(examples(one.getTopicsList()))
+                        .setQueueDepth((int) one.getQueueDepth())
+                        .setQueueLimit((int) one.getQueueLimit())
+                        .setDropped(one.getDropped())
+                        .build())
+                .sorted(Comparator.comparingDouble(NodeVerdict::fill)
+                        .thenComparingLong(SlowSubscriber::getDropped)
                         .reversed())
                 .toList();
-        return new Subscribers(all.size(), slow.size(), slow.subList(0, Math.min(MAX_EXAMPLES, slow.size())));
+        return Subscribers.newBuilder()
+                .setTotal(all.size())
+                .setSlow(slow.size())
+                .addAllSlowest(examples(slow));
+    }
+
+    private static <T> List<T> examples(List<T> all) {
+        return all.subList(0, Math.min(MAX_EXAMPLES, all.size()));
     }
 
     /** The name in an id of the form {@code sub-cluster-name-hash-random}. */
@@ -134,43 +152,47 @@ public final class OwnSummary {
         return name.matches() && !name.group(1).equals("anonymous") ? name.group(1) : "";
     }
 
-    private Usage usage(int cpuPercent, ProcessMemory memory, Peers members) {
+    private Usage.Builder usage(int cpuPercent, GetMemoryResponse memory, Peers members) {
         Map<String, Long> accepted = MeterSums.by(meters.registry(), MeterId.TLS_CONNECTIONS, "listener");
         long dialed = members.peers().stream().filter(PeerView::linked).count();
-        return new Usage(
-                cpuPercent,
-                Runtime.getRuntime().availableProcessors(),
-                memory.heapUsed(),
-                memory.heapMax(),
-                memory.resident(),
-                (int) (accepted.getOrDefault("app", 0L) + accepted.getOrDefault("mqtt", 0L)),
-                (int) (accepted.getOrDefault("mesh", 0L) + dialed));
+        return Usage.newBuilder()
+                .setCpuPercent(cpuPercent)
+                .setProcessors(Runtime.getRuntime().availableProcessors())
+                .setHeapUsedBytes(memory.getHeapUsed())
+                .setHeapMaxBytes(memory.getHeapMax())
+                .setResidentBytes(memory.getResident())
+                .setAppConnections((int) (accepted.getOrDefault("app", 0L) + accepted.getOrDefault("mqtt", 0L)))
+                .setMeshConnections((int) (accepted.getOrDefault("mesh", 0L) + dialed));
     }
 
     /** Older nodes are the neighbours of all, so they are listed only with a fault. */
-    static List<Contact> contacts(PeerTable peers, long nowMs) {
-        List<PeerView> members = peers.table().peers();
+    private static List<Contact> contacts(List<PeerView> members, Queues queues) {
         Stream<PeerView> neighbours = members.stream()
                 .filter(one -> one.neighbour() && (one.peer().has(Capability.SURVEY) || !isSound(one)))
                 .sorted(Comparator.comparing(OwnSummary::isSound))
                 .limit(MAX_NEIGHBOURS);
         Stream<PeerView> awaited = members.stream()
-                .filter(one -> peers.queuedFor(one) > 0)
-                .sorted(Comparator.comparingInt(peers::queuedFor).reversed())
+                .filter(one -> queues.of(one) > 0)
+                .sorted(Comparator.comparingInt(queues::of).reversed())
                 .limit(MAX_EXAMPLES);
         return Stream.concat(neighbours, awaited)
-                .map(one -> new Contact(
-                        one.peer().id(),
-                        one.neighbour(),
-                        one.state() == State.SUSPECTED,
-                        one.linked(),
-                        Math.max(0, nowMs - one.lastHeardMs()),
-                        peers.queuedFor(one),
-                        one.encrypted(),
-                        one.roundTripUs(),
-                        one.clockAheadMs()))
                 .distinct()
+                .map(one -> contact(one, queues.of(one)))
                 .toList();
+    }
+
+    private static Contact contact(PeerView member, int queued) {
+        Contact.Builder contact = Contact.newBuilder()
+                .setNode(member.peer().id().value())
+                .setNeighbour(member.neighbour())
+                .setSuspected(member.state() == State.SUSPECTED)
+                .setLinked(member.linked())
+                .setSilentMs(Math.max(0, System.currentTimeMillis() - member.lastHeardMs()))
+                .setQueued(queued);
+        member.encrypted().ifPresent(contact::setEncrypted);
+        member.roundTripUs().ifPresent(contact::setRoundTripUs);
+        member.clockAheadMs().ifPresent(contact::setClockAheadMs);
+        return contact.build();
     }
 
     private static boolean isSound(PeerView neighbour) {

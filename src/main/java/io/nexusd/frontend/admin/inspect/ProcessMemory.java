@@ -1,5 +1,6 @@
 package io.nexusd.frontend.admin.inspect;
 
+import io.nexusd.proto.admin.GetMemoryResponse;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.GarbageCollectorMXBean;
@@ -10,43 +11,34 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * The memory of the process in bytes, and its garbage collections.
- *
- * @param resident the resident set, 0 where the system does not report it
- */
-public record ProcessMemory(
-        long heapUsed,
-        long heapCommitted,
-        long heapMax,
-        long nonHeapUsed,
-        long directBuffers,
-        long resident,
-        long collections,
-        long collectionsMs) {
+/** The memory of the process, and its garbage collections. */
+public final class ProcessMemory {
     /** Source: proc(5), sizes in KiB. */
     private static final Path STATUS = Path.of("/proc/self/status");
 
+    private ProcessMemory() {}
+
     /** Reads the current values. Blocks on a file. */
-    static ProcessMemory read() {
+    public static GetMemoryResponse read() {
         MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
         MemoryUsage heap = memory.getHeapMemoryUsage();
         List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
-        return new ProcessMemory(
-                heap.getUsed(),
-                heap.getCommitted(),
-                Math.max(0, heap.getMax()),
-                memory.getNonHeapMemoryUsage().getUsed(),
-                ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+        return GetMemoryResponse.newBuilder()
+                .setHeapUsed(heap.getUsed())
+                .setHeapCommitted(heap.getCommitted())
+                .setHeapMax(Math.max(0, heap.getMax()))
+                .setNonHeapUsed(memory.getNonHeapMemoryUsage().getUsed())
+                .setDirectBuffers(ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
                         .mapToLong(BufferPoolMXBean::getMemoryUsed)
-                        .sum(),
-                residentBytes(),
-                collectors.stream()
+                        .sum())
+                .setResident(residentBytes())
+                .setCollectionsCount(collectors.stream()
                         .mapToLong(GarbageCollectorMXBean::getCollectionCount)
-                        .sum(),
-                collectors.stream()
+                        .sum())
+                .setCollectionsDurationMs(collectors.stream()
                         .mapToLong(GarbageCollectorMXBean::getCollectionTime)
-                        .sum());
+                        .sum())
+                .build();
     }
 
     private static long residentBytes() {

@@ -1,108 +1,122 @@
 package io.nexusd.frontend.admin.inspect;
 
-import io.nexusd.bus.Configuration.Shared;
 import io.nexusd.bus.Jobs.GroupTotals;
 import io.nexusd.bus.Membership.PeerView;
-import io.nexusd.bus.Membership.Peers;
-import io.nexusd.bus.Membership.State;
 import io.nexusd.bus.Surveys.Result;
-import io.nexusd.model.NodeId;
-import io.nexusd.model.NodeIdentity;
-import io.nexusd.model.NodeSummary;
-import io.nexusd.model.NodeSummary.Contact;
+import io.nexusd.codec.SurveyRules;
+import io.nexusd.model.Endpoint;
+import io.nexusd.proto.admin.Peer;
+import io.nexusd.proto.admin.View;
+import io.nexusd.proto.survey.SurveyWire.Answer;
+import io.nexusd.proto.survey.SurveyWire.Contact;
+import io.nexusd.proto.survey.SurveyWire.Identity;
+import io.nexusd.proto.survey.SurveyWire.NodeSummary;
+import io.nexusd.proto.survey.SurveyWire.Report;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Turns the results of surveys into the parts of the read model that a small mesh gets by asking each member. */
-final class SurveyResults {
+/** Turns the results of surveys into the views that a small mesh gets by asking each member. */
+public final class SurveyResults {
     private SurveyResults() {}
 
-    static Map<NodeId, NodeSummary> summaries(Result survey) {
-        Map<NodeId, NodeSummary> summaries = new HashMap<>();
-        survey.answer()
-                .reports()
-                .forEach(report -> report.summary().ifPresent(own -> summaries.put(report.node(), own)));
+    /** By instance UUID. */
+    static Map<String, NodeSummary> summaries(Result survey) {
+        Map<String, NodeSummary> summaries = new HashMap<>();
+        survey.answer().getReportsList().stream()
+                .filter(Report::hasSummary)
+                .forEach(report -> summaries.put(report.getNode(), report.getSummary()));
         return summaries;
     }
 
     /** This node, its members, and the other nodes that have sent a summary, in this order. */
-    static Map<NodeId, NodeIdentity> identities(Result survey) {
-        Map<NodeId, NodeIdentity> known = new LinkedHashMap<>();
-        known.put(survey.members().self().id(), survey.members().self());
-        survey.members().peers().forEach(member -> known.put(member.peer().id(), member.peer()));
-        summaries(survey).forEach((id, summary) -> known.putIfAbsent(id, summary.self()));
+    static Map<String, Peer> identities(Result survey) {
+        Map<String, Peer> known = new LinkedHashMap<>();
+        Stream.concat(
+                        Stream.of(survey.members().self()),
+                        survey.members().peers().stream().map(PeerView::peer))
+                .forEach(node -> known.put(node.id().value(), MemberViews.identity(node)));
+        summaries(survey)
+                .forEach((id, summary) -> known.computeIfAbsent(id, unknown -> identity(id, summary.getSelf())));
         return known;
     }
 
+    private static Peer identity(String id, Identity stated) {
+        return Peer.newBuilder()
+                .setInstanceUuid(id)
+                .setName(stated.getName())
+                .setEndpoint(Endpoint.advertised(stated.getRpcHost(), stated.getRpcPort())
+                        .toString())
+                .setClusterId(stated.getClusterId())
+                .setVersion(stated.getVersion())
+                .setProtocolVersion(stated.getProtocolVersion())
+                .setAppPort(stated.getAppPort())
+                .setStartedAtMs(stated.getStartedAtMs())
+                .build();
+    }
+
     /** The whole table of this node, which is the first, and the neighbours of every other node. */
-    static List<MeshView> views(Result survey, VisibleTopics visible) {
-        Map<NodeId, NodeSummary> summaries = summaries(survey);
-        Map<NodeId, NodeIdentity> known = identities(survey);
-        Peers own = survey.members();
-        List<MeshView> views = new ArrayList<>();
-        views.add(MeshView.of(new Peers(own.self(), visible.ofMembers(own.peers()))));
+    public static List<View> views(Result survey, VisibleTopics visible) {
+        Map<String, NodeSummary> summaries = summaries(survey);
+        Map<String, Peer> known = identities(survey);
+        List<View> views = new ArrayList<>(List.of(MemberViews.table(survey.members(), visible)));
         known.values().stream().skip(1).forEach(node -> {
-            NodeSummary summary = summaries.get(node.id());
-            String failure = survey.answer().failures().get(node.id());
+            NodeSummary summary = summaries.get(node.getInstanceUuid());
+            String problem = survey.answer().getFailuresOrDefault(node.getInstanceUuid(), "");
+            View.Builder view = MemberViews.of(node).setProblem(problem).setPartial(problem.isEmpty());
             if (summary != null) {
-                List<PeerView> listed = summary.contacts().stream()
-                        .filter(contact -> contact.neighbour() && known.containsKey(contact.node()))
-                        .map(contact -> view(contact, known.get(contact.node()), survey.atMs()))
-                        .toList();
-                views.add(MeshView.partial(node, listed, OptionalInt.of(summary.members())));
-            } else if (failure != null) {
-                views.add(MeshView.failed(node, failure));
-            } else {
-                views.add(MeshView.partial(node, List.of(), OptionalInt.empty()));
+                view.setMembers(summary.getMembers());
+                summary.getContactsList().stream()
+                        .filter(contact -> contact.getNeighbour() && known.containsKey(contact.getNode()))
+                        .forEach(contact -> view.addPeers(peer(contact, known.get(contact.getNode()), survey.atMs())));
             }
+            views.add(view.build());
         });
         return views;
     }
 
-    private static PeerView view(Contact contact, NodeIdentity node, long atMs) {
-        return new PeerView(
-                node,
-                contact.suspected() ? State.SUSPECTED : State.ALIVE,
-                atMs - contact.silentMs(),
-                0,
-                List.of(),
-                contact.linked(),
-                contact.encrypted(),
-                Optional.empty(),
-                contact.roundTripUs(),
-                contact.clockAheadMs(),
-                contact.neighbour());
+    private static Peer.Builder peer(Contact contact, Peer identity, long atMs) {
+        Peer.Builder peer = identity.toBuilder()
+                .setState(contact.getSuspected() ? MemberViews.SUSPECTED : MemberViews.ALIVE)
+                .setLinked(contact.getLinked())
+                .setLastSeenMs(atMs - contact.getSilentMs())
+                .setSilentDurationMs(contact.getSilentMs());
+        if (contact.hasEncrypted()) {
+            peer.setTls(contact.getEncrypted());
+        }
+        if (contact.hasRoundTripUs()) {
+            peer.setRoundTripUs(contact.getRoundTripUs());
+        }
+        return contact.hasClockAheadMs() ? peer.setClockAheadMs(contact.getClockAheadMs()) : peer;
     }
 
-    /** The configuration of each node that has answered, and the problem of each that should have. Older members are missing. */
-    static Map<NodeId, MemberConfig> configurations(Result survey) {
-        Map<NodeId, Shared> reported = new HashMap<>();
-        survey.answer().reports().forEach(report -> report.config().ifPresent(own -> reported.put(report.node(), own)));
-        Map<NodeId, MemberConfig> configs = new HashMap<>();
-        identities(survey).forEach((id, node) -> {
-            String failure = survey.answer().failures().get(id);
-            if (reported.containsKey(id)) {
-                configs.put(
-                        id, new MemberConfig(node.name(), "", reported.get(id).values()));
-            } else if (failure != null) {
-                configs.put(id, new MemberConfig(node.name(), failure, List.of()));
-            }
-        });
-        return configs;
-    }
-
-    static GroupTotals groups(Result survey) {
+    public static GroupTotals groups(Result survey) {
         return new GroupTotals(
-                survey.answer().groups(),
-                identities(survey).values().stream()
-                        .filter(node -> survey.answer().failures().containsKey(node.id()))
-                        .map(NodeIdentity::name)
-                        .sorted()
-                        .toList());
+                SurveyRules.figures(survey.answer().getGroupsList()), names(survey, survey.answer()::containsFailures));
+    }
+
+    /** The names of the nodes without a report, older ones included. */
+    public static List<String> unanswered(Result survey) {
+        Set<String> answered = answered(survey.answer());
+        return names(survey, id -> !answered.contains(id));
+    }
+
+    /** The instance UUIDs of the nodes with a report. */
+    public static Set<String> answered(Answer answer) {
+        return answer.getReportsList().stream().map(Report::getNode).collect(Collectors.toSet());
+    }
+
+    private static List<String> names(Result survey, Predicate<String> isChosen) {
+        return identities(survey).values().stream()
+                .filter(node -> isChosen.test(node.getInstanceUuid()))
+                .map(Peer::getName)
+                .sorted()
+                .toList();
     }
 }

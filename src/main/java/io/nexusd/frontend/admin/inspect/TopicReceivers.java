@@ -1,104 +1,75 @@
 package io.nexusd.frontend.admin.inspect;
 
-import io.nexusd.bus.Inspection.Explanation;
-import io.nexusd.bus.Inspection.GroupMatch;
-import io.nexusd.bus.Inspection.LocalMatch;
-import io.nexusd.bus.Inspection.PeerMatch;
-import io.nexusd.bus.Inspection.SubscriptionStatus;
-import io.nexusd.bus.Membership.PeerView;
-import io.nexusd.model.Envelope;
-import io.nexusd.model.NodeId;
-import java.util.Collection;
+import io.nexusd.model.SharedFilter;
+import io.nexusd.proto.admin.Client;
+import io.nexusd.proto.admin.ExplainResponse;
+import io.nexusd.proto.admin.ExplainedGroup;
+import io.nexusd.proto.admin.ExplainedPeer;
+import io.nexusd.proto.admin.ExplainedSubscription;
+import io.nexusd.proto.admin.Peer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
-/**
- * The receivers that a message on a topic would have if it were published on this node now.
- *
- * @param members number of other members, to which a retained message is forwarded
- */
-public record TopicReceivers(
-        List<Subscriber> subscribers, List<Peer> peers, List<Group> groups, Optional<Envelope> retained, int members) {
-    /** A subscription without a group, and its matching filters. */
-    public record Subscriber(SubscriptionStatus subscription, List<String> filters) {}
+/** Completes an explanation of the router, which knows subscriptions only by their handles, and nodes by their UUIDs. */
+public final class TopicReceivers {
+    private final Map<String, Client> byHandle = new HashMap<>();
+    private final Map<String, Peer> byUuid = new HashMap<>();
 
-    /**
-     * A peer and its matching filters.
-     *
-     * @param member its entry in the membership table, unless it was removed in the meantime
-     */
-    public record Peer(NodeId id, Optional<PeerView> member, List<String> filters) {}
+    public TopicReceivers(List<Client> clients, List<Peer> members) {
+        clients.forEach(one -> byHandle.put(Long.toString(one.getHandle()), one));
+        members.forEach(one -> byUuid.put(one.getInstanceUuid(), one));
+    }
 
-    /**
-     * A group, one member of which gets the message.
-     *
-     * @param subscriptions ids of its members on this node
-     * @param nodes names of the other nodes with members
-     * @param next the id or the name of the next receiver, empty when there is none
-     * @param isNextLocal whether the next receiver is a subscription of this node
-     * @param isJob whether the message waits for a free worker, so that there is no next receiver
-     */
-    public record Group(
-            String group,
-            String filter,
-            List<String> subscriptions,
-            List<String> nodes,
-            String next,
-            boolean isNextLocal,
-            boolean isJob) {}
-
-    /** The names behind the handles and ids of an explanation. */
-    private record Names(Map<Long, SubscriptionStatus> subscriptions, Map<NodeId, PeerView> peers) {
-        String of(long handle) {
-            SubscriptionStatus subscription = subscriptions.get(handle);
-            return subscription == null ? "subscription " + handle : subscription.id();
+    /** Adds the names. Removes hidden filters, and the receivers that have no others. */
+    public ExplainResponse named(ExplainResponse routed, VisibleTopics visible) {
+        ExplainResponse.Builder named =
+                routed.toBuilder().clearSubscriptions().clearPeers().clearGroups();
+        for (ExplainedSubscription one : routed.getSubscriptionsList()) {
+            Client client = byHandle.get(one.getSubscriptionId());
+            List<String> filters = visible.of(one.getFiltersList());
+            if (client != null && !filters.isEmpty()) {
+                named.addSubscriptionsBuilder()
+                        .setSubscriptionId(client.getSubscriptionId())
+                        .setState(client.getState())
+                        .addAllFilters(filters);
+            }
         }
-
-        String of(NodeId id) {
-            PeerView peer = peers.get(id);
-            return peer == null || peer.peer().name().isEmpty()
-                    ? id.value()
-                    : peer.peer().name();
+        for (ExplainedPeer one : routed.getPeersList()) {
+            Peer member = member(one.getInstanceUuid());
+            List<String> filters = visible.of(one.getFiltersList());
+            if (!filters.isEmpty()) {
+                named.addPeersBuilder()
+                        .setInstanceUuid(one.getInstanceUuid())
+                        .setName(member.getName())
+                        .setEndpoint(member.getEndpoint())
+                        .setLinked(member.getLinked())
+                        .setOnDemand(member.getOnDemand())
+                        .addAllFilters(filters);
+            }
         }
+        for (ExplainedGroup one : routed.getGroupsList()) {
+            if (visible.includes(new SharedFilter(one.getGroup(), one.getFilter()).interest())) {
+                ExplainedGroup.Builder group =
+                        one.toBuilder().clearSubscriptionIds().clearNodes();
+                one.getSubscriptionIdsList().forEach(handle -> group.addSubscriptionIds(id(handle)));
+                one.getNodesList().forEach(uuid -> group.addNodes(name(uuid)));
+                named.addGroups(group.setNext(one.getNextIsLocal() ? id(one.getNext()) : name(one.getNext())));
+            }
+        }
+        return named.build();
     }
 
-    static TopicReceivers of(
-            Explanation explanation, Collection<SubscriptionStatus> subscriptions, Collection<PeerView> members) {
-        Names names = new Names(new HashMap<>(), new HashMap<>());
-        subscriptions.forEach(one -> names.subscriptions.put(one.handle(), one));
-        members.forEach(one -> names.peers.put(one.peer().id(), one));
-        return new TopicReceivers(
-                explanation.subscriptions().stream()
-                        .filter(match -> names.subscriptions.containsKey(match.handle()))
-                        .map(match -> subscriber(match, names))
-                        .toList(),
-                explanation.peers().stream().map(match -> peer(match, names)).toList(),
-                explanation.groups().stream().map(match -> group(match, names)).toList(),
-                explanation.retained(),
-                explanation.members());
+    private String id(String handle) {
+        return byHandle.containsKey(handle) ? byHandle.get(handle).getSubscriptionId() : "subscription " + handle;
     }
 
-    private static Subscriber subscriber(LocalMatch match, Names names) {
-        return new Subscriber(names.subscriptions.get(match.handle()), match.filters());
+    /** Empty if it was removed in the meantime. */
+    private Peer member(String uuid) {
+        return byUuid.getOrDefault(uuid, Peer.getDefaultInstance());
     }
 
-    private static Peer peer(PeerMatch match, Names names) {
-        return new Peer(match.id(), Optional.ofNullable(names.peers.get(match.id())), match.filters());
-    }
-
-    private static Group group(GroupMatch match, Names names) {
-        return new Group(
-                match.group(),
-                match.filter(),
-                match.members().stream().map(names::of).toList(),
-                match.nodes().stream().map(names::of).toList(),
-                match.nextMember()
-                        .map(names::of)
-                        .or(() -> match.nextNode().map(names::of))
-                        .orElse(""),
-                match.nextMember().isPresent(),
-                match.isJob());
+    private String name(String uuid) {
+        return member(uuid).getName().isEmpty() ? uuid : member(uuid).getName();
     }
 }

@@ -1,22 +1,27 @@
 package io.nexusd.frontend.admin.inspect;
 
-import io.nexusd.bus.Inspection.RetainedPage;
-import io.nexusd.bus.Inspection.Subscriptions;
-import io.nexusd.bus.Inspection.Traffic;
 import io.nexusd.bus.Jobs.GroupTotals;
-import io.nexusd.bus.Membership.PeerView;
-import io.nexusd.model.NodeSummary.SlowSubscriber;
 import io.nexusd.model.SharedFilter;
+import io.nexusd.model.note.JobNote.Figures;
+import io.nexusd.proto.admin.Client;
+import io.nexusd.proto.admin.GetTrafficResponse;
+import io.nexusd.proto.admin.Sample;
+import io.nexusd.proto.admin.TopicTraffic;
+import io.nexusd.proto.views.DroppedTopic;
+import io.nexusd.proto.views.Ledger;
 import io.nexusd.security.Access;
 import io.nexusd.security.Caller;
-import io.nexusd.telemetry.DroppedTopics.DroppedOnTopic;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** The topics and filters about which a caller may read. Removes the others from answers. */
 public final class VisibleTopics {
     /** Hides nothing. */
     public static final VisibleTopics ALL = new VisibleTopics(topic -> true);
+
+    /** For answers that show no topics. */
+    public static final VisibleTopics NONE = new VisibleTopics(topic -> false);
 
     private final Predicate<String> isVisible;
 
@@ -41,64 +46,47 @@ public final class VisibleTopics {
                 : filters.stream().filter(isVisible).toList();
     }
 
-    /** The members, each with its visible filters. */
-    List<PeerView> ofMembers(List<PeerView> members) {
-        return members.stream().map(one -> one.withFilters(of(one.filters()))).toList();
+    public GetTrafficResponse of(GetTrafficResponse all) {
+        return all.toBuilder()
+                .clearTopics()
+                .addAllTopics(among(all.getTopicsList(), TopicTraffic::getTopic))
+                .build();
+    }
+
+    public Ledger of(Ledger all) {
+        return all.toBuilder()
+                .clearDroppedTopics()
+                .addAllDroppedTopics(among(all.getDroppedTopicsList(), DroppedTopic::getTopic))
+                .build();
+    }
+
+    public <T> List<T> among(List<T> all, Function<T, String> topic) {
+        return all.stream().filter(one -> includes(topic.apply(one))).toList();
     }
 
     /** The subscriptions that have visible filters. */
-    public Subscriptions of(Subscriptions all) {
+    public List<Client> ofClients(List<Client> all) {
         return this == ALL
                 ? all
-                : new Subscriptions(all.subscriptions().stream()
-                        .map(one -> one.withFilters(of(one.filters())))
-                        .filter(one -> !one.filters().isEmpty())
-                        .toList());
-    }
-
-    /** The slow subscribers that have visible filters. */
-    List<SlowSubscriber> ofSlow(List<SlowSubscriber> all) {
-        return all.stream()
-                .map(one -> new SlowSubscriber(
-                        one.application(), of(one.filters()), one.queueDepth(), one.queueLimit(), one.dropped()))
-                .filter(one -> !one.filters().isEmpty())
-                .toList();
-    }
-
-    public Traffic of(Traffic all) {
-        return this == ALL
-                ? all
-                : new Traffic(
-                        all.topics().stream()
-                                .filter(one -> isVisible.test(one.topic()))
-                                .toList(),
-                        all.others());
-    }
-
-    public List<DroppedOnTopic> ofDropped(List<DroppedOnTopic> all) {
-        return all.stream().filter(one -> isVisible.test(one.topic())).toList();
+                : all.stream()
+                        .map(one -> one.toBuilder()
+                                .clearTopics()
+                                .addAllTopics(of(one.getTopicsList()))
+                                .build())
+                        .filter(one -> one.getTopicsCount() > 0)
+                        .toList();
     }
 
     public GroupTotals ofGroups(GroupTotals all) {
-        return new GroupTotals(
-                all.groups().stream().filter(one -> isVisible.test(one.group())).toList(), all.silent());
+        return new GroupTotals(among(all.groups(), Figures::group), all.silent());
     }
 
     /** The meters without those of hidden groups. */
-    List<MeterValue> ofMeters(List<MeterValue> all) {
+    public List<Sample> ofMeters(List<Sample> all) {
         return all.stream()
-                .filter(one -> !one.labels().containsKey("filter")
-                        || isVisible.test(new SharedFilter(
-                                        one.labels().get("group"), one.labels().get("filter"))
+                .filter(one -> !one.containsLabels("filter")
+                        || includes(new SharedFilter(one.getLabelsMap().get("group"), one.getLabelsOrThrow("filter"))
                                 .interest()))
                 .toList();
-    }
-
-    RetainedPage of(RetainedPage page) {
-        return new RetainedPage(
-                page.envelopes().stream()
-                        .filter(one -> isVisible.test(one.topic()))
-                        .toList(),
-                page.more());
     }
 }

@@ -1,2 +1,2 @@
-/** The parts of the read model that the views of the admin port and the API of the web console render alike. */
+/** The JSON of the routes whose released names differ from those of their messages. Start at {@code aliases.txt}. */
 package io.nexusd.frontend.admin.json;

@@ -2,12 +2,11 @@ package io.nexusd.frontend.admin.operation;
 
 import static io.nexusd.security.Requirement.ADMINISTER;
 import static io.nexusd.security.Requirement.INSPECT;
+import static io.nexusd.security.Requirement.VIEW;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Jobs;
-import io.nexusd.frontend.admin.inspect.InspectionException;
-import io.nexusd.frontend.admin.inspect.InspectionException.Reason;
-import io.nexusd.frontend.admin.inspect.VisibleTopics;
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.note.JobNote;
 import io.nexusd.proto.jobs.ActionResult;
@@ -25,12 +24,10 @@ import io.nexusd.proto.jobs.ListJobsRequest;
 import io.nexusd.proto.jobs.ListedJob;
 import io.nexusd.proto.jobs.PauseGroupRequest;
 import io.nexusd.proto.jobs.ResumeGroupRequest;
-import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
-import io.nexusd.security.Caller;
-import io.nexusd.security.Requirement;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
+import io.vertx.grpc.common.GrpcStatus;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -40,7 +37,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The operations on jobs. Other nodes do not know the rights of a caller, so a command names exactly the groups that it may see. */
-public final class JobCalls {
+final class JobCalls {
     /** The groups of a request that a caller sees, and whether those are all of them. */
     private record Seen(Jobs.GroupTotals totals, boolean isAll) {
         List<String> keys() {
@@ -51,51 +48,43 @@ public final class JobCalls {
     private final Bus bus;
     private final Audit audit;
 
-    public JobCalls(Bus bus, Audit audit) {
+    JobCalls(Bus bus, Audit audit) {
         this.bus = bus;
         this.audit = audit;
     }
 
-    public List<Operation<?>> operations() {
-        return List.of(
-                new Operation<>(
-                        "GetGroupLoad",
-                        "/groups/load",
-                        Requirement.VIEW,
-                        GetGroupLoadRequest.getDefaultInstance(),
-                        this::load),
-                new Operation<>("ListJobs", "/jobs", INSPECT, ListJobsRequest.getDefaultInstance(), this::list),
-                new Operation<>("GetJob", "/job", INSPECT, GetJobRequest.getDefaultInstance(), this::show),
-                changing("RetryJobs", "/jobs/retry", Verb.RETRY),
-                changing("DeleteJobs", "/jobs/delete", Verb.DELETE),
-                changing("MoveJobs", "/jobs/move", Verb.MOVE),
-                new Operation<>(
+    void declare(Operations all) {
+        ChangeJobsRequest change = ChangeJobsRequest.getDefaultInstance();
+        all.add("GetGroupLoad", VIEW, GetGroupLoadRequest.getDefaultInstance(), this::load)
+                .at("/groups/load");
+        all.add("ListJobs", INSPECT, ListJobsRequest.getDefaultInstance(), this::list)
+                .at("/jobs");
+        all.add("GetJob", INSPECT, GetJobRequest.getDefaultInstance(), this::show)
+                .at("/job");
+        all.add("RetryJobs", ADMINISTER, change, changing(Verb.RETRY)).at("/jobs/retry");
+        all.add("DeleteJobs", ADMINISTER, change, changing(Verb.DELETE)).at("/jobs/delete");
+        all.add("MoveJobs", ADMINISTER, change, changing(Verb.MOVE)).at("/jobs/move");
+        all.add(
                         "PauseGroup",
-                        "/groups/pause",
                         ADMINISTER,
                         PauseGroupRequest.getDefaultInstance(),
-                        (caller, access, request) ->
-                                pause(caller, access, request.getGroup(), JobRequests.durationMs(request))),
-                new Operation<>(
+                        (call, request) -> pause(call, request.getGroup(), JobRequests.durationMs(request)))
+                .at("/groups/pause");
+        all.add(
                         "ResumeGroup",
-                        "/groups/resume",
                         ADMINISTER,
                         ResumeGroupRequest.getDefaultInstance(),
-                        (caller, access, request) -> pause(caller, access, request.getGroup(), 0)));
+                        (call, request) -> pause(call, request.getGroup(), 0))
+                .at("/groups/resume");
     }
 
-    private Operation<ChangeJobsRequest> changing(String method, String path, Verb verb) {
-        return new Operation<>(
-                method,
-                path,
-                ADMINISTER,
-                ChangeJobsRequest.getDefaultInstance(),
-                (caller, access, request) -> change(verb, caller, access, request));
+    private Operations.Handler<ChangeJobsRequest> changing(Verb verb) {
+        return (call, request) -> change(verb, call, request);
     }
 
     /** An autoscaler would stop all workers for a work of 0, but keeps them after an error. */
-    private Future<GroupLoad> load(Caller caller, Access access, GetGroupLoadRequest request) {
-        return find(caller, access, request.getGroup())
+    private Future<GroupLoad> load(Call call, GetGroupLoadRequest request) {
+        return find(call, request.getGroup())
                 .map(Seen::totals)
                 .compose(totals -> bus.request(Jobs.MAY_MISS_NODES).map(mayMiss -> {
                     JobNote.Figures sum = totals.groups().stream()
@@ -106,8 +95,8 @@ public final class JobCalls {
                             .sum();
                     boolean isPartial = mayMiss || !totals.silent().isEmpty();
                     if (isPartial && work == 0) {
-                        throw new InspectionException(
-                                Reason.UNAVAILABLE,
+                        throw new GrpcStatusException(
+                                GrpcStatus.UNAVAILABLE,
                                 "no work was found for '" + request.getGroup() + "', but nodes are missing"
                                         + without(totals.silent()) + "; ask again later");
                     }
@@ -124,15 +113,15 @@ public final class JobCalls {
                 }));
     }
 
-    private Future<JobPage> list(Caller caller, Access access, ListJobsRequest request) {
+    private Future<JobPage> list(Call call, ListJobsRequest request) {
         JobCommand.Builder command = JobRequests.list(request);
-        return find(caller, access, request.getGroup())
+        return find(call, request.getGroup())
                 .compose(seen -> begin(command.addAllGroups(seen.keys())))
                 .map(progress -> {
                     List<ListedJob> jobs = progress.getListedList().stream()
                             .limit(command.getLimit() - 1L)
                             .toList();
-                    JobPage.Builder page = page(caller, access, progress, jobs);
+                    JobPage.Builder page = page(call, progress, jobs);
                     return page.setNextPageToken(
                                     jobs.size() < progress.getListedCount()
                                             ? JobRequests.tokenAfter(command.getAfter(), jobs)
@@ -141,27 +130,27 @@ public final class JobCalls {
                 });
     }
 
-    private Future<JobPage> show(Caller caller, Access access, GetJobRequest request) {
+    private Future<JobPage> show(Call call, GetJobRequest request) {
         JobCommand.Builder command = JobRequests.show(request);
-        return find(caller, access, request.getGroup())
+        return find(call, request.getGroup())
                 .compose(seen -> begin(command.addAllGroups(seen.keys())))
                 .map(progress -> {
                     if (progress.getListedCount() == 0) {
                         throw unknownJob(request.getGroup(), request.getId(), progress);
                     }
-                    return page(caller, access, progress, progress.getListedList())
-                            .build();
+                    return page(call, progress, progress.getListedList()).build();
                 });
     }
 
-    private static JobPage.Builder page(Caller caller, Access access, JobProgress progress, List<ListedJob> jobs) {
+    private static JobPage.Builder page(Call call, JobProgress progress, List<ListedJob> jobs) {
         JobPage.Builder page = JobPage.newBuilder()
                 .addAllSilentNodes(progress.getSilentNodesList())
                 .addAllOlderNodes(progress.getOlderNodesList());
         for (ListedJob listed : jobs) {
             JobView job = listed.getView();
             boolean mayRead = Stream.of("", JobRequests.group(job.getGroup()).group())
-                    .anyMatch(group -> access.subscription(caller, List.of(job.getTopic()), group)
+                    .anyMatch(group -> call.access()
+                            .subscription(call.caller(), List.of(job.getTopic()), group)
                             .isEmpty());
             page.addJobs(
                     mayRead
@@ -175,20 +164,18 @@ public final class JobCalls {
         return page;
     }
 
-    private Future<ActionResult> change(Verb verb, Caller caller, Access access, ChangeJobsRequest request) {
+    private Future<ActionResult> change(Verb verb, Call call, ChangeJobsRequest request) {
         JobCommand.Builder command = JobRequests.change(verb, request);
         String action = verb.name().toLowerCase(Locale.ROOT);
         Future<JobProgress> outcome = !request.getOperation().isEmpty()
                 ? submit(JobCommand.newBuilder().setOperation(request.getOperation()))
-                : find(caller, access, request.getGroup())
-                        .compose(seen -> targets(verb, caller, access, request, seen)
-                                .compose(targets -> {
-                                    if (!request.getDryRun()) {
-                                        audit.changedJobs(caller, action, request.getGroup(), selection(request));
-                                    }
-                                    return begin(
-                                            command.addAllGroups(seen.keys()).addAllTargets(targets));
-                                }));
+                : find(call, request.getGroup())
+                        .compose(seen -> targets(verb, call, request, seen).compose(targets -> {
+                            if (!request.getDryRun()) {
+                                audit.changedJobs(call.caller(), action, request.getGroup(), selection(request));
+                            }
+                            return begin(command.addAllGroups(seen.keys()).addAllTargets(targets));
+                        }));
         return outcome.map(progress -> {
             Set<String> unknown = new LinkedHashSet<>(progress.getEnded() ? request.getIdsList() : List.of());
             progress.getFoundIdsList().forEach(unknown::remove);
@@ -213,10 +200,9 @@ public final class JobCalls {
     }
 
     /** The groups that may get jobs: those of a move, or for dead letters all that the caller sees. */
-    private Future<List<String>> targets(
-            Verb verb, Caller caller, Access access, ChangeJobsRequest request, Seen sources) {
+    private Future<List<String>> targets(Verb verb, Call call, ChangeJobsRequest request, Seen sources) {
         if (verb == Verb.MOVE) {
-            return find(caller, access, request.getTo()).map(seen -> {
+            return find(call, request.getTo()).map(seen -> {
                 List<String> others = seen.keys().stream()
                         .filter(key -> !sources.keys().contains(key))
                         .toList();
@@ -227,15 +213,15 @@ public final class JobCalls {
                 return others;
             });
         }
-        return verb != Verb.RETRY || access.rights(caller).isEmpty()
+        return verb != Verb.RETRY || call.access().rights(call.caller()).isEmpty()
                 ? Future.succeededFuture(List.of())
                 : bus.request(Jobs.FIGURES)
-                        .map(all -> Stream.concat(sources.keys().stream(), visible(caller, access, all).keys().stream())
+                        .map(all -> Stream.concat(sources.keys().stream(), visible(call, all).keys().stream())
                                 .toList());
     }
 
-    private Future<ActionResult> pause(Caller caller, Access access, String group, long durationMs) {
-        return find(caller, access, group)
+    private Future<ActionResult> pause(Call call, String group, long durationMs) {
+        return find(call, group)
                 .compose(seen -> {
                     // The pause of a whole name also holds for filters that it gets later.
                     List<String> paused = seen.isAll()
@@ -248,7 +234,7 @@ public final class JobCalls {
                     paused.forEach(
                             one -> command.addPausesBuilder().setGroup(one).setUntil(durationMs));
                     audit.changedJobs(
-                            caller,
+                            call.caller(),
                             durationMs == 0 ? "resume" : "pause",
                             group,
                             durationMs == 0 || durationMs == Long.MAX_VALUE ? "all" : "all, for " + durationMs + " ms");
@@ -269,14 +255,14 @@ public final class JobCalls {
                 .build();
     }
 
-    private Future<Seen> find(Caller caller, Access access, String stated) {
+    private Future<Seen> find(Call call, String stated) {
         SharedFilter group = JobRequests.group(stated);
         return bus.request(Jobs.CENSUS, new Jobs.CountGroups(group.group(), group.filter(), JobNote.Action.NONE))
                 .map(all -> {
-                    Seen seen = visible(caller, access, all);
+                    Seen seen = visible(call, all);
                     if (seen.keys().isEmpty()) {
-                        throw new InspectionException(
-                                Reason.NOT_FOUND,
+                        throw new GrpcStatusException(
+                                GrpcStatus.NOT_FOUND,
                                 "there is no acknowledged group '" + stated + "'" + without(all.silent())
                                         + "; GROUPS lists the names and filters");
                     }
@@ -284,8 +270,8 @@ public final class JobCalls {
                 });
     }
 
-    private static Seen visible(Caller caller, Access access, Jobs.GroupTotals all) {
-        Jobs.GroupTotals visible = VisibleTopics.to(caller, access).ofGroups(all);
+    private static Seen visible(Call call, Jobs.GroupTotals all) {
+        Jobs.GroupTotals visible = call.visible().ofGroups(all);
         return new Seen(visible, visible.groups().size() == all.groups().size());
     }
 
@@ -297,17 +283,17 @@ public final class JobCalls {
     private Future<JobProgress> submit(JobCommand.Builder command) {
         return bus.request(Jobs.COMMAND, command.build()).map(progress -> {
             if (!progress.getRefusal().isEmpty()) {
-                throw new InspectionException(
-                        command.getVerb() == Verb.CONTINUE ? Reason.NOT_FOUND : Reason.EXHAUSTED,
+                throw new GrpcStatusException(
+                        command.getVerb() == Verb.CONTINUE ? GrpcStatus.NOT_FOUND : GrpcStatus.RESOURCE_EXHAUSTED,
                         progress.getRefusal());
             }
             return progress;
         });
     }
 
-    private static InspectionException unknownJob(String group, String id, JobProgress progress) {
-        return new InspectionException(
-                Reason.NOT_FOUND,
+    private static GrpcStatusException unknownJob(String group, String id, JobProgress progress) {
+        return new GrpcStatusException(
+                GrpcStatus.NOT_FOUND,
                 "the group '" + group + "' has no job '" + SafeText.excerpt(id) + "'" + without(unasked(progress))
                         + "; it may be done, and JOBS LIST shows the others");
     }

@@ -1,8 +1,7 @@
 package io.nexusd.frontend.admin.operation;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.nexusd.frontend.admin.inspect.InspectionException;
-import io.nexusd.frontend.admin.inspect.InspectionException.Reason;
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
 import io.nexusd.proto.jobs.ChangeJobsRequest;
@@ -19,7 +18,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks the requests about jobs, and turns them into commands. Each method throws an {@link InspectionException} for an invalid one. */
+/** Checks the requests about jobs, and turns them into commands. Each method throws a {@link GrpcStatusException} for an invalid one. */
 final class JobRequests {
     private static final int DEFAULT_PAGE = 50;
     private static final int MAX_PAGE = 500;
@@ -48,10 +47,8 @@ final class JobRequests {
         try {
             return command.setAfter(PageToken.parseFrom(Base64.getUrlDecoder().decode(request.getPageToken())));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-            throw new InspectionException(
-                    Reason.INVALID,
-                    "the page token '" + SafeText.excerpt(request.getPageToken())
-                            + "' is not valid; pass that of the page before unchanged");
+            throw GrpcStatusException.invalid("the page token '" + SafeText.excerpt(request.getPageToken())
+                    + "' is not valid; pass that of the page before unchanged");
         }
     }
 
@@ -117,7 +114,7 @@ final class JobRequests {
 
     static void require(boolean condition, String problem) {
         if (!condition) {
-            throw new InspectionException(Reason.INVALID, problem);
+            throw GrpcStatusException.invalid(problem);
         }
     }
 }

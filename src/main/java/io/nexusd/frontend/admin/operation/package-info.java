@@ -1,2 +1,2 @@
-/** The queries and actions of operators that are declared once for gRPC and the admin API. Start at {@code Operation}. */
+/** The queries and actions of operators, each declared once. Start at {@code Operations}. */
 package io.nexusd.frontend.admin.operation;

@@ -6,21 +6,21 @@ import io.nexusd.bus.Jobs;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Membership.Peers;
 import io.nexusd.bus.Surveys;
-import io.nexusd.bus.Surveys.Answer;
-import io.nexusd.bus.Surveys.Question;
-import io.nexusd.bus.Surveys.Report;
 import io.nexusd.bus.Surveys.Result;
-import io.nexusd.bus.Surveys.Subject;
+import io.nexusd.codec.SurveyRules;
 import io.nexusd.frontend.admin.inspect.OwnSummary;
+import io.nexusd.frontend.admin.operation.Operations;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.JobNote.Figures;
+import io.nexusd.proto.survey.SurveyWire.Answer;
+import io.nexusd.proto.survey.SurveyWire.Question;
+import io.nexusd.proto.survey.SurveyWire.Report;
+import io.nexusd.proto.survey.SurveyWire.Subject;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Connects the {@link Surveyor} to the bus. Runs on the event loop of the admin port, and has no timer while nobody asks. */
@@ -31,11 +31,13 @@ public final class SurveyService {
     private final Vertx vertx;
     private final Bus bus;
     private final OwnSummary summary;
+    private final Operations operations;
     private final LostMembers lost = new LostMembers();
     private final Surveyor surveyor = new Surveyor(new OverTheBus());
-    private final Map<Subject, Future<Result>> shared = new EnumMap<>(Subject.class);
+    private final Map<Question, Future<Result>> shared = new HashMap<>();
 
-    public SurveyService(Vertx vertx, Bus bus, OwnSummary summary) {
+    public SurveyService(Vertx vertx, Bus bus, OwnSummary summary, Operations operations) {
+        this.operations = operations;
         this.vertx = vertx;
         this.bus = bus;
         this.summary = summary;
@@ -49,16 +51,16 @@ public final class SurveyService {
         bus.answer(Surveys.ASKED, surveyor::onAsked);
     }
 
-    private Future<Result> take(Subject subject) {
-        Future<Result> result = shared.get(subject);
+    private Future<Result> take(Question question) {
+        Future<Result> result = shared.get(question);
         if (result == null) {
-            result = surveyor.take(subject);
-            shared.put(subject, result);
+            result = surveyor.take(question);
+            shared.put(question, result);
             result.onComplete(done -> {
-                if (done.succeeded() && subject == Subject.SUMMARY) {
-                    vertx.setTimer(SUMMARIES_KEPT_MS, timer -> shared.remove(subject));
+                if (done.succeeded() && question.getSubject() == Subject.SUBJECT_SUMMARY) {
+                    vertx.setTimer(SUMMARIES_KEPT_MS, timer -> shared.remove(question));
                 } else {
-                    shared.remove(subject);
+                    shared.remove(question);
                 }
             });
         }
@@ -77,23 +79,25 @@ public final class SurveyService {
         }
 
         @Override
-        public Future<Answer> own(Subject subject, Peers members) {
-            NodeId self = members.self().id();
-            return switch (subject) {
-                case SUMMARY ->
-                    summary.read(members)
-                            .map(own -> answer(new Report(self, Optional.of(own), Optional.empty()), List.of()));
-                case CONFIG ->
-                    bus.request(Configuration.SHARED)
-                            .map(own -> answer(new Report(self, Optional.empty(), Optional.of(own)), List.of()));
-                case GROUPS ->
-                    bus.request(Jobs.FIGURES)
-                            .map(own -> answer(new Report(self, Optional.empty(), Optional.empty()), own.groups()));
-            };
-        }
-
-        private static Answer answer(Report report, List<Figures> groups) {
-            return new Answer(List.of(report), Map.of(), groups);
+        public Future<Answer> own(Question question, Peers members) {
+            Answer.Builder answer = Answer.newBuilder();
+            Report.Builder report =
+                    answer.addReportsBuilder().setNode(members.self().id().value());
+            Future<?> filled =
+                    switch (question.getSubject()) {
+                        case SUBJECT_SUMMARY -> summary.read(members).map(report::setSummary);
+                        case SUBJECT_CONFIG ->
+                            bus.request(Configuration.SHARED)
+                                    .map(answer::addConfigs)
+                                    .map(added -> report.setConfig(0));
+                        case SUBJECT_GROUPS ->
+                            bus.request(Jobs.FIGURES).map(own -> answer.addAllGroups(SurveyRules.toWire(own.groups())));
+                        default ->
+                            Future.succeededFuture(question)
+                                    .compose(operations::part)
+                                    .map(part -> answer.setResponse(part.toByteString()));
+                    };
+            return filled.map(done -> answer.build());
         }
 
         @Override

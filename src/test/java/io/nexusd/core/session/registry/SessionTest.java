@@ -53,7 +53,9 @@ class SessionTest {
         life.sink.breaksInWrite = true;
         life.session.flush(life.nowNs);
         assertThat(life.session.sink()).isNull();
-        assertThat(life.session.view().delivered()).as("left with that write").isEqualTo(2);
+        assertThat(life.session.view(0).getDelivered())
+                .as("left with that write")
+                .isEqualTo(2);
         life.publish("a", Envelope.NEVER);
         life.arriveAll();
         assertThat(life.session.missed().count()).isEqualTo(1);

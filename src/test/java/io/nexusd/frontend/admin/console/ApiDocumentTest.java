@@ -6,12 +6,16 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
 import io.nexusd.frontend.admin.inspect.Inspector;
+import io.nexusd.frontend.admin.operation.Operations;
 import io.nexusd.security.Audit;
 import io.nexusd.security.Requirement;
 import io.nexusd.security.SecuritySettings;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.testkit.TestSettings;
+import io.nexusd.transport.http.Router;
+import io.nexusd.transport.http.Router.Route;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpMethod;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,12 +36,11 @@ class ApiDocumentTest {
 
     @Test
     void shouldDescribeEveryMethodAndNoOther() throws Exception {
-        ApiRoutes routes = routes();
+        Router<ConsoleFrontend.Handler> routes = routes();
         Set<String> methods = new TreeSet<>();
-        routes.paths()
-                .forEach(path -> routes.methods(path)
-                        .keySet()
-                        .forEach(method -> methods.add(method + " " + path.substring(ApiRoutes.PREFIX.length()))));
+        routes.routes()
+                .forEach(
+                        route -> methods.add(route.method() + " " + route.path().substring(Operations.API.length())));
         List<String> described = Files.readAllLines(Path.of("docs/reference/api.md")).stream()
                 .filter(line -> line.matches("## [A-Z]+ /.*"))
                 .map(line -> line.substring("## ".length()))
@@ -47,17 +50,19 @@ class ApiDocumentTest {
 
     @Test
     void shouldRequireARightForEveryMethodButOne() {
-        ApiRoutes routes = routes();
-        assertThat(routes.paths())
-                .filteredOn(path -> routes.methods(path).values().stream()
-                        .anyMatch(route -> route.requirement() != Requirement.INSPECT
-                                && route.requirement() != Requirement.ADMINISTER))
+        Router<ConsoleFrontend.Handler> routes = routes();
+        assertThat(routes.routes())
+                .filteredOn(route ->
+                        route.requirement() != Requirement.INSPECT && route.requirement() != Requirement.ADMINISTER)
+                .extracting(Route::path)
                 .containsExactly("/api/v1/caller", "/api/v1/groups/load");
-        assertThat(routes.methods("/api/v1/groups/load").get("GET").requirement())
+        assertThat(routes.find(HttpMethod.GET, "/api/v1/groups/load")
+                        .orElseThrow()
+                        .requirement())
                 .isEqualTo(Requirement.VIEW);
     }
 
-    private ApiRoutes routes() {
+    private Router<ConsoleFrontend.Handler> routes() {
         Meters meters = new Meters(new SimpleMeterRegistry());
         Bus bus = new Bus(vertx);
         Inspector inspector = new Inspector(vertx, bus, meters, () -> new ReadinessChanged(true, List.of()));
@@ -66,6 +71,7 @@ class ApiDocumentTest {
                         vertx,
                         bus,
                         inspector,
+                        new Operations(inspector, new Audit(meters.security())),
                         settings::build,
                         () -> SecuritySettings.NONE,
                         new Audit(meters.security()))

@@ -2,34 +2,26 @@ package io.nexusd.frontend.admin.inspect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.bus.Inspection.FilterCounts;
-import io.nexusd.bus.Inspection.SubscriptionState;
-import io.nexusd.bus.Inspection.SubscriptionStatus;
-import io.nexusd.bus.Membership.PeerView;
-import io.nexusd.bus.Membership.State;
-import io.nexusd.model.Endpoint;
-import io.nexusd.model.NodeId;
-import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.SharedFilter;
+import io.nexusd.proto.admin.Client;
+import io.nexusd.proto.admin.GetTopicsResponse;
+import io.nexusd.proto.admin.Peer;
+import io.nexusd.proto.admin.TopicInterest;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class FilterInterestTest {
     @Test
     void shouldCountSubscriptionsAndPeersByFilterAndGroup() {
-        List<FilterInterest> interests = FilterInterest.count(
+        GetTopicsResponse interests = FilterInterest.count(
                 List.of(
-                        subscription("", SubscriptionState.STREAMING, "b", "a"),
-                        subscription("", SubscriptionState.PAUSED, "a"),
-                        subscription("workers", SubscriptionState.LINGERING, "a")),
+                        subscription("", "streaming", "b", "a"),
+                        subscription("", "paused", "a"),
+                        subscription("workers", "away", "a")),
                 List.of(
                         peer("a", new SharedFilter("workers", "a").interest()),
                         peer("c", new SharedFilter("workers", "a").interest())));
-        assertThat(interests)
+        assertThat(interests.getTopicsList())
                 .containsExactly(
                         interest("a", "", 1, 1, 1),
                         interest("a", "workers", 0, 1, 2),
@@ -37,38 +29,25 @@ class FilterInterestTest {
                         interest("c", "", 0, 0, 1));
     }
 
-    @Test
-    void shouldHaveNumberedMessagesOnlyWithAStreamOfThisNode() {
-        FilterCounts counts = new FilterCounts(Map.of("a", 5L), Set.of("c"));
-        assertThat(interest("a", "", 1, 0, 0).with(counts).messages()).hasValue(5);
-        assertThat(interest("b", "", 1, 0, 0).with(counts).messages()).hasValue(0);
-        assertThat(interest("a", "", 0, 1, 1).with(counts).messages()).isEmpty();
-        assertThat(interest("c", "", 0, 0, 1).with(counts).retained()).isTrue();
-        assertThat(interest("a", "", 1, 0, 0).with(counts).retained()).isFalse();
+    private static TopicInterest interest(String filter, String group, int streaming, int waiting, int peers) {
+        return TopicInterest.newBuilder()
+                .setFilter(filter)
+                .setGroup(group)
+                .setSubscriptions(streaming)
+                .setWaiting(waiting)
+                .setPeers(peers)
+                .build();
     }
 
-    private static FilterInterest interest(String filter, String group, int streaming, int waiting, int peers) {
-        return new FilterInterest(filter, group, streaming, waiting, peers, OptionalLong.empty(), false);
+    private static Client subscription(String group, String state, String... filters) {
+        return Client.newBuilder()
+                .setGroup(group)
+                .setState(state)
+                .addAllTopics(List.of(filters))
+                .build();
     }
 
-    private static SubscriptionStatus subscription(String group, SubscriptionState state, String... filters) {
-        return new SubscriptionStatus(
-                1, "s", List.of(filters), group, state, "", 0, 0, 100, 0, 0, 0, 0, false, false, 0, 0);
-    }
-
-    private static PeerView peer(String... interest) {
-        NodeIdentity identity = new NodeIdentity(
-                new NodeId("00000000-0000-4000-8000-000000000001"), "", "", new Endpoint("10.0.0.1", 1), 0, 2, "", 0);
-        return new PeerView(
-                identity,
-                State.ALIVE,
-                0,
-                0,
-                List.of(interest),
-                true,
-                Optional.empty(),
-                Optional.empty(),
-                OptionalLong.empty(),
-                OptionalLong.empty());
+    private static Peer peer(String... interest) {
+        return Peer.newBuilder().addAllTopics(List.of(interest)).build();
     }
 }

@@ -8,9 +8,10 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Tap;
 import io.nexusd.bus.Tap.TappedMessage;
 import io.nexusd.bus.Tap.TappedMessages;
-import io.nexusd.frontend.admin.inspect.InspectionException.Reason;
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.model.Envelopes;
 import io.vertx.core.Vertx;
+import io.vertx.grpc.common.GrpcStatus;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -104,18 +105,18 @@ class MessageWatchTest {
 
     @Test
     void shouldRefuseInvalidFiltersAndMoreViewersThanTheLimit() {
-        assertRefused(Reason.INVALID, List.of("a/#/b"));
-        assertRefused(Reason.INVALID, Collections.nCopies(101, "a"));
+        assertRefused(GrpcStatus.INVALID_ARGUMENT, List.of("a/#/b"));
+        assertRefused(GrpcStatus.INVALID_ARGUMENT, Collections.nCopies(101, "a"));
         for (int i = 0; i < MessageWatch.MAX_VIEWERS; i++) {
             watch.open(List.of(), new Notes());
         }
-        assertRefused(Reason.EXHAUSTED, List.of());
+        assertRefused(GrpcStatus.RESOURCE_EXHAUSTED, List.of());
     }
 
-    private void assertRefused(Reason reason, List<String> filters) {
+    private void assertRefused(GrpcStatus reason, List<String> filters) {
         assertThatThrownBy(() -> watch.open(filters, new Notes()))
                 .isInstanceOfSatisfying(
-                        InspectionException.class, e -> assertThat(e.reason()).isEqualTo(reason));
+                        GrpcStatusException.class, e -> assertThat(e.status()).isEqualTo(reason));
     }
 
     private void tap(long missed, String... topics) throws Exception {

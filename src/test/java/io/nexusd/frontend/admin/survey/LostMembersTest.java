@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Membership.PeerDown;
 import io.nexusd.bus.Membership.Peers;
-import io.nexusd.bus.Surveys.Answer;
 import io.nexusd.bus.Surveys.Result;
 import io.nexusd.frontend.admin.inspect.MeshHealth;
-import io.nexusd.frontend.admin.inspect.NodeHealth;
 import io.nexusd.frontend.admin.inspect.VisibleTopics;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.RemovalReason;
+import io.nexusd.proto.survey.SurveyWire.Answer;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -46,10 +46,11 @@ class LostMembersTest {
     }
 
     private List<String> verdicts(long nowMs) {
-        Result result = new Result(0, new Peers(node("0", "self"), List.of()), Answer.EMPTY, lost.recent(nowMs));
-        return MeshHealth.of(result, VisibleTopics.ALL).nodes().stream()
-                .filter(one -> one.state() == NodeHealth.State.SILENT)
-                .map(one -> one.node().name() + " " + one.level() + " " + one.findings())
+        Result result =
+                new Result(0, new Peers(node("0", "self"), List.of()), Answer.getDefaultInstance(), lost.recent(nowMs));
+        return MeshHealth.of(result, VisibleTopics.ALL, 10).getNodesList().stream()
+                .filter(one -> one.getState().equals("silent"))
+                .map(one -> one.getName() + " " + one.getLevel().toUpperCase(Locale.ROOT) + " " + one.getFindingsList())
                 .toList();
     }
 

@@ -1,24 +1,24 @@
 package io.nexusd.frontend.admin.survey;
 
-import io.nexusd.bus.Configuration.Shared;
-import io.nexusd.bus.Configuration.SharedValue;
+import static io.nexusd.testkit.Messages.parse;
+
 import io.nexusd.bus.Membership.PeerView;
 import io.nexusd.bus.Membership.Peers;
 import io.nexusd.bus.Membership.State;
-import io.nexusd.bus.Surveys.Answer;
 import io.nexusd.bus.Surveys.Lost;
-import io.nexusd.bus.Surveys.Question;
-import io.nexusd.bus.Surveys.Report;
 import io.nexusd.bus.Surveys.Result;
-import io.nexusd.bus.Surveys.Subject;
-import io.nexusd.codec.SurveyCodec;
+import io.nexusd.codec.SurveyRules;
 import io.nexusd.model.Capability;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
-import io.nexusd.model.NodeSummary;
-import io.nexusd.model.note.JobNote.Figures;
-import io.nexusd.proto.survey.SurveyWire;
+import io.nexusd.proto.admin.GetMeshMemoryResponse;
+import io.nexusd.proto.survey.SurveyWire.Answer;
+import io.nexusd.proto.survey.SurveyWire.Config;
+import io.nexusd.proto.survey.SurveyWire.NodeSummary;
+import io.nexusd.proto.survey.SurveyWire.Question;
+import io.nexusd.proto.survey.SurveyWire.Report;
+import io.nexusd.proto.survey.SurveyWire.Subject;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
-/** Surveyors with the production codec on a simulated clock and network. Node 0 asks. */
+/** Surveyors with the production rules on a simulated clock and network. Node 0 asks. */
 final class SurveyedMesh {
     private static final int RINGS = 4;
     private static final int MAX_DELAY_MS = 20;
@@ -92,7 +92,8 @@ final class SurveyedMesh {
     }
 
     Result take(Subject subject) {
-        Future<Result> result = surveyors.get(0).take(subject);
+        Future<Result> result =
+                surveyors.get(0).take(Question.newBuilder().setSubject(subject).build());
         while (!result.isComplete()) {
             Event next = events.remove();
             nowMs = next.atMs();
@@ -144,18 +145,31 @@ final class SurveyedMesh {
         }
 
         @Override
-        public Future<Answer> own(Subject subject, Peers members) {
-            Shared config = new Shared(IntStream.range(0, 100)
-                    .mapToObj(key -> new SharedValue("some.key-" + key, index == 7 ? "other" : "usual", false))
-                    .toList());
-            Report report = new Report(
-                    nodes.get(index).id(),
-                    subject == Subject.SUMMARY ? Optional.of(summary(index)) : Optional.empty(),
-                    subject == Subject.CONFIG ? Optional.of(config) : Optional.empty());
-            Figures group =
-                    new Figures("$share/resize/images/#", 1, 0, 0, index, 0, 0, 2, 0, false, 0, 0, 0, 0, List.of(), 0);
-            return Future.succeededFuture(
-                    new Answer(List.of(report), Map.of(), subject == Subject.GROUPS ? List.of(group) : List.of()));
+        public Future<Answer> own(Question question, Peers members) {
+            Answer.Builder answer = Answer.newBuilder();
+            Report.Builder report =
+                    answer.addReportsBuilder().setNode(nodes.get(index).id().value());
+            switch (question.getSubject()) {
+                case SUBJECT_SUMMARY -> report.setSummary(summary(index));
+                case SUBJECT_GROUPS ->
+                    answer.addGroupsBuilder()
+                            .setGroup("$share/resize/images/#")
+                            .setWaiting(1)
+                            .setOldestAgeMs(index)
+                            .setWorkers(2);
+                case SUBJECT_CONFIG -> {
+                    Config.Builder config = answer.addConfigsBuilder();
+                    IntStream.range(0, 100)
+                            .forEach(key -> config.addValuesBuilder()
+                                    .setKey("some.key-" + key)
+                                    .setValue(index == 7 ? "other" : "usual"));
+                    report.setConfig(0);
+                }
+                default ->
+                    answer.setResponse(parse(GetMeshMemoryResponse.class, "nodes { name: 'node-" + index + "' }")
+                            .toByteString());
+            }
+            return Future.succeededFuture(answer.build());
         }
 
         @Override
@@ -164,61 +178,58 @@ final class SurveyedMesh {
             Promise<Answer> reply = Promise.promise();
             calls[index]++;
             after(limitMs, () -> reply.tryFail(new TimeoutException()));
-            SurveyWire.Question sent = SurveyCodec.toWire(question);
-            bytesReceived[to] += sent.getSerializedSize();
+
+            bytesReceived[to] += question.getSerializedSize();
             if (!hung.contains(to)) {
                 after(
                         random.nextInt(MAX_DELAY_MS),
                         () -> surveyors
                                 .get(to)
-                                .onAsked(SurveyCodec.fromWire(sent))
-                                .onSuccess(answer -> sendBack(to, SurveyCodec.toWire(answer), reply)));
+                                .onAsked(SurveyRules.checked(question))
+                                .onSuccess(answer -> sendBack(to, answer, reply)));
             }
             return reply.future();
         }
 
-        private void sendBack(int from, SurveyWire.Answer answer, Promise<Answer> reply) {
+        private void sendBack(int from, Answer answer, Promise<Answer> reply) {
             if (!stalling.contains(from)) {
                 bytesReceived[index] += answer.getSerializedSize();
-                after(random.nextInt(MAX_DELAY_MS), () -> reply.tryComplete(SurveyCodec.fromWire(answer)));
+                after(random.nextInt(MAX_DELAY_MS), () -> reply.tryComplete(SurveyRules.checked(answer)));
             }
         }
     }
 
     /** Node 7 loses messages. */
     NodeSummary summary(int index) {
-        boolean loses = index == 7;
-        return new NodeSummary(
-                nodes.get(index),
-                true,
-                nodes.size() - 1,
-                loses
-                        ? new NodeSummary.Losses(
-                                1200,
-                                1,
-                                OptionalLong.of(500),
-                                5000,
-                                List.of(new NodeSummary.LosingTopic("a/b", Map.of("queue_full", 5000L))))
-                        : new NodeSummary.Losses(0, 0, OptionalLong.empty(), 0, List.of()),
-                new NodeSummary.Backlog(3, 2, 1),
-                new NodeSummary.Subscribers(
-                        20,
-                        loses ? 1 : 0,
-                        loses
-                                ? List.of(new NodeSummary.SlowSubscriber("app", List.of("a/#"), 100, 100, 5000))
-                                : List.of()),
-                new NodeSummary.Usage(5, 2, 40_000_000, 256_000_000, 120_000_000, 3, 16),
-                neighbours.get(index).stream()
-                        .map(other -> new NodeSummary.Contact(
-                                nodes.get(other).id(),
-                                true,
-                                false,
-                                true,
-                                400,
-                                0,
-                                Optional.of(true),
-                                OptionalLong.of(300),
-                                OptionalLong.of(-2)))
-                        .toList());
+        NodeSummary.Builder summary = parse(NodeSummary.class, """
+    self { cluster_id: "plant" rpc_port: 5671 app_port: 5672 protocol_version: 2 version: "0.2.0" started_at_ms: 1800000000000 }
+    ready: true
+    backlog { subscribers: 3 links: 2 jobs: 1 }
+    subscribers { total: 20 }
+    usage { cpu_percent: 5 processors: 2 heap_used_bytes: 40000000 heap_max_bytes: 256000000 resident_bytes: 120000000
+            app_connections: 3 mesh_connections: 16 }
+    """).toBuilder().setMembers(nodes.size() - 1);
+        summary.getSelfBuilder()
+                .setName(nodes.get(index).name())
+                .setRpcHost(nodes.get(index).mesh().host())
+                .setCapabilities(Capability.ALL);
+        if (index == 7) {
+            summary.mergeFrom(parse(NodeSummary.class, """
+    losses { dropped: 1200 gaps: 1 last_ago_ms: 500 dropped_since_start: 5000
+             topics { topic: "a/b" dropped { key: "queue_full" value: 5000 } } }
+    subscribers { slow: 1 slowest { application: "app" filters: "a/#" queue_depth: 100 queue_limit: 100 dropped: 5000 } }
+    """));
+        }
+        for (int other : neighbours.get(index)) {
+            summary.addContactsBuilder()
+                    .setNode(nodes.get(other).id().value())
+                    .setNeighbour(true)
+                    .setLinked(true)
+                    .setSilentMs(400)
+                    .setEncrypted(true)
+                    .setRoundTripUs(300)
+                    .setClockAheadMs(-2);
+        }
+        return summary.build();
     }
 }

@@ -2,12 +2,17 @@ package io.nexusd.frontend.admin.survey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.bus.Surveys.Report;
 import io.nexusd.bus.Surveys.Result;
-import io.nexusd.bus.Surveys.Subject;
 import io.nexusd.frontend.admin.inspect.MeshHealth;
+import io.nexusd.frontend.admin.inspect.SurveyResults;
 import io.nexusd.frontend.admin.inspect.VisibleTopics;
+import io.nexusd.proto.admin.GetMeshHealthResponse;
+import io.nexusd.proto.admin.GetMeshMemoryResponse;
+import io.nexusd.proto.admin.NodeHealth;
+import io.nexusd.proto.survey.SurveyWire.Report;
+import io.nexusd.proto.survey.SurveyWire.Subject;
 import io.nexusd.testkit.Figures;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -21,13 +26,14 @@ class SurveyorTest {
 
     @Test
     void shouldBringTheSummaryOfEveryNodeOnceOverTheLinksOfNeighbours() {
-        Result result = mesh.take(Subject.SUMMARY);
+        Result result = mesh.take(Subject.SUBJECT_SUMMARY);
 
-        assertThat(result.answer().failures()).isEmpty();
-        assertThat(result.answer().reports()).hasSize(SIZE);
-        assertThat(result.answer().reports().stream()
-                        .map(report -> report.summary().orElseThrow())
-                        .sorted((a, b) -> Integer.compare(mesh.nodes.indexOf(a.self()), mesh.nodes.indexOf(b.self())))
+        assertThat(result.answer().getFailuresMap()).isEmpty();
+        assertThat(result.answer().getReportsList()).hasSize(SIZE);
+        assertThat(result.answer().getReportsList().stream()
+                        .map(Report::getSummary)
+                        .sorted(Comparator.comparingInt(
+                                one -> Integer.parseInt(one.getSelf().getName().substring("node-".length()))))
                         .toList())
                 .isEqualTo(IntStream.range(0, SIZE).mapToObj(mesh::summary).toList());
         assertThat(IntStream.of(mesh.calls).max().orElseThrow()).isLessThanOrEqualTo(8);
@@ -44,7 +50,7 @@ class SurveyorTest {
     @Test
     void shouldAskEachNodeOfAFullMeshOnce() {
         SurveyedMesh full = new SurveyedMesh(32, 1);
-        assertThat(full.take(Subject.SUMMARY).answer().reports()).hasSize(32);
+        assertThat(full.take(Subject.SUBJECT_SUMMARY).answer().getReportsList()).hasSize(32);
         assertThat(IntStream.of(full.calls).sum()).isEqualTo(31);
     }
 
@@ -53,12 +59,13 @@ class SurveyorTest {
         IntStream.range(0, 50).forEach(i -> mesh.hung.add(10 + 19 * i));
         mesh.hung.add(mesh.neighboursOf(0).iterator().next());
 
-        Result result = mesh.take(Subject.SUMMARY);
+        Result result = mesh.take(Subject.SUBJECT_SUMMARY);
 
-        assertThat(result.answer().failures().keySet())
-                .containsExactlyInAnyOrderElementsOf(
-                        mesh.hung.stream().map(i -> mesh.nodes.get(i).id()).toList());
-        assertThat(result.answer().reports()).hasSize(SIZE - mesh.hung.size());
+        assertThat(result.answer().getFailuresMap().keySet())
+                .containsExactlyInAnyOrderElementsOf(mesh.hung.stream()
+                        .map(i -> mesh.nodes.get(i).id().value())
+                        .toList());
+        assertThat(result.answer().getReportsList()).hasSize(SIZE - mesh.hung.size());
         assertThat(mesh.nowMs).isLessThanOrEqualTo(Surveyor.FIRST_ATTEMPT_MS + Surveyor.SECOND_ATTEMPT_MS);
     }
 
@@ -67,7 +74,7 @@ class SurveyorTest {
         mesh.hung.add(3);
         mesh.after(1_000, mesh.hung::clear);
 
-        assertThat(mesh.take(Subject.SUMMARY).answer().reports()).hasSize(SIZE);
+        assertThat(mesh.take(Subject.SUBJECT_SUMMARY).answer().getReportsList()).hasSize(SIZE);
     }
 
     @Test
@@ -75,14 +82,15 @@ class SurveyorTest {
         List<Integer> stalling = mesh.neighboursOf(0).stream().limit(3).toList();
         mesh.stalling.addAll(stalling);
 
-        Result result = mesh.take(Subject.GROUPS);
+        Result result = mesh.take(Subject.SUBJECT_GROUPS);
 
-        assertThat(result.answer().failures().keySet())
-                .containsExactlyInAnyOrderElementsOf(
-                        stalling.stream().map(i -> mesh.nodes.get(i).id()).toList());
-        assertThat(result.answer().groups()).singleElement().satisfies(group -> {
-            assertThat(group.waiting()).isEqualTo(SIZE - 3);
-            assertThat(group.workers()).isEqualTo(2 * (SIZE - 3));
+        assertThat(result.answer().getFailuresMap().keySet())
+                .containsExactlyInAnyOrderElementsOf(stalling.stream()
+                        .map(i -> mesh.nodes.get(i).id().value())
+                        .toList());
+        assertThat(result.answer().getGroupsList()).singleElement().satisfies(group -> {
+            assertThat(group.getWaiting()).isEqualTo(SIZE - 3);
+            assertThat(group.getWorkers()).isEqualTo(2 * (SIZE - 3));
         });
     }
 
@@ -90,24 +98,27 @@ class SurveyorTest {
     void shouldNameAllNodesWhenNoNeighbourAnswers() {
         mesh.hung.addAll(mesh.neighboursOf(0));
 
-        Result result = mesh.take(Subject.SUMMARY);
+        Result result = mesh.take(Subject.SUBJECT_SUMMARY);
 
-        assertThat(result.answer().reports())
-                .extracting(Report::node)
-                .containsExactly(mesh.nodes.get(0).id());
-        assertThat(result.answer().failures()).hasSize(SIZE - 1);
+        assertThat(result.answer().getReportsList())
+                .extracting(Report::getNode)
+                .containsExactly(mesh.nodes.get(0).id().value());
+        assertThat(result.answer().getFailuresMap()).hasSize(SIZE - 1);
     }
 
     @Test
     void shouldSendEqualConfigurationsOnce() {
-        Result result = mesh.take(Subject.CONFIG);
+        Result result = mesh.take(Subject.SUBJECT_CONFIG);
 
-        assertThat(result.answer().reports())
+        assertThat(result.answer().getReportsList())
                 .hasSize(SIZE)
-                .filteredOn(report ->
-                        report.config().orElseThrow().values().get(0).value().equals("other"))
-                .extracting(Report::node)
-                .containsExactly(mesh.nodes.get(7).id());
+                .filteredOn(report -> result.answer()
+                        .getConfigs(report.getConfig())
+                        .getValues(0)
+                        .getValue()
+                        .equals("other"))
+                .extracting(Report::getNode)
+                .containsExactly(mesh.nodes.get(7).id().value());
         assertThat(mesh.bytesReceived[0]).isLessThan(100_000);
     }
 
@@ -115,15 +126,29 @@ class SurveyorTest {
     void shouldPutTheNodeThatLosesMessagesFirstAndTheSilentOneSecond() {
         mesh.hung.add(3);
 
-        MeshHealth health = MeshHealth.of(mesh.take(Subject.SUMMARY), VisibleTopics.ALL);
+        GetMeshHealthResponse health = MeshHealth.of(mesh.take(Subject.SUBJECT_SUMMARY), VisibleTopics.ALL, SIZE);
 
-        assertThat(health.nodes()).extracting(one -> one.node().name()).startsWith("node-7", "node-3", "node-0");
-        assertThat(health.nodes().get(0).findings())
+        assertThat(health.getNodesList()).extracting(NodeHealth::getName).startsWith("node-7", "node-3", "node-0");
+        assertThat(health.getNodesList().get(0).getFindingsList())
                 .containsExactly(
                         "1,200 messages dropped, lately on a/b (queue_full)",
                         "1 gap reported to subscribers",
                         "1 slow subscriber: app on a/#, queue 100% full");
-        assertThat(health.nodes().get(1).findings().get(0)).matches("did not answer: node-\\d+ got no answer in time");
-        assertThat(health.sum(own -> own.backlog().total())).isEqualTo(6 * (SIZE - 1));
+        assertThat(health.getNodesList().get(1).getFindingsList().get(0))
+                .matches("did not answer: node-\\d+ got no answer in time");
+        assertThat(health.getTotals().getBacklog()).isEqualTo(6 * (SIZE - 1));
+    }
+
+    @Test
+    void shouldJoinThePartsOfAnOperationAndNameTheNodesWithoutOne() throws Exception {
+        mesh.hung.add(3);
+
+        Result result = mesh.take(Subject.SUBJECT_OPERATION);
+
+        assertThat(GetMeshMemoryResponse.parseFrom(result.answer().getResponse())
+                        .getNodesList())
+                .hasSize(SIZE - 1)
+                .doesNotHaveDuplicates();
+        assertThat(SurveyResults.unanswered(result)).containsExactly("node-3");
     }
 }

@@ -1,0 +1,174 @@
+package io.nexusd.frontend.admin.inspect;
+
+import io.nexusd.proto.admin.NodeHealth;
+import io.nexusd.proto.admin.Peer;
+import io.nexusd.proto.survey.SurveyWire.Backlog;
+import io.nexusd.proto.survey.SurveyWire.Losses;
+import io.nexusd.proto.survey.SurveyWire.NodeSummary;
+import io.nexusd.proto.survey.SurveyWire.SlowSubscriber;
+import io.nexusd.proto.survey.SurveyWire.Subscribers;
+import io.nexusd.proto.survey.SurveyWire.Usage;
+import io.nexusd.telemetry.Meters;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Judges one node. */
+final class NodeVerdict {
+    static final String SILENT = "silent";
+
+    /** A shorter queue is the normal effect of a burst. */
+    static final int LONG_QUEUE = 1000;
+
+    /** After this time without a further one, losses are no longer an acute problem. */
+    private static final long ACUTE_MS = 10_000;
+
+    private static final long REPLACED_MS = 60_000;
+    private static final double FULL_QUEUE = 0.95;
+    private static final int HIGH_PERCENT = 90;
+
+    /** The most serious one first. */
+    enum Level {
+        BAD,
+        WATCH,
+        UNKNOWN,
+        GOOD
+    }
+
+    private final NodeHealth.Builder health;
+    private final SortedMap<Level, List<String>> findings = new TreeMap<>();
+
+    /** Begins the verdict on a node, for which {@code inbound} messages wait on others. */
+    NodeVerdict(Peer node, long inbound) {
+        health = NodeHealth.newBuilder()
+                .setInstanceUuid(node.getInstanceUuid())
+                .setName(node.getName())
+                .setEndpoint(node.getEndpoint())
+                .setClusterId(node.getClusterId())
+                .setVersion(node.getVersion())
+                .setProtocolVersion(node.getProtocolVersion())
+                .setAppPort(node.getAppPort())
+                .setStartedAtMs(node.getStartedAtMs())
+                .setInbound(inbound);
+    }
+
+    NodeHealth silent(String reason) {
+        add(Level.BAD, "did not answer: " + reason);
+        return conclude(SILENT);
+    }
+
+    /** A node that has failed stays a problem for a minute, which is the usual time until another one does its work. */
+    NodeHealth lost(long agoMs) {
+        add(
+                agoMs < REPLACED_MS ? Level.BAD : Level.WATCH,
+                "did not answer: it was removed as dead " + agoMs / 1000 + " s ago");
+        return conclude(SILENT);
+    }
+
+    NodeHealth older() {
+        add(Level.UNKNOWN, "its version reports no figures; ask it directly");
+        return conclude("older");
+    }
+
+    /** Judges a summary. The findings name only visible topics and filters. */
+    NodeHealth answered(NodeSummary summary, VisibleTopics visible) {
+        Backlog backlog = summary.getBacklog();
+        Usage usage = summary.getUsage();
+        addLosses(summary.getLosses(), visible);
+        addSubscribers(summary.getSubscribers(), visible);
+        addQueue(backlog.getLinks(), "message", " waiting for other nodes");
+        addQueue(backlog.getJobs(), "open job", "");
+        addUsage(usage);
+        if (!summary.getReady()) {
+            add(Level.WATCH, "not ready");
+        }
+        health.getFiguresBuilder()
+                .setDropped(summary.getLosses().getDropped())
+                .setGaps(summary.getLosses().getGaps())
+                .setDroppedSinceStart(summary.getLosses().getDroppedSinceStart())
+                .setBacklog(backlog.getSubscribers() + backlog.getLinks() + backlog.getJobs())
+                .setSubscriptions(summary.getSubscribers().getTotal())
+                .setSlowSubscriptions(summary.getSubscribers().getSlow())
+                .setCpuPercent(usage.getCpuPercent())
+                .setHeapUsedBytes(usage.getHeapUsedBytes())
+                .setHeapMaxBytes(usage.getHeapMaxBytes())
+                .setResidentBytes(usage.getResidentBytes())
+                .setAppConnections(usage.getAppConnections())
+                .setMeshConnections(usage.getMeshConnections());
+        return conclude("answered");
+    }
+
+    private NodeHealth conclude(String state) {
+        addQueue(health.getInbound(), "message", " waiting for it on other nodes");
+        findings.values().forEach(health::addAllFindings);
+        return health.setState(state)
+                .setLevel(Meters.text(findings.isEmpty() ? Level.GOOD : findings.firstKey()))
+                .build();
+    }
+
+    private void add(Level level, String text) {
+        findings.computeIfAbsent(level, first -> new ArrayList<>()).add(text);
+    }
+
+    private void addQueue(long length, String noun, String place) {
+        if (length >= LONG_QUEUE) {
+            add(Level.WATCH, count(length, noun) + place);
+        }
+    }
+
+    /** The share of the queue that is full, 0 to 1. */
+    static double fill(SlowSubscriber slow) {
+        return slow.getQueueLimit() <= 0 ? 0 : Math.min(1, (double) slow.getQueueDepth() / slow.getQueueLimit());
+    }
+
+    private void addLosses(Losses losses, VisibleTopics visible) {
+        Level level = losses.hasLastAgoMs() && losses.getLastAgoMs() < ACUTE_MS ? Level.BAD : Level.WATCH;
+        if (losses.getDropped() > 0) {
+            String where = losses.getTopicsList().stream()
+                    .filter(one -> visible.includes(one.getTopic()))
+                    .findFirst()
+                    .map(one -> ", lately on " + one.getTopic() + " ("
+                            + String.join(
+                                    ", ", new TreeSet<>(one.getDroppedMap().keySet())) + ")")
+                    .orElse("");
+            add(level, count(losses.getDropped(), "message") + " dropped" + where);
+        }
+        if (losses.getGaps() > 0) {
+            add(level, count(losses.getGaps(), "gap") + " reported to subscribers");
+        }
+    }
+
+    private void addSubscribers(Subscribers subscribers, VisibleTopics visible) {
+        if (subscribers.getSlow() == 0) {
+            return;
+        }
+        boolean isFull = subscribers.getSlowestList().stream().anyMatch(one -> fill(one) >= FULL_QUEUE);
+        String example = subscribers.getSlowestList().stream()
+                .flatMap(one -> visible.of(one.getFiltersList()).stream().map(filter -> describe(one, filter)))
+                .findFirst()
+                .orElse("");
+        add(isFull ? Level.BAD : Level.WATCH, count(subscribers.getSlow(), "slow subscriber") + example);
+    }
+
+    private static String describe(SlowSubscriber slow, String filter) {
+        return ": " + (slow.getApplication().isEmpty() ? "" : slow.getApplication() + " on ") + filter + ", queue "
+                + Math.round(100 * fill(slow)) + "% full";
+    }
+
+    private void addUsage(Usage usage) {
+        if (usage.getProcessors() > 0 && usage.getCpuPercent() >= HIGH_PERCENT * usage.getProcessors()) {
+            add(Level.WATCH, "CPU at " + usage.getCpuPercent() + "% with " + count(usage.getProcessors(), "processor"));
+        }
+        long heapPercent = usage.getHeapMaxBytes() <= 0 ? 0 : 100 * usage.getHeapUsedBytes() / usage.getHeapMaxBytes();
+        if (heapPercent >= HIGH_PERCENT) {
+            add(Level.WATCH, "heap " + heapPercent + "% full");
+        }
+    }
+
+    private static String count(long count, String noun) {
+        return String.format(Locale.ROOT, "%,d %s%s", count, noun, count == 1 ? "" : "s");
+    }
+}
