@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscribe;
+import io.nexusd.client.SubscriptionEvent;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.testkit.Rounds;
 import java.util.ArrayList;
@@ -374,5 +375,17 @@ class StoredJobsSimulationTest {
         } else {
             sim.isolate(index).endAfter(ofSeconds(random.nextInt(1, 40)));
         }
+    }
+
+    @Test
+    void shouldReportNoGapToAWorkerWhoseOnlyNodeRestarts() {
+        Simulation lone = JobDesk.mesh(1, 1, true).declare("w", "j").up();
+        List<SubscriptionEvent> events = new ArrayList<>();
+        lone.worker("w", "j", options -> options.onEvent(events::add), 0);
+        lone.publisher(0).publish("j", 3).awaitConfirmed();
+        lone.node(0).kill().start();
+        lone.publisher(0).publish("j", 3).awaitConfirmed();
+        lone.checkNothingLost();
+        assertThat(events).isNotEmpty().noneMatch(SubscriptionEvent.Gap.class::isInstance);
     }
 }

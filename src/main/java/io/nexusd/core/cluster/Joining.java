@@ -17,6 +17,9 @@ public final class Joining {
 
     private static final int MAX_ANNOUNCED = 8192;
 
+    /** More than the default interval of dials. */
+    private static final long REDIAL_NS = 3_000_000_000L;
+
     private final NotePeers peers;
 
     /** Until this node is settled, the running nodes that a sparse mesh has named and that are no members yet. */
@@ -135,6 +138,11 @@ public final class Joining {
             isSettled = isOverdue() || (hasMet && announced.isEmpty() && !awaitsGreeting() && !peers.isAnyArriving());
         }
         return isSettled || (hasDialed && !expectsPeers && !hasMet && !peers.hasLinks());
+    }
+
+    /** Whether this node has been alone for so long that the members of a mesh would have dialed it. */
+    public boolean isLeftAlone() {
+        return isSettled(false) && peers.clock().nowNs() - dialedNs >= REDIAL_NS;
     }
 
     private boolean isOverdue() {

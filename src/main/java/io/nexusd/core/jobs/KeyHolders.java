@@ -215,7 +215,7 @@ final class KeyHolders {
         if (isNeeded
                 && claim.poll == 0
                 && claim.nextInquiryNs - peers.clock().nowNs() <= 0
-                && peers.joining().isSettled(true)) {
+                && (peers.joining().isSettled(true) || peers.joining().isLeftAlone())) {
             inquire(claim);
         }
         return !isNeeded;

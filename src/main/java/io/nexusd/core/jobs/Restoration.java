@@ -107,6 +107,11 @@ public final class Restoration {
         isStarted = true;
     }
 
+    /** Whether an earlier process has used the data directory. */
+    public boolean isRestart() {
+        return generation > 1;
+    }
+
     /** Whether jobs may return from the disk. */
     boolean isCleared() {
         // The mesh may know of a pause.

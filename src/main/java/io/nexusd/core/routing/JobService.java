@@ -175,7 +175,9 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
         bus.answer(
                 Jobs.CONTINUES,
                 resumed -> notes.when(() -> resumed.wasHere() || peers.joining().isSettled(true))
-                        .map(v -> (resumed.wasHere() || peers.joining().hasMet())
+                        .map(v -> (resumed.wasHere()
+                                        || peers.joining().hasMet()
+                                        || node.restoration().isRestart())
                                 && node.members().predate(resumed.handle(), this::isPulled)));
     }
 
