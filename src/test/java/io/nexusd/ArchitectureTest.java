@@ -270,6 +270,7 @@ class ArchitectureTest {
                     "io.nexusd.frontend..",
                     "io.nexusd.mesh.link..",
                     "io.nexusd.transport.http..",
+                    "io.nexusd.mesh.gossip..",
                     "io.nexusd.core..",
                     "io.nexusd.mesh.dialer..",
                     "io.nexusd.cli..",

@@ -4,8 +4,8 @@ import static io.nexusd.bus.Component.CORE_ROUTING;
 import static io.nexusd.bus.Component.FRONTEND_GRPC;
 
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.CallNote.Call;
-import io.nexusd.model.note.CallNote.Outcome;
+import io.nexusd.proto.notes.Wire.Call;
+import io.nexusd.proto.notes.Wire.CallOutcome;
 import java.util.Optional;
 
 /** Calls of applications that name a subscription of another node, as behind a proxy that balances each call. */
@@ -16,7 +16,7 @@ public final class Calls {
 
     /** A call that another node has forwarded. */
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
-    public static final Query<Call, Outcome> SERVE = new Query<>("calls.serve");
+    public static final Query<Call, CallOutcome> SERVE = new Query<>("calls.serve");
 
     private Calls() {}
 
@@ -24,5 +24,5 @@ public final class Calls {
     public record Forward(Call call, Optional<NodeId> node) {}
 
     /** The outcome of a call, and the node that has served it. */
-    public record Forwarded(Outcome outcome, Optional<NodeId> node) {}
+    public record Forwarded(CallOutcome outcome, Optional<NodeId> node) {}
 }

@@ -18,6 +18,9 @@ public final class Gossip {
     /** The largest frame, which leaves room below the limit of a link for frames that are no batches. */
     public static final int MAX_FRAME_BYTES = 60 * 1024;
 
+    /** The number of buckets of members by which two nodes compare their states. */
+    public static final int BUCKETS = 64;
+
     /**
      * The members to which the dialer keeps lasting links; it replaces the earlier record. Before the first one, every member is a
      * neighbour. Precedes the PEER_UP of the member that makes the mesh sparse, and otherwise follows the PEER_UP of a neighbour.

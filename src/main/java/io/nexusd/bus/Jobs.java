@@ -6,11 +6,11 @@ import static io.nexusd.bus.Component.FRONTEND_GRPC;
 
 import io.nexusd.model.Envelope;
 import io.nexusd.model.GroupAdvice;
-import io.nexusd.model.note.JobNote.Action;
-import io.nexusd.model.note.JobNote.Figures;
-import io.nexusd.model.note.JobNote.Result;
+import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.JobProgress;
+import io.nexusd.proto.notes.Wire.Action;
+import io.nexusd.proto.notes.Wire.Figures;
 import java.util.List;
 import java.util.Map;
 
@@ -114,7 +114,8 @@ public final class Jobs {
         /** The warnings about one of the groups. */
         public List<String> warnings(Figures of) {
             return GroupAdvice.of(
-                    of, key -> groups.stream().anyMatch(other -> other.group().equals(key)));
+                    of,
+                    key -> groups.stream().anyMatch(other -> other.getGroup().equals(key)));
         }
     }
 }

@@ -7,7 +7,7 @@ import static io.nexusd.bus.Component.MESH_LINK;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.NodeId;
 
-/** The {@link io.nexusd.model.note.Note notes} between the routers of two nodes. They cross the bus encoded. */
+/** The notes between the routers of two nodes. They cross the bus encoded. */
 public final class Notes {
     /** Queues a note for a member, ahead of the messages of every later FORWARD. The windows of the protocols bound the notes in flight. */
     @Flow(from = CORE_ROUTING, to = MESH_DIALER)

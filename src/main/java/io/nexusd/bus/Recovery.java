@@ -6,7 +6,7 @@ import static io.nexusd.bus.Component.FRONTEND_GRPC;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Loss;
 import io.nexusd.model.Position;
-import io.nexusd.model.note.ReplayNote.Bookmark;
+import io.nexusd.proto.notes.Wire.Bookmark;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -26,7 +26,7 @@ public final class MemberCodec {
     }
 
     /** The identity of a node as a hello. */
-    static LinkHello.Builder hello(NodeIdentity self) {
+    public static LinkHello.Builder hello(NodeIdentity self) {
         return LinkHello.newBuilder()
                 .setInstanceUuid(self.id().value())
                 .setClusterId(self.clusterId())
@@ -60,36 +60,45 @@ public final class MemberCodec {
 
     public static Members toProto(KnownMembers known) {
         Members.Builder members = Members.newBuilder();
-        for (Links.KnownMember member : known.members()) {
-            Member.Builder entry = members.addMembersBuilder()
-                    .setInstanceUuid(member.id().value())
-                    .setName(member.name())
-                    .setRpcHost(member.mesh().host())
-                    .setRpcPort(member.mesh().port());
-            member.observed()
-                    .forEach(endpoint -> entry.addObservedBuilder()
-                            .setRpcHost(endpoint.host())
-                            .setRpcPort(endpoint.port()));
-        }
+        known.members().forEach(member -> members.addMembers(toProto(member)));
         return members.build();
     }
 
+    public static Member.Builder toProto(Links.KnownMember member) {
+        return Member.newBuilder()
+                .setInstanceUuid(member.id().value())
+                .setName(member.name())
+                .setRpcHost(member.mesh().host())
+                .setRpcPort(member.mesh().port())
+                .addAllObserved(toProto(member.observed()));
+    }
+
+    public static List<ObservedEndpoint> toProto(List<Endpoint> endpoints) {
+        return endpoints.stream()
+                .map(endpoint -> ObservedEndpoint.newBuilder()
+                        .setRpcHost(endpoint.host())
+                        .setRpcPort(endpoint.port())
+                        .build())
+                .toList();
+    }
+
     public static KnownMembers fromProto(Members members) {
-        List<Links.KnownMember> known = new ArrayList<>(members.getMembersCount());
-        for (Member member : members.getMembersList()) {
-            known.add(new Links.KnownMember(
-                    new NodeId(member.getInstanceUuid()),
-                    member.getName(),
-                    Endpoint.advertised(member.getRpcHost(), member.getRpcPort()),
-                    observed(member)));
-        }
-        return new KnownMembers(known);
+        return new KnownMembers(
+                members.getMembersList().stream().map(MemberCodec::fromProto).toList());
+    }
+
+    public static Links.KnownMember fromProto(Member member) {
+        return new Links.KnownMember(
+                new NodeId(member.getInstanceUuid()),
+                member.getName(),
+                Endpoint.advertised(member.getRpcHost(), member.getRpcPort()),
+                observed(member.getObservedList()));
     }
 
     /** The observed endpoints of a member, without invalid ones: the advertised endpoint remains in any case. */
-    private static List<Endpoint> observed(Member member) {
+    public static List<Endpoint> observed(List<ObservedEndpoint> stated) {
         List<Endpoint> observed = new ArrayList<>();
-        for (ObservedEndpoint endpoint : member.getObservedList()) {
+        for (ObservedEndpoint endpoint : stated) {
             try {
                 observed.add(Endpoint.advertised(endpoint.getRpcHost(), endpoint.getRpcPort()));
             } catch (IllegalArgumentException e) {
@@ -99,6 +108,6 @@ public final class MemberCodec {
                 break;
             }
         }
-        return observed;
+        return List.copyOf(observed);
     }
 }

@@ -6,9 +6,10 @@ import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Position;
-import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.model.SessionEpochs;
 import io.nexusd.proto.disk.SessionRows;
 import io.nexusd.proto.mqtt.Stored;
+import io.nexusd.proto.notes.Wire.Epoch;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -30,7 +31,7 @@ public final class SessionRowCodec {
             long memoryLimitBytes) {}
 
     /** A session without its messages and parts. */
-    public record Head(Title title, long writtenAtMs, long uptimeMs, boolean isConnected, Bytes state) {}
+    public record Head(Epoch epoch, long writtenAtMs, long uptimeMs, boolean isConnected, Bytes state) {}
 
     /** The position of a session, and whether it may lack messages from before the floor of its node. */
     public record Progress(Position position, boolean isBehind) {}
@@ -63,8 +64,8 @@ public final class SessionRowCodec {
     public static Bytes encode(Head head) {
         Bytes state = head.state();
         return bytes(SessionRows.HeadRow.newBuilder()
-                .setOwner(head.title().owner())
-                .setStamp(head.title().stamp())
+                .setOwner(head.epoch().getOwner())
+                .setStamp(head.epoch().getStamp())
                 .setWrittenAtMs(head.writtenAtMs())
                 .setConnected(head.isConnected())
                 .setUptimeMs(head.uptimeMs())
@@ -96,7 +97,7 @@ public final class SessionRowCodec {
     public static Head head(String key, Bytes state) {
         SessionRows.HeadRow row = parse(SessionRows.HeadRow.parser(), state);
         return new Head(
-                new Title(key, row.getOwner(), row.getStamp()),
+                SessionEpochs.of(key, row.getOwner(), row.getStamp()),
                 row.getWrittenAtMs(),
                 row.getUptimeMs(),
                 row.getConnected(),
@@ -105,7 +106,7 @@ public final class SessionRowCodec {
 
     /** The name of a subscription, or the client id of an MQTT session. */
     public static String shownName(Head head) {
-        return head.title().isName()
+        return SessionEpochs.isName(head.epoch())
                 ? NameState.decode(head.state()).name()
                 : parse(Stored.Session.parser(), head.state()).getShownId();
     }

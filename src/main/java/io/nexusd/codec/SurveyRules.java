@@ -1,15 +1,11 @@
 package io.nexusd.codec;
 
 import io.nexusd.model.Endpoint;
-import io.nexusd.model.note.JobNote.Figures;
-import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.survey.SurveyWire.Answer;
 import io.nexusd.proto.survey.SurveyWire.Identity;
 import io.nexusd.proto.survey.SurveyWire.Question;
 import io.nexusd.proto.survey.SurveyWire.Report;
 import io.nexusd.proto.survey.SurveyWire.Subject;
-import java.util.Collection;
-import java.util.List;
 
 /** Validates the questions and answers of surveys on their arrival. An invalid one is refused with INVALID_ARGUMENT. */
 public final class SurveyRules {
@@ -25,7 +21,7 @@ public final class SurveyRules {
 
     /** Also throws IllegalArgumentException for an invalid group or endpoint. */
     public static Answer checked(Answer answer) {
-        answer.getGroupsList().forEach(JobNoteCodec::fromWire);
+        answer.getGroupsList().forEach(figures -> NoteRules.group(figures.getGroup()));
         for (Report report : answer.getReportsList()) {
             if (report.hasConfig() && Integer.compareUnsigned(report.getConfig(), answer.getConfigsCount()) >= 0) {
                 throw GrpcStatusException.invalid("config is " + report.getConfig() + "; the answer has "
@@ -37,13 +33,5 @@ public final class SurveyRules {
             }
         }
         return answer;
-    }
-
-    public static List<Figures> figures(List<Wire.Figures> groups) {
-        return groups.stream().map(JobNoteCodec::fromWire).toList();
-    }
-
-    public static List<Wire.Figures> toWire(Collection<Figures> groups) {
-        return groups.stream().map(JobNoteCodec::toWire).toList();
     }
 }

@@ -1,6 +1,6 @@
 package io.nexusd.model;
 
-import io.nexusd.model.note.JobNote;
+import io.nexusd.proto.notes.Wire.Figures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -11,13 +11,15 @@ public final class GroupAdvice {
     private GroupAdvice() {}
 
     /** The warnings about a group. They name only the other groups that are visible. */
-    public static List<String> of(JobNote.Figures figures, Predicate<String> isVisible) {
-        SharedFilter group = SharedFilter.of(figures.group()).orElseThrow();
+    public static List<String> of(Figures figures, Predicate<String> isVisible) {
+        SharedFilter group = SharedFilter.of(figures.getGroup()).orElseThrow();
         List<String> warnings = new ArrayList<>();
-        figures.overlaps().stream()
+        List<String> overlaps = figures.getOverlapsList();
+        overlaps.stream()
                 .filter(filter -> isVisible.test(new SharedFilter(group.group(), filter).interest()))
                 .forEach(filter -> warnings.add(overlap(group, filter)));
-        if (figures.plainMembers() > 0 && (figures.workers() > 0 || figures.isDeclared() || figures.backlog() > 0)) {
+        if (figures.getPlainMembers() > 0
+                && (figures.getWorkers() > 0 || figures.getDeclared() || figures.getBacklog() > 0)) {
             warnings.add(plainMember(group, "a subscription, which the log of its node names,"));
         }
         return warnings;

@@ -1,5 +1,6 @@
 package io.nexusd.model;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 
@@ -39,5 +40,13 @@ public record NodeId(String value) implements Comparable<NodeId> {
     @Override
     public String toString() {
         return value;
+    }
+
+    public static List<NodeId> all(List<String> values) {
+        return values.stream().map(NodeId::new).toList();
+    }
+
+    public static List<String> values(List<NodeId> ids) {
+        return ids.stream().map(NodeId::value).toList();
     }
 }

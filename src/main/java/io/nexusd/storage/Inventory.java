@@ -4,6 +4,7 @@ import io.nexusd.bus.Storage.Table;
 import io.nexusd.codec.SessionRowCodec;
 import io.nexusd.codec.StoredMessageCodec;
 import io.nexusd.model.Bytes;
+import io.nexusd.model.SessionEpochs;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.telemetry.SafeText;
 import java.util.ArrayList;
@@ -76,7 +77,7 @@ final class Inventory {
             SessionRowCodec.Head head = SessionRowCodec.head(row.key(), Bytes.wrap(row.state()));
             Line line = new Line(SessionRowCodec.shownName(head));
             sessions.put(row.key(), line);
-            (head.title().isName() ? names : clients).add(line);
+            (SessionEpochs.isName(head.epoch()) ? names : clients).add(line);
         } else if (row.number() >= SessionRowCodec.FIRST_MESSAGE) {
             Integer size = sizes.get(row.number() - SessionRowCodec.FIRST_MESSAGE);
             // The rest of a session without these is being deleted.
@@ -95,10 +96,10 @@ final class Inventory {
                 section("MQTT sessions", clients, "messages"));
     }
 
-    private static String section(String title, Collection<Line> lines, String unit) {
+    private static String section(String epoch, Collection<Line> lines, String unit) {
         return lines.stream()
                 .sorted(Comparator.comparing(line -> line.name))
                 .map(line -> "\n  " + line.name + ": " + line.messages + " " + unit + " (" + line.bytes + " bytes)")
-                .collect(Collectors.joining("", title + ": " + lines.size(), ""));
+                .collect(Collectors.joining("", epoch + ": " + lines.size(), ""));
     }
 }

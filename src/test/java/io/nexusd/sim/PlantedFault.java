@@ -20,9 +20,9 @@ enum PlantedFault {
 
     NODE_LOST_IS_NOT_REPORTED(
             "core/session/resume/CatchUp", "!(isLost && cursor.isReported(origin, found.lostSince()))", "!isLost"),
-    DRAIN_DROPS_INHERITED_LOGS("core/replay/Estates", "unsent.add(new Parcel(List.of(), List.of(log)))", "{}"),
+    DRAIN_DROPS_INHERITED_LOGS("core/replay/LogHandover", "unsent.add(new Parcel(List.of(), List.of(log)))", "{}"),
     LOGS_LAST_15_SECONDS("core/replay/LogStore", "limits.logAgeNs()", "15_000_000_000L"),
-    DRAIN_DROPS_ITS_OWN_LOG("core/replay/Estates", "unsent.add(own);", ""),
+    DRAIN_DROPS_ITS_OWN_LOG("core/replay/LogHandover", "unsent.add(own);", ""),
     TOPIC_HAS_NO_WITNESS("core/replay/OriginNews", "witnesses.onAnnounced();", ""),
     RECOVERY_REPEATS_MESSAGES("core/replay/Cursor", "return isNew;", "return true;"),
     RECOVERY_REVERSES_MESSAGES(
@@ -31,7 +31,7 @@ enum PlantedFault {
     NAME_HAS_NO_STANDBY("core/roaming/InheritedNames", "copies.apply(holder, note);", ""),
     STANDBY_DROPS_NAMES(
             "core/roaming/InheritedNames", "copies.take(holder).stream()", "copies.take(holder).stream().skip(1)"),
-    SESSION_MOVES_WITHOUT_MESSAGES("core/roaming/Parcels", "content.state(), messages,", "content.state(), List.of(),"),
+    SESSION_MOVES_WITHOUT_MESSAGES("core/roaming/Parcels", "state, messages,", "state, List.of(),"),
     DRAIN_DROPS_SESSIONS("core/routing/Departure", "roaming.handOver();", ""),
 
     JOB_IS_CONFIRMED_BEFORE_ITS_COMMIT(

@@ -1,13 +1,14 @@
 package io.nexusd.core.cluster;
 
+import com.google.protobuf.ByteString;
 import io.nexusd.model.BoundedMap;
-import io.nexusd.model.Bytes;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.CallNote.Call;
-import io.nexusd.model.note.CallNote.Method;
-import io.nexusd.model.note.CallNote.Outcome;
-import io.nexusd.model.note.CallNote.Presence;
+import io.nexusd.proto.notes.Wire.Call;
+import io.nexusd.proto.notes.Wire.Call.Method;
+import io.nexusd.proto.notes.Wire.CallOutcome;
+import io.nexusd.proto.notes.Wire.CallOutcome.Presence;
+import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,7 +31,7 @@ public final class CallForwarder {
     private static final int MAX_HOMES = 10_000;
     private static final int UNAVAILABLE = 14;
 
-    private record Open(Call call, BiConsumer<Outcome, Optional<NodeId>> done) {}
+    private record Open(Call call, BiConsumer<CallOutcome, Optional<NodeId>> done) {}
 
     /** A call at another node. If that node was only {@code remembered}, a miss starts a search. */
     private record Sent(Open open, NodeId node, boolean remembered, long untilNs) {}
@@ -67,44 +68,47 @@ public final class CallForwarder {
      * @param node the only member in question; empty for all
      * @param done also gets the member that has served the call
      */
-    public void forward(Call call, Optional<NodeId> node, BiConsumer<Outcome, Optional<NodeId>> done) {
-        if (calls >= MAX_CALLS || bytes + call.request().size() > MAX_BYTES) {
+    public void forward(Call call, Optional<NodeId> node, BiConsumer<CallOutcome, Optional<NodeId>> done) {
+        if (calls >= MAX_CALLS || bytes + call.getRequest().size() > MAX_BYTES) {
             done.accept(
                     unavailable("too many calls wait for the nodes of their subscriptions; try again"),
                     Optional.empty());
             return;
         }
         calls++;
-        bytes += call.request().size();
+        bytes += call.getRequest().size();
         Open open = new Open(call, done);
-        NodeId home = homes.get(call.key());
+        NodeId home = homes.get(call.getKey());
         if (node.isPresent()) {
             send(open, node.get(), false);
-        } else if (home != null && peers.isReachable(home) && !searchesByKey.containsKey(call.key())) {
+        } else if (home != null && peers.isReachable(home) && !searchesByKey.containsKey(call.getKey())) {
             send(open, home, true);
         } else {
             search(open);
         }
     }
 
-    public void onOutcome(NodeId from, Outcome outcome) {
-        Search search = searches.get(outcome.serial());
+    public void onOutcome(NodeId from, CallOutcome outcome) {
+        Search search = searches.get(outcome.getSerial());
         if (search != null && search.silent.remove(from)) {
-            if (outcome.presence() == Presence.STREAMING) {
+            if (outcome.getPresence() == Presence.STREAMING) {
                 homes.put(search.key, from);
-                remove(outcome.serial()).calls.forEach(open -> send(open, from, false));
-            } else if (outcome.presence() == Presence.KEPT) {
+                remove(outcome.getSerial()).calls.forEach(open -> send(open, from, false));
+            } else if (outcome.getPresence() == Presence.KEPT) {
                 search.keeper = Optional.of(from);
             }
         }
-        Sent call = sent.get(outcome.serial());
+        Sent call = sent.get(outcome.getSerial());
         if (call != null && call.node().equals(from)) {
-            sent.remove(outcome.serial());
-            if (outcome.presence() == Presence.ABSENT && call.remembered()) {
-                homes.remove(call.open().call().key(), from);
+            sent.remove(outcome.getSerial());
+            if (outcome.getPresence() == Presence.ABSENT && call.remembered()) {
+                homes.remove(call.open().call().getKey(), from);
                 search(call.open());
             } else {
-                finish(call.open(), outcome, Optional.of(from).filter(node -> outcome.presence() != Presence.ABSENT));
+                finish(
+                        call.open(),
+                        outcome,
+                        Optional.of(from).filter(node -> outcome.getPresence() != Presence.ABSENT));
             }
         }
     }
@@ -126,7 +130,7 @@ public final class CallForwarder {
             Sent call = sent.get(serial);
             if (call.untilNs() - nowNs <= 0 || !peers.isMember(call.node())) {
                 sent.remove(serial);
-                homes.remove(call.open().call().key());
+                homes.remove(call.open().call().getKey());
                 finish(call.open(), silence(call.node()));
             }
         }
@@ -134,17 +138,19 @@ public final class CallForwarder {
     }
 
     private void search(Open open) {
-        String key = open.call().key();
+        String key = open.call().getKey();
         Search search = searchesByKey.get(key);
         if (search == null) {
             search = new Search(key, peers.clock().nowNs() + SEARCH_NS);
             search.silent.addAll(peers.members(Capability.CALLS));
             searches.put(++lastSerial, search);
             searchesByKey.put(key, search);
+            Call.Builder call =
+                    Call.newBuilder().setSerial(lastSerial).setKey(key).setMethod(Method.FIND);
             peers.waves()
                     .ask(
                             search.silent.stream().filter(this::mayAnswer).toList(),
-                            new Call(lastSerial, key, Method.FIND, Bytes.EMPTY, false),
+                            Note.newBuilder().setCall(call).build(),
                             search.silent::contains);
         }
         search.calls.add(open);
@@ -163,34 +169,41 @@ public final class CallForwarder {
     /** No member has a stream. */
     private void conclude(Search search) {
         for (Open open : search.calls) {
-            if (search.keeper.isPresent() && !open.call().needsStream()) {
+            if (search.keeper.isPresent() && !open.call().getNeedsStream()) {
                 send(open, search.keeper.get(), false);
             } else {
-                finish(open, search.silent.stream().findAny().map(this::silence).orElse(Outcome.absent(0)));
+                finish(
+                        open,
+                        search.silent.stream().findAny().map(this::silence).orElse(CallOutcome.getDefaultInstance()));
             }
         }
     }
 
     private void send(Open open, NodeId node, boolean remembered) {
         sent.put(++lastSerial, new Sent(open, node, remembered, peers.clock().nowNs() + NotePeers.PATIENCE_NS));
-        peers.send(node, open.call().addressed(lastSerial, remembered));
+        Call.Builder call = open.call().toBuilder().setSerial(lastSerial).setNeedsStream(remembered);
+        peers.send(node, Note.newBuilder().setCall(call));
     }
 
-    private void finish(Open open, Outcome outcome) {
+    private void finish(Open open, CallOutcome outcome) {
         finish(open, outcome, Optional.empty());
     }
 
-    private void finish(Open open, Outcome outcome, Optional<NodeId> server) {
+    private void finish(Open open, CallOutcome outcome, Optional<NodeId> server) {
         calls--;
-        bytes -= open.call().request().size();
+        bytes -= open.call().getRequest().size();
         open.done().accept(outcome, server);
     }
 
-    private Outcome silence(NodeId node) {
+    private CallOutcome silence(NodeId node) {
         return unavailable("the subscription may be on the node " + peers.name(node) + ", which does not answer");
     }
 
-    private static Outcome unavailable(String text) {
-        return new Outcome(0, Presence.ABSENT, UNAVAILABLE, Bytes.utf8(text));
+    private static CallOutcome unavailable(String text) {
+        return CallOutcome.newBuilder()
+                .setPresence(Presence.ABSENT)
+                .setStatus(UNAVAILABLE)
+                .setResponse(ByteString.copyFromUtf8(text))
+                .build();
     }
 }

@@ -3,9 +3,8 @@ package io.nexusd.core.cluster;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Calls;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.CallNote.Call;
-import io.nexusd.model.note.CallNote.Outcome;
-import io.nexusd.model.note.Note;
+import io.nexusd.proto.notes.Wire.CallOutcome;
+import io.nexusd.proto.notes.Wire.Note;
 
 /** Connects the {@link CallForwarder} to the frontend. Lives on the event loop of the router. */
 public final class CallService implements NoteExchange.Protocol {
@@ -27,14 +26,18 @@ public final class CallService implements NoteExchange.Protocol {
 
     @Override
     public void onNote(NodeId from, Note note) {
-        if (note instanceof Outcome outcome) {
-            forwarder.onOutcome(from, outcome);
-        } else if (note instanceof Call call) {
+        if (note.hasCallOutcome()) {
+            forwarder.onOutcome(from, note.getCallOutcome());
+        } else if (note.hasCall()) {
             // A node without its frontend has no subscriptions.
-            bus.request(Calls.SERVE, call)
-                    .otherwise(Outcome.absent(call.serial()))
+            bus.request(Calls.SERVE, note.getCall())
+                    .otherwise(CallOutcome.newBuilder()
+                            .setSerial(note.getCall().getSerial())
+                            .build())
                     .onSuccess(outcome -> {
-                        notes.peers().waves().answer(from, call, outcome);
+                        notes.peers()
+                                .waves()
+                                .answer(from, note, Note.newBuilder().setCallOutcome(outcome));
                         notes.wake();
                     });
         }

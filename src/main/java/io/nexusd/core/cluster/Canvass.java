@@ -1,7 +1,7 @@
 package io.nexusd.core.cluster;
 
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.Note;
+import io.nexusd.proto.notes.Wire.Note;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;

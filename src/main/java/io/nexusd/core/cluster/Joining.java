@@ -4,7 +4,7 @@ import io.nexusd.bus.Links.Prospect;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
-import io.nexusd.model.note.News;
+import io.nexusd.proto.notes.Wire.Note;
 import java.util.HashSet;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -73,8 +73,8 @@ public final class Joining {
     }
 
     /** A greeting has named a running node. If it came from a sparse mesh, gossip is about to name that node too. */
-    public void onAnnounced(News greeting, NodeId id) {
-        if (greeting.isSparse() && !isSettled && !peers.isMember(id) && announced.size() < MAX_ANNOUNCED) {
+    public void onAnnounced(Note greeting, NodeId id) {
+        if (NotePeers.isMarked(greeting) && !isSettled && !peers.isMember(id) && announced.size() < MAX_ANNOUNCED) {
             announced.add(id);
         }
     }

@@ -7,13 +7,14 @@ import io.nexusd.bus.Links;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Notes;
 import io.nexusd.bus.Routing;
-import io.nexusd.codec.NoteCodec;
+import io.nexusd.codec.NoteRules;
 import io.nexusd.model.BoundedMap;
+import io.nexusd.model.Bytes;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Position;
-import io.nexusd.model.note.Note;
+import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.telemetry.RateLimitedLog;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
@@ -25,7 +26,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -42,6 +42,7 @@ public final class NoteExchange {
 
     /** One of the protocols. */
     public interface Protocol {
+        /** Gets every note, and ignores the kinds of other protocols. */
         void onNote(NodeId from, Note note);
 
         /** A member was added to the table of peers. */
@@ -97,7 +98,7 @@ public final class NoteExchange {
     public void listen(List<Protocol> all) {
         protocols.addAll(all);
         bus.answer(Notes.RECEIVED, received -> {
-            decode(received).ifPresent(note -> peers.receive(received.peer(), note, this::onNote));
+            receive(received);
             wake();
             return Future.succeededFuture(Routing.Received.WITHOUT_RECEIPTS);
         });
@@ -156,20 +157,19 @@ public final class NoteExchange {
     }
 
     private void post(NodeId to, Note note) {
-        bus.publish(Notes.SEND, new Notes.Encoded(to, NoteCodec.encode(note, System.nanoTime())));
+        bus.publish(Notes.SEND, new Notes.Encoded(to, Bytes.wrap(note.toByteArray())));
     }
 
-    private Optional<Note> decode(Notes.Encoded received) {
+    private void receive(Notes.Encoded received) {
         try {
-            return NoteCodec.decode(received.note(), System.nanoTime());
-        } catch (IllegalArgumentException e) {
+            NoteRules.parse(received.note()).ifPresent(note -> peers.receive(received.peer(), note, this::onNote));
+        } catch (NoteRules.Invalid e) {
             if (log.tryAcquire()) {
                 LOG.warn(
                         "invalid note ignored peer={} error={}",
                         received.peer(),
                         SafeText.excerpt(String.valueOf(e.getMessage())));
             }
-            return Optional.empty();
         }
     }
 
@@ -181,7 +181,7 @@ public final class NoteExchange {
     }
 
     private void onNote(NodeId from, Note note) {
-        if (note instanceof Note.Hello) {
+        if (note.hasHello()) {
             protocols.forEach(protocol -> protocol.onReset(from));
         } else {
             protocols.forEach(protocol -> protocol.onNote(from, note));

@@ -5,9 +5,7 @@ import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
-import io.nexusd.model.note.News;
-import io.nexusd.model.note.Note;
-import io.nexusd.model.note.WaveNote;
+import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -153,7 +151,7 @@ public final class NotePeers {
         peer.hasQueue = true;
         boolean isDue = isNeighbour(id) || correspondents.containsKey(id);
         if (isDue) {
-            send(id, new Note.Hello(isNeighbour(id)));
+            send(id, Note.newBuilder().setHello(isNeighbour(id)).build());
         }
         return isDue;
     }
@@ -164,12 +162,12 @@ public final class NotePeers {
      */
     void receive(NodeId from, Note note, BiConsumer<NodeId, Note> protocols) {
         correspondents.putIfAbsent(from, false);
-        if (note instanceof WaveNote wave) {
-            waves.onNote(from, wave, protocols);
-        } else if (note instanceof Note.Hello hello) {
-            correspondents.put(from, hello.isNeighbour());
+        if (note.hasWave() || note.hasEcho()) {
+            waves.onNote(from, note, protocols);
+        } else if (note.hasHello()) {
+            correspondents.put(from, note.getHello());
             if (isMember(from)) {
-                protocols.accept(from, hello);
+                protocols.accept(from, note);
             }
         } else {
             protocols.accept(from, note);
@@ -245,9 +243,28 @@ public final class NotePeers {
         }
     }
 
+    public void send(NodeId to, Note.Builder note) {
+        send(to, note.build());
+    }
+
     /** Marks news that its receivers have to pass on. */
     Note marked(Note note) {
-        return isSparse() && note instanceof News news ? news.asSparse() : note;
+        if (!isSparse() || !(note.hasStatus() || note.hasGroups())) {
+            return note;
+        }
+        Note.Builder marked = note.toBuilder();
+        if (note.hasStatus()) {
+            marked.getStatusBuilder().setSparse(true);
+        } else {
+            marked.getGroupsBuilder().setSparse(true);
+        }
+        return marked.build();
+    }
+
+    static boolean isMarked(Note news) {
+        return news.hasStatus()
+                ? news.getStatus().getSparse()
+                : news.getGroups().getSparse();
     }
 
     void sendToNeighbours(Note note) {

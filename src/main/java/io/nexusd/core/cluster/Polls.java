@@ -1,7 +1,7 @@
 package io.nexusd.core.cluster;
 
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.Note;
+import io.nexusd.proto.notes.Wire.Note;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

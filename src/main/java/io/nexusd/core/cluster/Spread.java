@@ -2,8 +2,7 @@ package io.nexusd.core.cluster;
 
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.News;
-import io.nexusd.model.note.Note;
+import io.nexusd.proto.notes.Wire.Note;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BinaryOperator;
@@ -20,7 +19,7 @@ import java.util.function.Function;
 public final class Spread<K, C> {
     private final NotePeers peers;
     private final BinaryOperator<C> merge;
-    private final Function<Map<K, C>, List<? extends Note>> notes;
+    private final Function<Map<K, C>, List<Note>> notes;
     private final Map<K, C> unrelayed;
 
     /**
@@ -30,8 +29,7 @@ public final class Spread<K, C> {
      * @param merge makes one change of an earlier and a later one with the same key
      * @param notes makes the notes for changes, and must not keep the map
      */
-    public Spread(
-            NotePeers peers, int maxKeys, BinaryOperator<C> merge, Function<Map<K, C>, List<? extends Note>> notes) {
+    public Spread(NotePeers peers, int maxKeys, BinaryOperator<C> merge, Function<Map<K, C>, List<Note>> notes) {
         this.peers = peers;
         this.merge = merge;
         this.notes = notes;
@@ -52,15 +50,15 @@ public final class Spread<K, C> {
     }
 
     /** The same for a change that came with a note, whose sender may rely on this node to relay it. */
-    public void relay(K key, C change, News source) {
+    public void relay(K key, C change, Note source) {
         if (isRelayed(source)) {
             unrelayed.merge(key, change, merge);
         }
     }
 
     /** Whether a note may be the only way by which this node learns what it says about third nodes. */
-    public boolean isRelayed(News note) {
-        return note.isSparse() || peers.isSparse();
+    public boolean isRelayed(Note note) {
+        return NotePeers.isMarked(note) || peers.isSparse();
     }
 
     /** Whether a member relies on this node for the state of third nodes. */
@@ -71,7 +69,7 @@ public final class Spread<K, C> {
     /** Sends the changes that have waited since the last call. */
     public void flush() {
         if (!unrelayed.isEmpty()) {
-            List<? extends Note> due = notes.apply(unrelayed);
+            List<Note> due = notes.apply(unrelayed);
             unrelayed.clear();
             due.forEach(peers::sendToNeighbours);
         }

@@ -2,7 +2,7 @@ package io.nexusd.core.cluster;
 
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.Note;
+import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -4,10 +4,10 @@ import io.nexusd.core.cluster.echo.Echo;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.Note;
-import io.nexusd.model.note.WaveNote;
-import io.nexusd.model.note.WaveNote.Answer;
-import io.nexusd.model.note.WaveNote.Wave;
+import io.nexusd.proto.notes.Wire;
+import io.nexusd.proto.notes.Wire.Echo.Answer;
+import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Wave;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -128,7 +128,7 @@ public final class Waves {
 
     /** Sends a note that needs no answer through the neighbours, so that it also reaches nodes that are no members yet. */
     public void flood(Note note) {
-        peers.sendToNeighbours(new Wave(peers.self(), ++lastId, 1, note));
+        peers.sendToNeighbours(wave(++lastId, 1, note));
     }
 
     /** Answers a question on the path by which it came. */
@@ -144,26 +144,41 @@ public final class Waves {
         }
     }
 
-    void onNote(NodeId from, WaveNote note, BiConsumer<NodeId, Note> protocols) {
-        if (note instanceof Wave wave && !wave.author().equals(peers.self())) {
-            onWave(from, wave, protocols);
-        } else if (note instanceof WaveNote.Echo answers && answers.author().equals(peers.self())) {
+    public void answer(NodeId author, Note question, Note.Builder answer) {
+        answer(author, question, answer.build());
+    }
+
+    void onNote(NodeId from, Note note, BiConsumer<NodeId, Note> protocols) {
+        String self = peers.self().value();
+        Wire.Echo answers = note.getEcho();
+        if (note.hasWave()) {
+            if (!note.getWave().getAuthor().equals(self)) {
+                onWave(from, note.getWave(), protocols);
+            }
+        } else if (answers.getAuthor().equals(self)) {
             onAnswers(answers, protocols);
-        } else if (note instanceof WaveNote.Echo answers) {
-            Key key = new Key(answers.author(), answers.id());
-            answers.answers().forEach(one -> passUp(key, one.content(), one.members()));
+        } else {
+            Key key = new Key(new NodeId(answers.getAuthor()), answers.getId());
+            answers.getAnswersList().forEach(one -> passUp(key, one.getContent(), NodeId.all(one.getMembersList())));
         }
     }
 
+    private Note wave(long id, int round, Note content) {
+        Wave.Builder wave = Wave.newBuilder().setAuthor(peers.self().value()).setId(id);
+        return Note.newBuilder()
+                .setWave(wave.setRound(round).setContent(content))
+                .build();
+    }
+
     private void onWave(NodeId from, Wave wave, BiConsumer<NodeId, Note> protocols) {
-        Key key = new Key(wave.author(), wave.id());
+        Key key = new Key(new NodeId(wave.getAuthor()), wave.getId());
         boolean isNew = echo.find(key).isEmpty();
-        if (wave.round() == 0) {
+        if (wave.getRound() == 0) {
             echo.hearDirectly(key, from);
-        } else if (echo.hear(key, wave.round(), from).isPresent()) {
+        } else if (echo.hear(key, wave.getRound(), from).isPresent()) {
             peers.neighbours().stream()
-                    .filter(id -> !id.equals(from) && !id.equals(wave.author()))
-                    .forEach(id -> peers.send(id, wave));
+                    .filter(id -> !id.equals(from) && !id.equals(key.author()))
+                    .forEach(id -> peers.send(id, Note.newBuilder().setWave(wave)));
         } else {
             return;
         }
@@ -171,9 +186,9 @@ public final class Waves {
             long untilNs = peers.clock().nowNs() + MEMORY_NS;
             echo.find(key).orElseThrow().keepUntil(untilNs);
             unanswered
-                    .computeIfAbsent(new Question(wave.author(), wave.content()), same -> new ArrayList<>(1))
+                    .computeIfAbsent(new Question(key.author(), wave.getContent()), same -> new ArrayList<>(1))
                     .add(new Unanswered(key, untilNs));
-            protocols.accept(wave.author(), wave.content());
+            protocols.accept(key.author(), wave.getContent());
         } else if (given.containsKey(key)) {
             passUp(key, given.get(key).answer(), List.of(peers.self()));
         }
@@ -184,24 +199,26 @@ public final class Waves {
     }
 
     private void sendUp(Key key, NodeId parent, Map<Note, List<NodeId>> merged) {
-        List<Answer> answers = merged.entrySet().stream()
-                .map(same -> new Answer(same.getKey(), same.getValue()))
-                .toList();
-        peers.send(parent, new WaveNote.Echo(key.author(), key.id(), answers));
+        Note.Builder note = Note.newBuilder();
+        Wire.Echo.Builder all =
+                note.getEchoBuilder().setAuthor(key.author().value()).setId(key.id());
+        merged.forEach(
+                (answer, ids) -> all.addAnswersBuilder().setContent(answer).addAllMembers(NodeId.values(ids)));
+        peers.send(parent, note);
     }
 
-    private void onAnswers(WaveNote.Echo answers, BiConsumer<NodeId, Note> protocols) {
-        Asking open = asking.get(answers.id());
+    private void onAnswers(Wire.Echo answers, BiConsumer<NodeId, Note> protocols) {
+        Asking open = asking.get(answers.getId());
         if (open == null) {
             return;
         }
-        for (Answer answer : answers.answers()) {
-            for (NodeId member : answer.members()) {
+        for (Answer answer : answers.getAnswersList()) {
+            for (NodeId member : NodeId.all(answer.getMembersList())) {
                 // A further round repeats answers. A member that has just joined answers without being expected.
                 if (open.answered.add(member)) {
                     open.silent.remove(member);
                     open.progressNs = peers.clock().nowNs();
-                    protocols.accept(member, answer.content());
+                    protocols.accept(member, answer.getContent());
                 }
             }
         }
@@ -224,9 +241,9 @@ public final class Waves {
                 .filter(member -> peers.isReachable(member) && !open.askedDirectly.contains(member))
                 .toList();
         if (missing.size() > Echo.MAX_DIRECT) {
-            peers.sendToNeighbours(new Wave(peers.self(), id, ++open.round, open.content));
+            peers.sendToNeighbours(wave(id, ++open.round, open.content));
         } else {
-            missing.forEach(member -> peers.send(member, new Wave(peers.self(), id, 0, open.content)));
+            missing.forEach(member -> peers.send(member, wave(id, 0, open.content)));
             open.askedDirectly.addAll(missing);
         }
         open.progressNs = nowNs;

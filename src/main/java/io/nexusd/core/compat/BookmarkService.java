@@ -7,10 +7,8 @@ import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.store.History;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.Note;
-import io.nexusd.model.note.ReplayNote.Bookmark;
-import io.nexusd.model.note.ReplayNote.Claim;
-import io.nexusd.model.note.ReplayNote.Claimed;
+import io.nexusd.proto.notes.Wire.Bookmark;
+import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -54,22 +52,17 @@ public final class BookmarkService implements NoteExchange.Protocol {
             if (!bookmarks.hasOwn()) {
                 bookmarks.setOwnTrail(peers.self().value(), history.trail(TRAIL_MESSAGES));
             }
-            bookmarks.add(new Bookmark(
-                    made.key(),
-                    made.filters(),
-                    made.position(),
-                    made.lastMessageId(),
-                    peers.clock().next()));
+            bookmarks.add(made.toBuilder().setMadeAt(peers.clock().next()).build());
             notes.wake();
         });
     }
 
     @Override
     public void onNote(NodeId from, Note note) {
-        if (note instanceof Claim claim) {
-            claims.onClaim(from, claim);
-        } else if (note instanceof Claimed claimed) {
-            claims.onClaimed(from, claimed);
+        if (note.hasClaim()) {
+            claims.onClaim(from, note.getClaim());
+        } else if (note.hasClaimed()) {
+            claims.onClaimed(from, note.getClaimed());
         }
     }
 

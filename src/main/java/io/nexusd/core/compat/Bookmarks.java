@@ -1,14 +1,14 @@
 package io.nexusd.core.compat;
 
 import io.nexusd.core.cluster.Parts;
-import io.nexusd.core.replay.Annex;
+import io.nexusd.core.replay.Attachment;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Position;
 import io.nexusd.model.Topic;
-import io.nexusd.model.note.ReplayNote.Bookmark;
-import io.nexusd.model.note.ReplayNote.Claim;
-import io.nexusd.model.note.ReplayNote.Estate;
-import io.nexusd.model.note.ReplayNote.Step;
+import io.nexusd.proto.notes.Wire.Bookmark;
+import io.nexusd.proto.notes.Wire.Claim;
+import io.nexusd.proto.notes.Wire.LogPart;
+import io.nexusd.proto.notes.Wire.Step;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The positions at which drains have ended subscriptions, for clients that keep none. Not thread-safe. */
-public final class Bookmarks implements Annex {
+public final class Bookmarks implements Attachment {
     private static final int MAX_BOOKMARKS = 20_000;
     private static final int MAX_TRAILS = 4;
     private static final int ENTRY_BYTES = 100;
@@ -28,7 +28,7 @@ public final class Bookmarks implements Annex {
     private boolean hasOwn;
 
     void add(Bookmark bookmark) {
-        byKey.merge(bookmark.key(), bookmark, Bookmarks::newer);
+        byKey.merge(bookmark.getKey(), bookmark, Bookmarks::newer);
     }
 
     /** Keeps the last messages that this node has delivered, by which its bookmarks are rewound. */
@@ -43,10 +43,10 @@ public final class Bookmarks implements Annex {
     }
 
     @Override
-    public boolean inherit(Estate estate) {
-        estate.bookmarks().forEach(this::add);
-        addTrail(estate.origin(), estate.trail());
-        return !estate.bookmarks().isEmpty() || !estate.trail().isEmpty();
+    public boolean inherit(LogPart part) {
+        part.getBookmarksList().forEach(this::add);
+        addTrail(part.getOrigin(), part.getTrailList());
+        return !part.getBookmarksList().isEmpty() || !part.getTrailList().isEmpty();
     }
 
     private void addTrail(String home, List<Step> trail) {
@@ -56,34 +56,37 @@ public final class Bookmarks implements Annex {
     }
 
     static Bookmark newer(Bookmark one, Bookmark other) {
-        return one.madeAt() > other.madeAt() ? one : other;
+        return one.getMadeAt() > other.getMadeAt() ? one : other;
     }
 
     /** Removes a bookmark, and returns it at the position of its application, which may not have received all that was written. */
     Optional<Bookmark> take(Claim claim) {
-        return Optional.ofNullable(byKey.remove(claim.key()))
-                .map(found -> new Bookmark(found.key(), found.filters(), rewound(found, claim), "", found.madeAt()));
+        return Optional.ofNullable(byKey.remove(claim.getKey()))
+                .map(found -> found.toBuilder()
+                        .setPosition(rewound(found, claim).text())
+                        .clearLastMessageId()
+                        .build());
     }
 
     private Position rewound(Bookmark bookmark, Claim claim) {
-        Position written = bookmark.position();
-        if (bookmark.lastMessageId().isEmpty() || bookmark.lastMessageId().equals(claim.lastMessageId())) {
+        Position written = Position.parse(bookmark.getPosition());
+        if (bookmark.getLastMessageId().isEmpty() || bookmark.getLastMessageId().equals(claim.getLastMessageId())) {
             return written;
         }
-        boolean isById = !claim.lastMessageId().isEmpty();
+        boolean isById = !claim.getLastMessageId().isEmpty();
         boolean hasPassedId = false;
         boolean isExact = true;
         Map<String, Long> wanted = new HashMap<>();
         Set<String> seen = new HashSet<>();
         for (Step step : trailsByHome.getOrDefault(written.home(), List.of())) {
-            long stated = claim.lastSequences().getOrDefault(step.topic(), Long.MAX_VALUE);
-            boolean isFirst = seen.add(step.topic());
-            if ((isById ? hasPassedId : step.sequence() > stated)
-                    && bookmark.filters().stream().anyMatch(filter -> Topic.matches(filter, step.topic()))) {
-                wanted.merge(step.origin(), step.number(), Math::min);
-                isExact &= isById ? !step.isAfterCut() : !isFirst || step.sequence() == stated + 1;
+            long stated = claim.getLastSequencesMap().getOrDefault(step.getTopic(), Long.MAX_VALUE);
+            boolean isFirst = seen.add(step.getTopic());
+            if ((isById ? hasPassedId : step.getSequence() > stated)
+                    && bookmark.getFiltersList().stream().anyMatch(filter -> Topic.matches(filter, step.getTopic()))) {
+                wanted.merge(step.getOrigin(), step.getNumber(), Math::min);
+                isExact &= isById ? !step.getAfterCut() : !isFirst || step.getSequence() == stated + 1;
             }
-            hasPassedId |= step.messageId().equals(claim.lastMessageId());
+            hasPassedId |= step.getMessageId().equals(claim.getLastMessageId());
         }
         Position position = written.before(wanted).limitedTo(Position.MAX_ORIGINS);
         return isExact && hasPassedId == isById ? position : position.with(Position.Flag.INEXACT);
@@ -91,23 +94,29 @@ public final class Bookmarks implements Annex {
 
     @Override
     public void removeBefore(long reading) {
-        byKey.values().removeIf(bookmark -> bookmark.madeAt() < reading);
+        byKey.values().removeIf(bookmark -> bookmark.getMadeAt() < reading);
         if (byKey.isEmpty()) {
             trailsByHome.clear();
         }
     }
 
     @Override
-    public List<Estate> estates(String self, int partBytes) {
-        List<Estate> estates = new ArrayList<>();
+    public List<LogPart> parts(String self, int partBytes) {
+        List<LogPart> parts = new ArrayList<>();
         Parts.of(List.copyOf(byKey.values()), Bookmarks::bytes, partBytes)
-                .forEach(part -> estates.add(new Estate(self, List.of(), Map.of(), part, List.of())));
-        trailsByHome.forEach((home, trail) -> estates.add(new Estate(home, List.of(), Map.of(), List.of(), trail)));
-        return estates;
+                .forEach(part -> parts.add(LogPart.newBuilder()
+                        .setOrigin(self)
+                        .addAllBookmarks(part)
+                        .build()));
+        trailsByHome.forEach((home, trail) -> parts.add(
+                LogPart.newBuilder().setOrigin(home).addAllTrail(trail).build()));
+        return parts;
     }
 
     private static int bytes(Bookmark bookmark) {
         return ENTRY_BYTES
-                * (2 + bookmark.filters().size() + bookmark.position().numbers().size());
+                * (2
+                        + bookmark.getFiltersList().size()
+                        + Position.parse(bookmark.getPosition()).numbers().size());
     }
 }

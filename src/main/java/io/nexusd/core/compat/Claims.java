@@ -4,9 +4,10 @@ import io.nexusd.bus.Recovery.LookUp;
 import io.nexusd.core.cluster.Canvass;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.ReplayNote.Bookmark;
-import io.nexusd.model.note.ReplayNote.Claim;
-import io.nexusd.model.note.ReplayNote.Claimed;
+import io.nexusd.proto.notes.Wire.Bookmark;
+import io.nexusd.proto.notes.Wire.Claim;
+import io.nexusd.proto.notes.Wire.Claimed;
+import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,8 +51,13 @@ final class Claims {
     }
 
     void search(LookUp wanted, Consumer<Optional<Bookmark>> reply) {
-        Claim claim = new Claim(++lastId, wanted.key(), wanted.lastMessageId(), wanted.lastSequences());
-        searches.put(claim.id(), new Search(claim, reply, peers.clock().nowNs() + NotePeers.PATIENCE_NS));
+        Claim claim = Claim.newBuilder()
+                .setId(++lastId)
+                .setKey(wanted.key())
+                .setLastMessageId(wanted.lastMessageId())
+                .putAllLastSequences(wanted.lastSequences())
+                .build();
+        searches.put(claim.getId(), new Search(claim, reply, peers.clock().nowNs() + NotePeers.PATIENCE_NS));
     }
 
     void onClaim(NodeId from, Claim claim) {
@@ -60,10 +66,12 @@ final class Claims {
     }
 
     void onClaimed(NodeId from, Claimed answer) {
-        Search search = searches.get(answer.id());
+        Search search = searches.get(answer.getId());
         if (search != null) {
             search.canvass.onAnswer(from);
-            answer.bookmark().ifPresent(search.found::add);
+            if (answer.hasBookmark()) {
+                search.found.add(answer.getBookmark());
+            }
         }
     }
 
@@ -88,8 +96,13 @@ final class Claims {
             Optional<Bookmark> bookmark = bookmarks.take(one.claim());
             boolean isDue = bookmark.isPresent() || one.untilNs() - nowNs <= 0;
             if (isDue) {
+                Claimed.Builder claimed = Claimed.newBuilder().setId(one.claim().getId());
+                bookmark.ifPresent(claimed::setBookmark);
                 peers.waves()
-                        .answer(one.from(), one.claim(), new Claimed(one.claim().id(), bookmark));
+                        .answer(
+                                one.from(),
+                                Note.newBuilder().setClaim(one.claim()).build(),
+                                Note.newBuilder().setClaimed(claimed));
             }
             return isDue;
         });
@@ -104,7 +117,10 @@ final class Claims {
     private boolean isAnswered(Search search, List<NodeId> reachable, boolean isMoreExpected, long nowNs) {
         bookmarks.take(search.claim).ifPresent(search.found::add);
         search.canvass.giveUp(id -> search.canvass.awaits(id) && !peers.isReachable(id));
-        search.canvass.ask(reachable, search.claim, id -> searches.containsKey(search.claim.id()));
+        search.canvass.ask(
+                reachable,
+                Note.newBuilder().setClaim(search.claim).build(),
+                id -> searches.containsKey(search.claim.getId()));
         boolean isDone = search.untilNs - nowNs <= 0
                 || (search.canvass.isAnswered() && !(isMoreExpected && search.found.isEmpty()));
         if (isDone) {

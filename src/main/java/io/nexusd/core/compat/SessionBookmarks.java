@@ -10,7 +10,7 @@ import io.nexusd.core.session.ResumeOptions.GapRecovery;
 import io.nexusd.core.session.registry.SessionKeys;
 import io.nexusd.model.Position;
 import io.nexusd.model.Topic;
-import io.nexusd.model.note.ReplayNote.Bookmark;
+import io.nexusd.proto.notes.Wire.Bookmark;
 import io.nexusd.security.Caller;
 import io.vertx.core.Future;
 import java.util.List;
@@ -33,7 +33,13 @@ public final class SessionBookmarks implements Bookmarks {
     @Override
     public void leave(Caller caller, String id, List<String> filters, Position position, String lastMessageId) {
         bus.publish(
-                Recovery.BOOKMARK, new Bookmark(SessionKeys.digest(caller, id), filters, position, lastMessageId, 0));
+                Recovery.BOOKMARK,
+                Bookmark.newBuilder()
+                        .setKey(SessionKeys.digest(caller, id))
+                        .addAllFilters(filters)
+                        .setPosition(position.text())
+                        .setLastMessageId(lastMessageId)
+                        .build());
     }
 
     /** Acknowledged subscriptions keep their messages in every mode. */

@@ -2,11 +2,11 @@ package io.nexusd.core.jobs;
 
 import io.nexusd.core.jobs.GroupTable.Group;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobOptions;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.Sender;
 import io.nexusd.model.Settings.BacklogPolicy;
-import io.nexusd.model.note.JobNote.JobCopy;
 import io.nexusd.telemetry.SafeText;
 import java.util.ArrayList;
 import java.util.Collections;

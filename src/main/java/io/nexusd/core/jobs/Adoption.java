@@ -3,19 +3,17 @@ package io.nexusd.core.jobs;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Capability;
+import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobOptions;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.RemovalReason;
-import io.nexusd.model.note.JobNote;
-import io.nexusd.model.note.JobNote.Copied;
-import io.nexusd.model.note.JobNote.Copy;
-import io.nexusd.model.note.JobNote.Handed;
-import io.nexusd.model.note.JobNote.JobCopy;
-import io.nexusd.model.note.JobNote.Returned;
-import io.nexusd.model.note.JobNote.Succeeded;
-import io.nexusd.model.note.JobNote.TakeOver;
-import io.nexusd.model.note.JobNote.TookOver;
 import io.nexusd.proto.jobs.KeyParcel;
+import io.nexusd.proto.notes.Wire;
+import io.nexusd.proto.notes.Wire.Copy;
+import io.nexusd.proto.notes.Wire.Handed;
+import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Succeeded;
+import io.nexusd.proto.notes.Wire.Verdict;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -68,7 +66,7 @@ final class Adoption {
     }
 
     /** Applies changes of copies, which may take {@code roomBytes} more. */
-    void onCopy(NodeId owner, Copy note, long backlogBytes, long roomBytes) {
+    void onCopy(NodeId owner, Copy note, List<JobCopy> jobs, long backlogBytes, long roomBytes) {
         if (!peers.isMember(owner)) {
             return;
         }
@@ -76,12 +74,15 @@ final class Adoption {
         boolean isKept = copies.apply(
                 owner,
                 note,
+                jobs,
                 copies.bytes() + Math.min(roomBytes, allowed - copies.bytes()),
                 peers.clock().nowNs());
-        if (isKept && note.isComplete()) {
+        if (isKept && note.getComplete()) {
             giveBack(owner);
         }
-        peers.send(owner, new Copied(note.serial(), isKept));
+        Verdict.Builder copied =
+                Verdict.newBuilder().setSerial(note.getSerial()).setAccepted(isKept);
+        peers.send(owner, Note.newBuilder().setCopied(copied));
     }
 
     List<NodeId> ownersOfKeys() {
@@ -141,14 +142,18 @@ final class Adoption {
     }
 
     /** The processes that a node names have ended, although they may still be members. It deletes the rows that the answer covers. */
-    void onReturned(NodeId from, Returned question) {
-        question.owners().forEach(this::adoptCopies);
-        long through = backlog.takeovers().through(question.owners());
-        Consumer<Long> answer = row -> peers.waves().answer(from, question, new Succeeded(question.id(), row));
+    void onReturned(NodeId from, Note question) {
+        List<NodeId> owners = NodeId.all(question.getReturned().getOwnersList());
+        owners.forEach(this::adoptCopies);
+        long through = backlog.takeovers().through(owners);
+        Succeeded.Builder taken =
+                Succeeded.newBuilder().setId(question.getReturned().getId());
+        Consumer<Long> answer =
+                row -> peers.waves().answer(from, question, Note.newBuilder().setSucceeded(taken.setThrough(row)));
         if (through == 0) {
             answer.accept(0L);
         } else {
-            question.owners().forEach(presumedDead::remove);
+            owners.forEach(presumedDead::remove);
             disk.whenCommitted(failure -> answer.accept(failure.isEmpty() ? through : 0));
         }
     }
@@ -156,43 +161,43 @@ final class Adoption {
     /** This node may be gone when the owners return. To be called once a drain has placed all jobs. */
     void passOnTakeovers() {
         if (!hasPassedOn) {
-            Map<NodeId, Long> all = backlog.takeovers().all();
+
             Optional<NodeId> heir = peers.standby(node -> peers.has(node, Capability.STORAGE));
-            hasPassedOn = !all.isEmpty() && heir.isPresent();
+            hasPassedOn = !backlog.takeovers().isEmpty() && heir.isPresent();
             if (hasPassedOn) {
-                peers.send(heir.get(), new JobNote.Takeovers(all));
+                Wire.Takeovers takeovers = backlog.takeovers().all();
+                peers.send(heir.get(), Note.newBuilder().setTakeovers(takeovers));
             }
         }
     }
 
     /** Takes jobs of a draining owner if they fit into {@code roomBytes}, if need be in the place of second copies. */
-    void onHanded(NodeId owner, Handed parcel, long roomBytes) {
-        boolean spills = parcel.isForDisk() && !parcel.mayRun() && room.spills();
-        long bytes = unknownBytes(owner, parcel.jobs());
+    void onHanded(NodeId owner, Handed parcel, List<JobCopy> jobs, long roomBytes) {
+        boolean spills = parcel.getToDisk() && !parcel.getMayRun() && room.spills();
+        long bytes = unknownBytes(owner, jobs);
         if (peers.isDraining(peers.self())
                 || disk.isRefusing()
                 || !peers.isMember(owner)
-                || (parcel.isForDisk() && !hasDiskFor(parcel))
+                || (parcel.getToDisk() && !hasDiskFor(jobs))
                 || !(spills || makeRoom(bytes, roomBytes, owner))) {
-            peers.send(owner, new TookOver(parcel.serial(), false, backlog.bytes()));
+            answer(owner, parcel.getSerial(), false, 0);
             return;
         }
-        List<JobCopy> jobs =
-                parcel.jobs().stream().map(job -> copies.take(owner, job)).toList();
+        List<JobCopy> taken = jobs.stream().map(job -> copies.take(owner, job)).toList();
         if (spills) {
-            jobs.forEach(this::store);
+            taken.forEach(this::store);
         } else if (room.spills() && !room.maySchedule(0)) {
             // Otherwise each rollout would add to the delayed jobs in memory, until there is none left for jobs that
             // are due.
-            Map<Boolean, List<JobCopy>> byDelay = jobs.stream()
+            Map<Boolean, List<JobCopy>> byDelay = taken.stream()
                     .collect(Collectors.partitioningBy(
                             job -> job.status().isScheduled(peers.clock().nowNs())));
             byDelay.get(true).forEach(this::store);
-            adopt(byDelay.get(false), parcel.mayRun(), null);
+            adopt(byDelay.get(false), parcel.getMayRun(), null);
         } else {
-            adopt(jobs, parcel.mayRun(), null);
+            adopt(taken, parcel.getMayRun(), null);
         }
-        confirm(owner, parcel.serial());
+        confirm(owner, parcel.getSerial());
     }
 
     private long unknownBytes(NodeId owner, List<JobCopy> jobs) {
@@ -223,10 +228,9 @@ final class Adoption {
         disk.whenCommitted(failure -> backlog.replication().whenCopied(nodes -> reply.accept(failure.isEmpty())));
     }
 
-    private boolean hasDiskFor(Handed parcel) {
+    private boolean hasDiskFor(List<JobCopy> jobs) {
         return disk.isOn()
-                && parcel.jobs().stream()
-                        .allMatch(job -> disk.refusal(job.group()).isEmpty());
+                && jobs.stream().allMatch(job -> disk.refusal(job.group()).isEmpty());
     }
 
     /** Takes a job like a new one: into the memory while that has room, and otherwise onto the disk alone. */
@@ -255,33 +259,34 @@ final class Adoption {
         for (NodeId owner : owners) {
             if (allowed >= 0 && copies.bytes() > allowed) {
                 copies.take(owner);
-                peers.send(owner, Copied.WITHDRAWN);
+                peers.send(owner, Note.newBuilder().setCopied(Verdict.getDefaultInstance()));
             }
         }
         return copies.bytes() <= allowed;
     }
 
     /** A node of release 0.2 hands all its jobs to its standby. */
-    void onTakeOver(NodeId owner, TakeOver request) {
-        if (peers.isDraining(peers.self()) || !copies.isAt(owner, request.serial())) {
-            peers.send(owner, new TookOver(request.serial(), false, backlog.bytes()));
+    void onTakeOver(NodeId owner, long serial) {
+        if (peers.isDraining(peers.self()) || !copies.isAt(owner, serial)) {
+            answer(owner, serial, false, 0);
             return;
         }
         adopt(copies.take(owner), true, null);
-        confirm(owner, request.serial());
+        confirm(owner, serial);
     }
 
     private void confirm(NodeId owner, long serial) {
         disk.whenCommitted(failure -> {
             // After a failure the owner keeps its rows, at the risk that the jobs run twice.
             backlog.replication()
-                    .whenCopied(held -> peers.send(
-                            owner,
-                            new TookOver(
-                                    serial,
-                                    failure.isEmpty(),
-                                    backlog.bytes() + (backlog.spill().isEmpty() ? 0 : spilledBytes))));
+                    .whenCopied(held -> answer(
+                            owner, serial, failure.isEmpty(), backlog.spill().isEmpty() ? 0 : spilledBytes));
         });
+    }
+
+    private void answer(NodeId owner, long serial, boolean isTaken, long bytesOnDisk) {
+        Verdict.Builder verdict = Verdict.newBuilder().setSerial(serial).setAccepted(isTaken);
+        peers.send(owner, Note.newBuilder().setTookOver(verdict.setOwnedBytes(backlog.bytes() + bytesOnDisk)));
     }
 
     /**

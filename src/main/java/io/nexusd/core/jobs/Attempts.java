@@ -3,11 +3,11 @@ package io.nexusd.core.jobs;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.Job.State;
 import io.nexusd.model.Capability;
+import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobOutcome;
+import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.JobNote.JobCopy;
-import io.nexusd.model.note.JobNote.Outcome;
-import io.nexusd.model.note.JobNote.Result;
 
 /** The owner's side of the end of a lease: the job is done, is delivered again, or has failed. Does no I/O. Not thread-safe. */
 final class Attempts {
@@ -24,7 +24,7 @@ final class Attempts {
     }
 
     /** Applies what a node reports. Returns whether a job came back from a session of this node, so that it stays in the ledger. */
-    boolean onOutcome(NodeId from, Outcome outcome) {
+    boolean onOutcome(NodeId from, JobOutcome outcome) {
         Job job = backlog.get(outcome.job());
         if (job == null) {
             return false;

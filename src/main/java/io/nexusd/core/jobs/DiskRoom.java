@@ -3,7 +3,7 @@ package io.nexusd.core.jobs;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.jobs.GroupTable.Group;
-import io.nexusd.model.note.JobNote.JobCopy;
+import io.nexusd.model.JobCopy;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;

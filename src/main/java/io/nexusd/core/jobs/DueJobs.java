@@ -2,7 +2,7 @@ package io.nexusd.core.jobs;
 
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.NotePeers;
-import io.nexusd.model.note.JobNote.JobCopy;
+import io.nexusd.model.JobCopy;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;

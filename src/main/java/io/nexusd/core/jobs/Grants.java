@@ -1,20 +1,20 @@
 package io.nexusd.core.jobs;
 
+import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Waves;
 import io.nexusd.core.jobs.Job.State;
 import io.nexusd.model.Capability;
+import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobId;
+import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.JobNote;
-import io.nexusd.model.note.JobNote.Grant;
-import io.nexusd.model.note.JobNote.Holding;
-import io.nexusd.model.note.JobNote.Inquire;
-import io.nexusd.model.note.JobNote.JobCopy;
-import io.nexusd.model.note.JobNote.JobId;
-import io.nexusd.model.note.JobNote.Offer;
-import io.nexusd.model.note.JobNote.Outcome;
-import io.nexusd.model.note.JobNote.Pull;
+import io.nexusd.proto.notes.Wire.Grant;
+import io.nexusd.proto.notes.Wire.Inquire;
+import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Outcomes;
+import io.nexusd.proto.notes.Wire.Pull;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,7 +22,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
 
 /**
  * The owner's side of the dispatch: offers jobs to nodes with workers, grants what they pull, and asks them what they hold when that is
@@ -48,7 +47,7 @@ final class Grants {
     private final Attempts attempts;
     private final Pauses pauses;
     private final JobEffects effects;
-    private final BiConsumer<NodeId, JobNote> post;
+    private final JobPost post;
     /** The unanswered inquiry of each node. Such a node gets no job, so that its answer covers all its leases. */
     private final Map<NodeId, Long> inquiries = new HashMap<>();
 
@@ -68,7 +67,7 @@ final class Grants {
             Attempts attempts,
             Pauses pauses,
             JobEffects effects,
-            BiConsumer<NodeId, JobNote> post) {
+            JobPost post) {
         this.peers = peers;
         this.groups = groups;
         this.members = members;
@@ -151,7 +150,7 @@ final class Grants {
                 && !pauses.holds(queue.group)
                 && queue.offered.add(node);
         if (isDue) {
-            post.accept(node, new Offer(queue.group));
+            post.send(node, Note.newBuilder().setOffer(queue.group).build());
         }
         return isDue;
     }
@@ -161,24 +160,25 @@ final class Grants {
     }
 
     void onPull(NodeId from, Pull pull) {
-        GroupQueue queue = backlog.queue(pull.group());
+        GroupQueue queue = backlog.queue(pull.getGroup());
         if (queue != null) {
             queue.asked.remove(from);
             backlog.changed().add(queue);
         }
-        if (pull.jobs() <= 0) {
+        if (pull.getJobs() <= 0) {
             return;
         }
         boolean isServed = queue != null
                 && isServed(from)
                 && !pauses.holds(queue.group)
                 && !(from.equals(peers.self()) && isTurnOfOthers(queue));
-        List<JobCopy> jobs = isServed ? lease(queue, from, pull.jobs()) : List.of();
+        List<JobCopy> jobs = isServed ? lease(queue, from, pull.getJobs()) : List.of();
         boolean hasMore = isServed && queue.availableFor(from) > queue.asked.size();
         if (queue != null && !hasMore) {
             queue.offered.remove(from);
         }
-        post.accept(from, new Grant(pull.group(), jobs, hasMore));
+        Grant.Builder grant = Grant.newBuilder().setGroup(pull.getGroup()).setMore(hasMore);
+        post.send(from, Note.newBuilder().setGrant(grant), jobs);
     }
 
     private List<JobCopy> lease(GroupQueue queue, NodeId node, int wanted) {
@@ -255,7 +255,9 @@ final class Grants {
             backlog.select(job -> true).forEach(job -> sources.add(job.id.source()));
             sharedInquiry = ++lastInquiry;
             audience.together().forEach(node -> inquiries.put(node, sharedInquiry));
-            peers.waves().ask(audience.together(), new Inquire(sharedInquiry, sources), this::awaitsShared);
+            Inquire.Builder note = Inquire.newBuilder().setId(sharedInquiry).addAllSources(sources);
+            peers.waves()
+                    .ask(audience.together(), Note.newBuilder().setInquire(note).build(), this::awaitsShared);
         }
     }
 
@@ -265,7 +267,8 @@ final class Grants {
 
     private void inquire(NodeId node) {
         inquiries.put(node, ++lastInquiry);
-        post.accept(node, new Inquire(lastInquiry, Set.of()));
+        Inquire.Builder inquire = Inquire.newBuilder().setId(lastInquiry);
+        post.send(node, Note.newBuilder().setInquire(inquire).build());
     }
 
     boolean awaitsAnswers() {
@@ -275,12 +278,13 @@ final class Grants {
                                 node -> node.equals(peers.self()) || peers.isReachable(node) || peers.isArriving(node));
     }
 
-    void onHolding(NodeId from, Holding holding) {
-        if (!inquiries.remove(from, holding.id())) {
+    void onHolding(NodeId from, Outcomes holding) {
+        if (!inquiries.remove(from, holding.getId())) {
             return;
         }
         Set<JobId> held = new HashSet<>();
-        for (Outcome outcome : holding.outcomes()) {
+        for (JobOutcome outcome :
+                JobCodec.decodeOutcomes(holding.getOutcomesList(), peers.clock().nowNs())) {
             held.add(outcome.job());
             attempts.onOutcome(from, outcome);
         }

@@ -2,6 +2,7 @@ package io.nexusd.core.jobs;
 
 import io.nexusd.bus.Jobs.GroupTotals;
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.codec.GroupFigures;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Polls;
 import io.nexusd.core.jobs.GroupTable.Group;
@@ -9,11 +10,12 @@ import io.nexusd.model.Capability;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobOptions;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.JobNote.Action;
-import io.nexusd.model.note.JobNote.Census;
-import io.nexusd.model.note.JobNote.Counted;
-import io.nexusd.model.note.JobNote.Figures;
-import io.nexusd.model.note.JobNote.GroupState;
+import io.nexusd.proto.notes.Wire.Action;
+import io.nexusd.proto.notes.Wire.Census;
+import io.nexusd.proto.notes.Wire.Counted;
+import io.nexusd.proto.notes.Wire.Figures;
+import io.nexusd.proto.notes.Wire.GroupState;
+import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -60,11 +62,16 @@ public final class GroupCensus {
         polls.ask(
                 peers.members(Capability.JOBS),
                 id -> {
-                    Census census = new Census(id, name, filter, action);
-                    own.addAll(apply(census).groups());
+                    Census census = Census.newBuilder()
+                            .setId(id)
+                            .setName(name)
+                            .setFilter(filter)
+                            .setAction(action)
+                            .build();
+                    own.addAll(apply(census).getGroupsList());
                     polls.extend(id, action != Action.NONE && disk.isOn() ? TIMEOUT_NS : 0);
                     whenStored(census, () -> polls.onAnswer(peers.self(), id, List.of()));
-                    return census;
+                    return Note.newBuilder().setCensus(census).build();
                 },
                 GroupCensus::sum,
                 (figures, silent) -> reply.accept(new GroupTotals(sum(own, figures), silent)));
@@ -72,18 +79,22 @@ public final class GroupCensus {
 
     private static List<Figures> sum(List<Figures> some, List<Figures> others) {
         Map<String, Figures> sums = new TreeMap<>();
-        Stream.concat(some.stream(), others.stream()).forEach(one -> sums.merge(one.group(), one, Figures::plus));
+        Stream.concat(some.stream(), others.stream())
+                .forEach(one -> sums.merge(one.getGroup(), one, GroupFigures::sum));
         return List.copyOf(sums.values());
     }
 
-    void onCensus(NodeId from, Census census) {
+    void onCensus(NodeId from, Note question) {
+        Census census = question.getCensus();
         Counted counted = apply(census);
-        whenStored(census, () -> peers.waves().answer(from, census, counted));
+        whenStored(
+                census,
+                () -> peers.waves().answer(from, question, Note.newBuilder().setCounted(counted)));
     }
 
     /** An order is answered after its commit, and not at all if that fails. */
     private void whenStored(Census census, Runnable answer) {
-        if (census.action() == Action.NONE) {
+        if (census.getAction() == Action.NONE) {
             answer.run();
         } else {
             disk.whenCommitted(failure -> {
@@ -96,14 +107,18 @@ public final class GroupCensus {
 
     private Counted apply(Census census) {
         List<Group> named = groups.all().stream()
-                .filter(group -> census.name().isEmpty() || census.name().equals(group.shared.group()))
-                .filter(group -> census.filter().isEmpty() || census.filter().equals(group.shared.filter()))
+                .filter(group -> census.getName().isEmpty() || census.getName().equals(group.shared.group()))
+                .filter(group ->
+                        census.getFilter().isEmpty() || census.getFilter().equals(group.shared.filter()))
                 .toList();
-        Counted counted = new Counted(census.id(), figures(named));
+        Counted counted = Counted.newBuilder()
+                .setId(census.getId())
+                .addAllGroups(figures(named))
+                .build();
         for (Group group : named) {
-            if (census.action() == Action.PURGE) {
+            if (census.getAction() == Action.PURGE) {
                 backlog.purge(group.key, Removal.DELETED);
-            } else if (census.action() == Action.DELETE) {
+            } else if (census.getAction() == Action.DELETE) {
                 backlog.remove(group.key, Removal.DELETED);
                 if (!group.isWanted()) {
                     groups.remove(group);
@@ -114,7 +129,7 @@ public final class GroupCensus {
     }
 
     void onCounted(NodeId from, Counted counted) {
-        polls.onAnswer(from, counted.id(), counted.groups());
+        polls.onAnswer(from, counted.getId(), counted.getGroupsList());
     }
 
     /** Answers what is complete or overdue; returns whether anything remains. */
@@ -153,31 +168,33 @@ public final class GroupCensus {
             long running = queue.jobs(Job.State.LEASED).size();
             long ageMs =
                     queue.oldest() == null ? 0 : ageMs(queue.oldest().message.unpack());
-            figures.add(new Figures(
-                    group.key,
-                    queue.queued() + spilled,
-                    running,
-                    queue.bytes,
-                    ageMs,
-                    queue.redelivered,
-                    queue.deadLetters,
-                    group.workersOn(peers.self()),
-                    isDiskACopy.getAsBoolean()
-                            ? 0
-                            : spilled
-                                    + backlog.spill().jobs(Table.FAILED_JOBS, group.key)
-                                    + (isSingle
-                                            ? queue.queued()
-                                                    + running
-                                                    + queue.failed().size()
-                                            : 0),
-                    group.isDeclared,
-                    queue.delayed() + backlog.spill().delayed(group.key),
-                    backlog.failed(group.key),
-                    queue.done,
-                    own == null ? 0 : own.plainMembers(),
-                    group.overlaps,
-                    pauses.pausedMs(group)));
+            figures.add(Figures.newBuilder()
+                    .setGroup(group.key)
+                    .setBacklog(queue.queued() + spilled)
+                    .setRunning(running)
+                    .setBytes(queue.bytes)
+                    .setOldestAgeMs(ageMs)
+                    .setRedelivered(queue.redelivered)
+                    .setDeadLetters(queue.deadLetters)
+                    .setWorkers(group.workersOn(peers.self()))
+                    .setSingleCopy(
+                            isDiskACopy.getAsBoolean()
+                                    ? 0
+                                    : spilled
+                                            + backlog.spill().jobs(Table.FAILED_JOBS, group.key)
+                                            + (isSingle
+                                                    ? queue.queued()
+                                                            + running
+                                                            + queue.failed().size()
+                                                    : 0))
+                    .setDeclared(group.isDeclared)
+                    .setDelayed(queue.delayed() + backlog.spill().delayed(group.key))
+                    .setFailed(backlog.failed(group.key))
+                    .setDone(queue.done)
+                    .setPlainMembers(own == null ? 0 : own.getPlainMembers())
+                    .addAllOverlaps(group.overlaps)
+                    .setPausedMs(pauses.pausedMs(group))
+                    .build());
         }
         return figures;
     }

@@ -11,11 +11,12 @@ import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.RemovalReason;
+import io.nexusd.model.RetryPolicy;
 import io.nexusd.model.Settings.BacklogPolicy;
-import io.nexusd.model.note.JobNote.Confused;
-import io.nexusd.model.note.JobNote.GroupState;
-import io.nexusd.model.note.JobNote.Groups;
-import io.nexusd.model.note.JobNote.Roster;
+import io.nexusd.proto.notes.Wire.GroupState;
+import io.nexusd.proto.notes.Wire.Groups;
+import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Roster;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -73,10 +74,7 @@ public final class GroupMembers {
         this.observer = observer;
         rosters = new Rosters(peers);
         spread = new Spread<>(
-                peers,
-                Integer.MAX_VALUE,
-                (first, same) -> first,
-                learned -> List.of(new Groups(List.copyOf(learned.values()), List.of(), false)));
+                peers, Integer.MAX_VALUE, (first, same) -> first, learned -> List.of(news(learned.values())));
     }
 
     /** Adds a worker, which has no credit yet. */
@@ -135,13 +133,21 @@ public final class GroupMembers {
                 states.add(state);
                 observer.onChanged(group, peers.self(), false);
             } else {
-                states.add(new GroupState(
-                        key, 0, plainByGroup.getOrDefault(key, 0), 0, false, Optional.empty(), 0, 0, Optional.empty()));
+                states.add(GroupState.newBuilder()
+                        .setGroup(key)
+                        .setPlainMembers(plainByGroup.getOrDefault(key, 0))
+                        .build());
             }
         }
         if (!states.isEmpty()) {
-            spread.announce(new Groups(List.of(rosters.change(states)), List.of(), false));
+            spread.announce(news(List.of(rosters.change(states))));
         }
+    }
+
+    private static Note news(Collection<Roster> changed) {
+        return Note.newBuilder()
+                .setGroups(Groups.newBuilder().addAllRosters(changed))
+                .build();
     }
 
     private GroupState state(Group group) {
@@ -156,16 +162,20 @@ public final class GroupMembers {
                         .flatMap(worker -> worker.whenFull.stream())
                         .findFirst());
         long idleMs = group.isWanted() ? 0 : (peers.clock().nowNs() - group.idleFromNs()) / 1_000_000;
-        return new GroupState(
-                group.key,
-                here.size(),
-                plainByGroup.getOrDefault(group.key, 0),
-                hash,
-                declared.containsKey(group.key),
-                whenFull,
-                group.since,
-                idleMs,
-                declaration.flatMap(JobRules.Declaration::retries));
+        return GroupState.newBuilder()
+                .setGroup(group.key)
+                .setWorkers(here.size())
+                .setPlainMembers(plainByGroup.getOrDefault(group.key, 0))
+                .setMembersHash(hash)
+                .setDeclared(declared.containsKey(group.key))
+                .setWhenFull(whenFull.map(BacklogPolicy::text).orElse(""))
+                .setSince(group.since)
+                .setIdleMs(idleMs)
+                .setRetries(declaration
+                        .flatMap(JobRules.Declaration::retries)
+                        .map(RetryPolicy::text)
+                        .orElse(""))
+                .build();
     }
 
     /** A member is new, or notes to or from it may have been lost. */
@@ -178,47 +188,48 @@ public final class GroupMembers {
         List<Roster> stated = withOthers
                 ? rosters.all()
                 : rosters.whole(peers.self()).stream().toList();
-        peers.send(
-                peer,
-                new Groups(
-                        stated,
-                        groups.all().stream()
-                                .filter(group -> !group.isExpired)
-                                .map(this::state)
-                                .toList(),
-                        true));
+        Groups.Builder note = Groups.newBuilder()
+                .addAllRosters(stated)
+                .addAllKnown(groups.all().stream()
+                        .filter(group -> !group.isExpired)
+                        .map(this::state)
+                        .toList())
+                .setGreeting(true);
+        peers.send(peer, Note.newBuilder().setGroups(note));
     }
 
-    void onGroups(NodeId from, Groups note) {
-        if (note.isGreeting()) {
+    void onGroups(NodeId from, Note news) {
+        Groups note = news.getGroups();
+        if (note.getGreeting()) {
             askedToGreet.remove(from);
         }
-        for (Roster roster : note.rosters()) {
+        for (Roster roster : note.getRostersList()) {
             Rosters.Verdict verdict =
-                    roster.node().equals(peers.self()) ? Rosters.Verdict.KNOWN : rosters.apply(roster);
+                    new NodeId(roster.getNode()).equals(peers.self()) ? Rosters.Verdict.KNOWN : rosters.apply(roster);
             if (verdict == Rosters.Verdict.NEW) {
                 apply(roster);
-                spread.relay(roster, roster, note);
+                spread.relay(roster, roster, news);
             } else if (verdict == Rosters.Verdict.PREMATURE && peers.isMember(from) && askedToGreet.add(from)) {
-                peers.send(from, new Confused());
+                peers.send(from, Note.newBuilder().setConfused(true));
             }
         }
-        if (note.isGreeting() && peers.isMember(from)) {
+        if (note.getGreeting() && peers.isMember(from)) {
             greeted.add(from);
-            note.known().forEach(state -> learn(from, state, false));
+            note.getKnownList().forEach(state -> learn(from, state, false));
         }
     }
 
     private void apply(Roster roster) {
-        if (!peers.isMember(roster.node())) {
+        NodeId node = new NodeId(roster.getNode());
+        if (!peers.isMember(node)) {
             return;
         }
-        if (roster.isWhole()) {
-            clear(roster.node());
+        if (roster.getWhole()) {
+            clear(node);
         }
-        for (GroupState state : roster.groups()) {
-            if (state.workers() > 0 || state.isDeclared() || groups.get(state.group()) != null) {
-                learn(roster.node(), state, true);
+        for (GroupState state : roster.getGroupsList()) {
+            if (state.getWorkers() > 0 || state.getDeclared() || groups.get(state.getGroup()) != null) {
+                learn(node, state, true);
             }
         }
     }
@@ -229,8 +240,8 @@ public final class GroupMembers {
      * @param isCurrent whether the state is from the latest roster of its node
      */
     private void learn(NodeId node, GroupState state, boolean isCurrent) {
-        boolean isLearned = groups.get(state.group()) == null;
-        Group group = groups.obtain(state.group(), state.since(), state.idleMs());
+        boolean isLearned = groups.get(state.getGroup()) == null;
+        Group group = groups.obtain(state.getGroup().intern(), state.getSince(), state.getIdleMs());
         if (group == null) {
             return;
         }
@@ -247,10 +258,10 @@ public final class GroupMembers {
             announce(List.of(group.key));
         }
         observer.onChanged(group, node, isLearned);
-        if (!isLearned && state.since() != 0 && state.since() < group.since) {
-            observer.onOlder(group, state.since());
+        if (!isLearned && state.getSince() != 0 && state.getSince() < group.since) {
+            observer.onOlder(group, state.getSince());
         }
-        group.since = state.since() == 0 ? group.since : Math.min(group.since, state.since());
+        group.since = state.getSince() == 0 ? group.since : Math.min(group.since, state.getSince());
     }
 
     /** Whether nodes that are no members may have jobs. */
@@ -287,7 +298,7 @@ public final class GroupMembers {
         failed.ifPresent(node -> lostNs.put(node.name(), peers.clock().nowNs()));
         for (Group group : groups.all()) {
             GroupState state = group.nodes.get(peer);
-            boolean wanted = state != null && (state.workers() > 0 || state.isDeclared());
+            boolean wanted = state != null && (state.getWorkers() > 0 || state.getDeclared());
             if (state != null) {
                 groups.update(group, peer, null);
             }
@@ -334,7 +345,7 @@ public final class GroupMembers {
     /** Whether a member has stated if its members of a group acknowledge. */
     public boolean hasStated(NodeId peer, String key) {
         return rosters.state(peer, key)
-                .filter(state -> state.workers() + state.plainMembers() > 0)
+                .filter(state -> state.getWorkers() + state.getPlainMembers() > 0)
                 .isPresent();
     }
 

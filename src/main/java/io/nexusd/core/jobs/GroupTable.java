@@ -9,7 +9,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.RetryPolicy;
 import io.nexusd.model.Settings.BacklogPolicy;
 import io.nexusd.model.SharedFilter;
-import io.nexusd.model.note.JobNote.GroupState;
+import io.nexusd.proto.notes.Wire.GroupState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -76,7 +76,7 @@ final class GroupTable {
 
         int workersOn(NodeId node) {
             GroupState state = nodes.get(node);
-            return state == null ? 0 : state.workers();
+            return state == null ? 0 : state.getWorkers();
         }
 
         /** Whether the same workers have both filters in one group. */
@@ -188,21 +188,23 @@ final class GroupTable {
     /** Sets the state of a group on a node, or removes the node for null. */
     void update(Group group, NodeId node, GroupState state) {
         group.idleSinceNs = group.isWanted() ? clock.nowNs() : group.idleSinceNs;
-        if (state == null || state.isEmpty()) {
+        if (state == null || Rosters.isEmpty(state)) {
             group.nodes.remove(node);
         } else {
             group.nodes.put(node, state);
         }
         Collection<GroupState> states = group.nodes.values();
         boolean wasDeclared = group.isDeclared;
-        group.workers = states.stream().mapToInt(GroupState::workers).sum();
-        group.hasPlainMembers = states.stream().anyMatch(one -> one.plainMembers() > 0);
-        group.isDeclared = states.stream().anyMatch(GroupState::isDeclared);
-        group.retries = states.stream().flatMap(one -> one.retries().stream()).findFirst();
+        group.workers = states.stream().mapToInt(GroupState::getWorkers).sum();
+        group.hasPlainMembers = states.stream().anyMatch(one -> one.getPlainMembers() > 0);
+        group.isDeclared = states.stream().anyMatch(GroupState::getDeclared);
+        group.retries = states.stream()
+                .flatMap(one -> RetryPolicy.parse(one.getRetries()).stream())
+                .findFirst();
         if (group.workers > 0) {
             group.isCutOff = false;
             group.membersHash =
-                    states.stream().mapToLong(GroupState::membersHash).sum();
+                    states.stream().mapToLong(GroupState::getMembersHash).sum();
         }
         revision++;
         changedNames.add(group.shared.group());
@@ -213,8 +215,8 @@ final class GroupTable {
         if (group.isWanted() || wasDeclared) {
             Optional<BacklogPolicy> before = group.whenFull;
             group.whenFull = states.stream()
-                    .filter(one -> one.isDeclared() == group.isDeclared)
-                    .flatMap(one -> one.whenFull().stream())
+                    .filter(one -> one.getDeclared() == group.isDeclared)
+                    .flatMap(one -> BacklogPolicy.named(one.getWhenFull()).stream())
                     .findFirst();
             if (!before.equals(group.whenFull)) {
                 store(group);

@@ -2,11 +2,11 @@ package io.nexusd.core.jobs;
 
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.jobs.GroupTable.Group;
+import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobId;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Settings.BacklogPolicy;
-import io.nexusd.model.note.JobNote.JobCopy;
-import io.nexusd.model.note.JobNote.JobId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

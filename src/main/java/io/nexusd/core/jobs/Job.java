@@ -3,12 +3,12 @@ package io.nexusd.core.jobs;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.memory.Heap;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobId;
+import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
-import io.nexusd.model.note.JobNote.JobCopy;
-import io.nexusd.model.note.JobNote.JobId;
-import io.nexusd.model.note.JobNote.Outcome;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
@@ -118,8 +118,8 @@ final class Job implements Replica {
     }
 
     /** Removes as many outcomes as one note carries, which depends on their errors. */
-    static List<Outcome> takeForNote(Deque<Outcome> outcomes) {
-        List<Outcome> taken = new ArrayList<>();
+    static List<JobOutcome> takeForNote(Deque<JobOutcome> outcomes) {
+        List<JobOutcome> taken = new ArrayList<>();
         for (int room = NOTE_ERROR_CHARS; room > 0 && !outcomes.isEmpty(); taken.add(outcomes.remove())) {
             room -= outcomes.element().status().error().length();
         }

@@ -1,6 +1,7 @@
 package io.nexusd.core.jobs;
 
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.MessageIds;
@@ -8,7 +9,6 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
-import io.nexusd.model.note.JobNote.JobCopy;
 import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.JobCommand.Verb;
 import io.nexusd.proto.jobs.JobState;

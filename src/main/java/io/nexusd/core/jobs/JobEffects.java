@@ -1,9 +1,9 @@
 package io.nexusd.core.jobs;
 
+import io.nexusd.model.JobCopy;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Sender;
-import io.nexusd.model.note.JobNote.JobCopy;
 import java.util.List;
 
 /** What a {@link JobNode} does besides sending notes: deliveries, receipts and entries in the ledger. No method may call back into it. */

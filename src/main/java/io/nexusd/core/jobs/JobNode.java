@@ -2,34 +2,21 @@ package io.nexusd.core.jobs;
 
 import io.nexusd.bus.Jobs;
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.GroupTable.Group;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobId;
 import io.nexusd.model.JobOptions;
+import io.nexusd.model.JobOutcome;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.model.Topic;
-import io.nexusd.model.note.JobNote;
-import io.nexusd.model.note.JobNote.Census;
-import io.nexusd.model.note.JobNote.Copied;
-import io.nexusd.model.note.JobNote.Copy;
-import io.nexusd.model.note.JobNote.Counted;
-import io.nexusd.model.note.JobNote.Discard;
-import io.nexusd.model.note.JobNote.Grant;
-import io.nexusd.model.note.JobNote.Groups;
-import io.nexusd.model.note.JobNote.Holding;
-import io.nexusd.model.note.JobNote.Inquire;
-import io.nexusd.model.note.JobNote.JobCopy;
-import io.nexusd.model.note.JobNote.JobId;
-import io.nexusd.model.note.JobNote.Offer;
-import io.nexusd.model.note.JobNote.Pull;
-import io.nexusd.model.note.JobNote.Report;
-import io.nexusd.model.note.JobNote.TakeOver;
-import io.nexusd.model.note.JobNote.TookOver;
-import java.util.ArrayDeque;
+import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Outcomes;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -65,12 +52,13 @@ public final class JobNode {
     private final Resends resends;
     private final DueJobs dueJobs;
     private final JobDisk disk;
-    private final Deque<JobNote> toSelf = new ArrayDeque<>();
+    private final JobPost post;
     private JobRules rules;
     private long roomBytes = Long.MAX_VALUE;
 
     public JobNode(NotePeers peers, JobRules rules, JobEffects effects, JobDisk disk) {
         this.peers = peers;
+        post = new JobPost(peers);
         groups = new GroupTable(peers.clock(), disk);
         this.disk = disk;
         backlog = new Backlog(peers, groups, effects, disk);
@@ -89,7 +77,7 @@ public final class JobNode {
         JobTask.Parts parts = new JobTask.Parts(peers, groups, backlog, effects, disk);
         operations = new JobOperations(parts, pauses);
         intake = new Intake(peers.clock(), groups, backlog, room, effects, disk, () -> this.rules);
-        workers = new Workers(peers.clock(), this::post);
+        workers = new Workers(peers.clock(), post);
         leases = new Leases(peers, workers, attempts, effects);
         members = new GroupMembers(peers, groups, workers, new GroupMembers.Observer() {
             @Override
@@ -109,7 +97,7 @@ public final class JobNode {
                 }
             }
         });
-        grants = new Grants(peers, groups, members, backlog, attempts, pauses, effects, this::post);
+        grants = new Grants(peers, groups, members, backlog, attempts, pauses, effects, post);
         adoption = new Adoption(peers, groups, backlog, room, grants, attempts, disk);
         parcels = new JobParcels(peers, backlog, grants, effects);
         census = new GroupCensus(peers, groups, backlog, pauses, disk, () -> this.rules.isDiskACopy());
@@ -121,7 +109,7 @@ public final class JobNode {
                 adoption,
                 new KeyedIntake(parts, room, admissions, intake, () -> this.rules),
                 () -> this.rules,
-                this::post);
+                post);
         resends = new Resends(peers.clock(), backlog, () -> this.rules);
         dueJobs = new DueJobs(parts, room);
         setRules(rules);
@@ -179,14 +167,6 @@ public final class JobNode {
         return restoration;
     }
 
-    private void post(NodeId to, JobNote note) {
-        if (to.equals(peers.self())) {
-            toSelf.add(note);
-        } else {
-            peers.send(to, note);
-        }
-    }
-
     private void addMissed(Group group, List<Packed> messages) {
         for (Packed message : messages) {
             boolean isNew = backlog.get(new JobId(group.key, message.source(), message.number())) == null;
@@ -223,59 +203,59 @@ public final class JobNode {
         reported.ends().forEach(leases::onEnd);
     }
 
-    public void onNote(NodeId from, JobNote note) {
-        if (note instanceof Offer offer) {
-            workers.onOffer(from, offer.group());
-        } else if (note instanceof Pull pull) {
-            backlog.keyQueues().advance();
-            grants.onPull(from, pull);
-        } else if (note instanceof Grant grant) {
-            workers.onGrant(from, grant);
-            grant.jobs().forEach(job -> leases.accept(from, job));
-        } else if (note instanceof Report report) {
-            report.outcomes().forEach(outcome -> attempts.onOutcome(from, outcome));
-            parcels.onReport(from, report);
-        } else if (note instanceof Copy copy) {
-            adoption.onCopy(from, copy, rules.backlogBytes(), roomBytes);
-        } else if (note instanceof Copied copied) {
-            backlog.replication().onCopied(from, copied);
-        } else if (note instanceof JobNote.Keys keys) {
-            keyed.onNote(from, keys, roomBytes);
-        } else if (note instanceof Groups stated) {
-            members.onGroups(from, stated);
-        } else if (note instanceof JobNote.Confused) {
-            members.greet(from, true);
-        } else if (note instanceof Inquire inquiry) {
-            Holding held = leases.holding(from, inquiry);
-            if (held.outcomes().isEmpty() && !from.equals(peers.self())) {
-                peers.waves().answer(from, inquiry, held);
-            } else {
-                // Later reports about these jobs must not overtake it.
-                post(from, held);
+    public void onNote(NodeId from, Note note) {
+        onNote(from, note, post.jobsIn(note));
+    }
+
+    private void onNote(NodeId from, Note note, List<JobCopy> jobs) {
+        switch (note.getKindCase()) {
+            case OFFER -> workers.onOffer(from, note.getOffer());
+            case PULL -> {
+                backlog.keyQueues().advance();
+                grants.onPull(from, note.getPull());
             }
-        } else if (note instanceof Holding holding) {
-            grants.onHolding(from, holding);
-        } else if (note instanceof Discard) {
-            adoption.onDiscard(from);
-        } else if (note instanceof TakeOver request) {
-            adoption.onTakeOver(from, request);
-        } else if (note instanceof JobNote.Handed parcel) {
-            adoption.onHanded(from, parcel, roomBytes);
-        } else if (note instanceof TookOver answer) {
-            parcels.onTookOver(from, answer);
-        } else if (note instanceof JobNote.Returned question) {
-            adoption.onReturned(from, question);
-        } else if (note instanceof JobNote.Succeeded answer) {
-            restoration.onSucceeded(from, answer);
-        } else if (note instanceof JobNote.Takeovers known) {
-            known.throughByOwner().forEach(backlog.takeovers()::add);
-            restoration.onMet();
-        } else if (note instanceof JobNote.Control control) {
-            operations.onNote(from, control.message());
-        } else if (note instanceof Census asked) {
-            census.onCensus(from, asked);
-        } else if (note instanceof Counted counted) {
-            census.onCounted(from, counted);
+            case GRANT -> {
+                workers.onGrant(from, note.getGrant());
+                jobs.forEach(job -> leases.accept(from, job));
+            }
+            case REPORT -> {
+                List<JobOutcome> outcomes = JobCodec.decodeOutcomes(
+                        note.getReport().getOutcomesList(), peers.clock().nowNs());
+                outcomes.forEach(outcome -> attempts.onOutcome(from, outcome));
+                parcels.onReport(from, outcomes);
+            }
+            case COPY -> adoption.onCopy(from, note.getCopy(), jobs, rules.backlogBytes(), roomBytes);
+            case COPIED -> backlog.replication().onCopied(from, note.getCopied());
+            case KEYS -> keyed.onNote(from, note, jobs, roomBytes);
+            case GROUPS -> members.onGroups(from, note);
+            case CONFUSED -> members.greet(from, true);
+            case INQUIRE -> onInquiry(from, note);
+            case HOLDING -> grants.onHolding(from, note.getHolding());
+            case DISCARD -> adoption.onDiscard(from);
+            case TAKE_OVER -> adoption.onTakeOver(from, note.getTakeOver());
+            case HANDED -> adoption.onHanded(from, note.getHanded(), jobs, roomBytes);
+            case TOOK_OVER -> parcels.onTookOver(from, note.getTookOver());
+            case RETURNED -> adoption.onReturned(from, note);
+            case SUCCEEDED -> restoration.onSucceeded(from, note.getSucceeded());
+            case TAKEOVERS -> {
+                backlog.takeovers().addAll(note.getTakeovers());
+                restoration.onMet();
+            }
+            case JOB_CONTROL -> operations.onNote(from, note.getJobControl());
+            case CENSUS -> census.onCensus(from, note);
+            case COUNTED -> census.onCounted(from, note.getCounted());
+            default -> {}
+        }
+    }
+
+    private void onInquiry(NodeId from, Note question) {
+        Outcomes held = leases.holding(from, question.getInquire());
+        Note answer = Note.newBuilder().setHolding(held).build();
+        if (held.getOutcomesCount() == 0 && !from.equals(peers.self())) {
+            peers.waves().answer(from, question, answer);
+        } else {
+            // Later reports about these jobs must not overtake it.
+            post.send(from, answer);
         }
     }
 
@@ -344,7 +324,7 @@ public final class JobNode {
         boolean waits;
         do {
             waits = step();
-        } while (!toSelf.isEmpty() || backlog.keyQueues().hasChanged());
+        } while (!post.toSelf.isEmpty() || backlog.keyQueues().hasChanged());
         return waits || !backlog.changed().isEmpty();
     }
 
@@ -357,13 +337,14 @@ public final class JobNode {
         boolean isOperating = operations.advance();
         boolean waits;
         do {
-            while (!toSelf.isEmpty()) {
-                onNote(peers.self(), toSelf.remove());
+            while (!post.toSelf.isEmpty()) {
+                JobPost.Local own = post.toSelf.remove();
+                onNote(peers.self(), own.note(), own.jobs());
             }
             waits = keyed.advance();
             grants.offerHere();
             waits |= workers.pull(pauses::holds);
-        } while (!toSelf.isEmpty());
+        } while (!post.toSelf.isEmpty());
         leases.flush();
         waits |= grants.offerElsewhere();
         waits |= parcels.advance();

@@ -7,11 +7,11 @@ import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
-import io.nexusd.model.note.JobNote;
 import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.JobCommand.Verb;
 import io.nexusd.proto.jobs.JobControl;
 import io.nexusd.proto.jobs.JobProgress;
+import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -126,7 +126,7 @@ public final class JobOperations {
                     } else {
                         polls.onAnswer(peers.self(), id, true);
                     }
-                    return new JobNote.Control(question);
+                    return Note.newBuilder().setJobControl(question).build();
                 },
                 Boolean::logicalAnd,
                 (any, silent) -> {
@@ -216,7 +216,11 @@ public final class JobOperations {
         if (part.author().equals(peers.self())) {
             onNote(peers.self(), answer);
         } else {
-            peers.waves().answer(part.author(), new JobNote.Control(part.question()), new JobNote.Control(answer));
+            peers.waves()
+                    .answer(
+                            part.author(),
+                            Note.newBuilder().setJobControl(part.question()).build(),
+                            Note.newBuilder().setJobControl(answer));
         }
         entry.setValue(new Part(part.task(), part.author(), null, part.askedNs()));
         return part.task().isEnded();

@@ -1,18 +1,17 @@
 package io.nexusd.core.jobs;
 
+import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Transfer;
 import io.nexusd.core.jobs.Job.State;
 import io.nexusd.model.Capability;
+import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobOutcome;
+import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.JobNote.Copy;
-import io.nexusd.model.note.JobNote.Handed;
-import io.nexusd.model.note.JobNote.JobCopy;
-import io.nexusd.model.note.JobNote.Report;
-import io.nexusd.model.note.JobNote.Result;
-import io.nexusd.model.note.JobNote.TakeOver;
-import io.nexusd.model.note.JobNote.TookOver;
-import io.nexusd.model.note.Note;
+import io.nexusd.proto.notes.Wire;
+import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Verdict;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -146,10 +145,20 @@ final class JobParcels implements Transfer.Cargo<List<Job>> {
         if (mayRun) {
             heirsOfLeases.add(receiver);
         }
-        List<Note> notes = List.of(new Handed(id, jobs, mayRun, isRetiring));
-        if (!peers.has(receiver, Capability.TRANSFER)) {
+        Wire.Jobs encoded = JobCodec.encode(jobs, peers.clock().nowNs());
+        Note.Builder note = Note.newBuilder();
+        List<Note> notes;
+        if (peers.has(receiver, Capability.TRANSFER)) {
+            note.getHandedBuilder()
+                    .setSerial(id)
+                    .setJobs(encoded)
+                    .setMayRun(mayRun)
+                    .setToDisk(isRetiring);
+            notes = List.of(note.build());
+        } else {
             backlog.replication().leave(receiver);
-            notes = List.of(new Copy(id, true, true, jobs, List.of(), 0, List.of()), new TakeOver(id));
+            note.getCopyBuilder().setSerial(id).setFirst(true).setComplete(true).setJobs(encoded);
+            notes = List.of(note.build(), Note.newBuilder().setTakeOver(id).build());
         }
         int bytes = jobs.stream().mapToInt(job -> Job.bytes(job.message())).sum();
         return List.of(new Transfer.Piece(notes, bytes)).iterator();
@@ -169,28 +178,31 @@ final class JobParcels implements Transfer.Cargo<List<Job>> {
         parcel.forEach(job -> backlog.setLeaving(job, false));
     }
 
-    void onTookOver(NodeId from, TookOver answer) {
-        if (answer.isTaken()) {
+    void onTookOver(NodeId from, Verdict answer) {
+        if (answer.getAccepted()) {
             full.remove(from);
-            transfer.onConfirmed(from, answer.serial());
+            transfer.onConfirmed(from, answer.getSerial());
         } else {
             full.add(from);
-            transfer.onDeclined(from, answer.serial());
+            transfer.onDeclined(from, answer.getSerial());
         }
         if (peers.has(from, Capability.TRANSFER)) {
-            transfer.setLoad(from, answer.ownedBytes());
+            transfer.setLoad(from, answer.getOwnedBytes());
         }
     }
 
     /** Passes on to the next owners what workers have completed while the jobs were on their way. */
-    void onReport(NodeId from, Report report) {
+    void onReport(NodeId from, List<JobOutcome> outcomes) {
         for (NodeId heir : heirsOfLeases) {
             if (!heir.equals(from)) {
+                List<JobOutcome> ended = outcomes.stream()
+                        .filter(outcome -> outcome.result() != Result.RETURNED)
+                        .toList();
                 peers.send(
                         heir,
-                        new Report(report.outcomes().stream()
-                                .filter(outcome -> outcome.result() != Result.RETURNED)
-                                .toList()));
+                        Note.newBuilder()
+                                .setReport(JobCodec.encodeOutcomes(
+                                        ended, peers.clock().nowNs())));
             }
         }
     }

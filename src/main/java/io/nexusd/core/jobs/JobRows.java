@@ -4,10 +4,10 @@ import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.model.Bytes;
+import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Sender;
-import io.nexusd.model.note.JobNote.JobCopy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 

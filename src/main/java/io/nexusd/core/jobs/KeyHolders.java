@@ -5,10 +5,11 @@ import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Polls;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.JobNote;
 import io.nexusd.proto.jobs.KeyHolder;
 import io.nexusd.proto.jobs.KeyNote;
 import io.nexusd.proto.jobs.KeyState;
+import io.nexusd.proto.notes.Wire;
+import io.nexusd.proto.notes.Wire.Note;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -131,8 +132,9 @@ final class KeyHolders {
         }
     }
 
-    static JobNote note(KeyClaim claim, KeyNote.Builder content) {
-        return new JobNote.Keys(content.setHolder(claim.holder).build(), List.of());
+    static Note note(KeyClaim claim, KeyNote.Builder content) {
+        Wire.Keys.Builder keys = Wire.Keys.newBuilder().setNote(content.setHolder(claim.holder));
+        return Note.newBuilder().setKeys(keys).build();
     }
 
     KeyState state(KeyClaim claim) {

@@ -1,14 +1,16 @@
 package io.nexusd.core.jobs;
 
+import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Transfer;
 import io.nexusd.core.jobs.Job.State;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.JobNote;
 import io.nexusd.proto.jobs.KeyHolder;
 import io.nexusd.proto.jobs.KeyNote;
 import io.nexusd.proto.jobs.KeyParcel;
+import io.nexusd.proto.notes.Wire.Keys;
+import io.nexusd.proto.notes.Wire.Note;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -130,13 +132,17 @@ final class KeyParcels implements Transfer.Cargo<KeyParcels.Parcel> {
                         peers.clock().nowNs()))
                 // Outside of a drain, the holder may have taken the jobs over and done them.
                 .setMayRun(!peers.isDraining(peers.self()) || jobs.stream().anyMatch(job -> job.state != State.HELD));
-        JobNote note = new JobNote.Keys(
-                KeyNote.newBuilder()
-                        .setHolder(parcel.holder())
-                        .setSerial(id)
-                        .setParcel(content)
-                        .build(),
-                jobs.stream().map(Job::copy).toList());
+        Note note = Note.newBuilder()
+                .setKeys(Keys.newBuilder()
+                        .setNote(KeyNote.newBuilder()
+                                .setHolder(parcel.holder())
+                                .setSerial(id)
+                                .setParcel(content)
+                                .build())
+                        .setJobs(JobCodec.encode(
+                                jobs.stream().map(Job::copy).toList(),
+                                peers.clock().nowNs())))
+                .build();
         int bytes = jobs.stream().mapToInt(Job::noteBytes).sum() + parcel.ids().size() * IdTable.ENCODED_BYTES;
         return List.of(new Transfer.Piece(List.of(note), bytes)).iterator();
     }

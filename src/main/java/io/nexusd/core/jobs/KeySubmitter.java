@@ -2,16 +2,17 @@ package io.nexusd.core.jobs;
 
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobCopy;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Sender;
-import io.nexusd.model.note.JobNote;
-import io.nexusd.model.note.JobNote.JobCopy;
 import io.nexusd.proto.jobs.KeyNote;
 import io.nexusd.proto.jobs.Submission;
 import io.nexusd.proto.jobs.Submissions;
 import io.nexusd.proto.jobs.Verdict;
 import io.nexusd.proto.jobs.Verdicts;
+import io.nexusd.proto.notes.Wire.Keys;
+import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -19,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.function.BiConsumer;
 
 /**
  * The publisher's side of jobs with a key. For each group, one note at a time is on its way to the holder, and is repeated for the next
@@ -64,12 +64,12 @@ final class KeySubmitter {
     private final JobTask.Parts parts;
     private final NotePeers peers;
     private final KeyHolders holders;
-    private final BiConsumer<NodeId, JobNote> post;
+    private final JobPost post;
     private final Digests digests = new Digests();
     private final Map<String, Outbox> outboxes = new LinkedHashMap<>();
     private long sequence;
 
-    KeySubmitter(JobTask.Parts parts, KeyHolders holders, BiConsumer<NodeId, JobNote> post) {
+    KeySubmitter(JobTask.Parts parts, KeyHolders holders, JobPost post) {
         this.parts = parts;
         peers = parts.peers();
         this.holders = holders;
@@ -170,15 +170,13 @@ final class KeySubmitter {
         if (!jobs.isEmpty()) {
             outbox.receiver = holder;
             outbox.serial = ++sequence;
-            post.accept(
-                    holder,
-                    new JobNote.Keys(
-                            KeyNote.newBuilder()
-                                    .setHolder(claim.holder)
-                                    .setSerial(outbox.serial)
-                                    .setSubmissions(submissions)
-                                    .build(),
-                            jobs));
+            Keys.Builder keys = Keys.newBuilder()
+                    .setNote(KeyNote.newBuilder()
+                            .setHolder(claim.holder)
+                            .setSerial(outbox.serial)
+                            .setSubmissions(submissions)
+                            .build());
+            post.send(holder, Note.newBuilder().setKeys(keys), jobs);
         }
     }
 

@@ -6,17 +6,17 @@ import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.GroupTable.Group;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobOptions;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.JobNote;
 import io.nexusd.proto.jobs.KeyHolder;
 import io.nexusd.proto.jobs.KeyNote;
 import io.nexusd.proto.jobs.RememberedIds;
 import io.nexusd.proto.jobs.StoredKeyHolder;
 import io.nexusd.proto.jobs.Verdicts;
+import io.nexusd.proto.notes.Wire.Note;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -34,7 +34,7 @@ public final class KeyedJobs {
     private final KeyHolders holders;
     private final KeyParcels parcels;
     private final KeySubmitter submitter;
-    private final BiConsumer<NodeId, JobNote> post;
+    private final JobPost post;
 
     KeyedJobs(
             JobTask.Parts parts,
@@ -43,7 +43,7 @@ public final class KeyedJobs {
             Adoption adoption,
             KeyedIntake intake,
             Supplier<JobRules> rules,
-            BiConsumer<NodeId, JobNote> post) {
+            JobPost post) {
         this.parts = parts;
         peers = parts.peers();
         backlog = parts.backlog();
@@ -129,26 +129,28 @@ public final class KeyedJobs {
     }
 
     /** Jobs that come with the note may take {@code roomBytes}. */
-    void onNote(NodeId from, JobNote.Keys keys, long roomBytes) {
-        KeyNote note = keys.message();
+    void onNote(NodeId from, Note received, List<JobCopy> jobs, long roomBytes) {
+        KeyNote note = received.getKeys().getNote();
         KeyClaim claim = holders.learn(note.getHolder());
         KeyNote.Builder answer = KeyNote.newBuilder().setSerial(note.getSerial());
         switch (note.getKindCase()) {
             case INQUIRY ->
-                peers.waves().answer(from, keys, KeyHolders.note(claim, answer.setState(holders.state(claim))));
+                peers.waves().answer(from, received, KeyHolders.note(claim, answer.setState(holders.state(claim))));
             case STATE -> holders.onState(from, note.getSerial(), note.getState());
             case SUBMISSIONS ->
                 onSubmissions(
                         from,
                         claim,
-                        keys,
-                        verdicts -> post.accept(from, KeyHolders.note(claim, answer.setVerdicts(verdicts))));
+                        note,
+                        jobs,
+                        verdicts -> post.send(from, KeyHolders.note(claim, answer.setVerdicts(verdicts))));
             case VERDICTS -> submitter.onVerdicts(claim.group, note.getSerial(), note.getVerdicts());
             case PARCEL ->
                 onParcel(
                         from,
                         claim,
-                        keys,
+                        note,
+                        jobs,
                         roomBytes,
                         isTaken -> peers.send(from, KeyHolders.note(claim, answer.setParcelTaken(isTaken))));
             case PARCEL_TAKEN -> {
@@ -162,18 +164,20 @@ public final class KeyedJobs {
         }
     }
 
-    private void onSubmissions(NodeId from, KeyClaim claim, JobNote.Keys note, Consumer<Verdicts> reply) {
+    private void onSubmissions(
+            NodeId from, KeyClaim claim, KeyNote note, List<JobCopy> jobs, Consumer<Verdicts> reply) {
         if (claim.isReady) {
-            intake.take(claim, from, note.message().getSubmissions().getJobsList(), note.jobs(), reply);
+            intake.take(claim, from, note.getSubmissions().getJobsList(), jobs, reply);
         } else {
             reply.accept(Verdicts.getDefaultInstance());
         }
     }
 
-    private void onParcel(NodeId from, KeyClaim claim, JobNote.Keys note, long roomBytes, Consumer<Boolean> reply) {
+    private void onParcel(
+            NodeId from, KeyClaim claim, KeyNote note, List<JobCopy> jobs, long roomBytes, Consumer<Boolean> reply) {
         // If two nodes took the same keys from each other, both would remove them.
         if (holders.isOwn(claim) && !parcels.isSending(claim.group)) {
-            adoption.onKeys(from, note.message().getParcel(), note.jobs(), roomBytes, reply);
+            adoption.onKeys(from, note.getParcel(), jobs, roomBytes, reply);
         } else {
             reply.accept(false);
         }

@@ -1,18 +1,19 @@
 package io.nexusd.core.jobs;
 
 import io.nexusd.bus.Jobs;
+import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.Workers.Worker;
 import io.nexusd.model.BoundedMap;
+import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobId;
+import io.nexusd.model.JobOutcome;
+import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.JobNote.Holding;
-import io.nexusd.model.note.JobNote.Inquire;
-import io.nexusd.model.note.JobNote.JobCopy;
-import io.nexusd.model.note.JobNote.JobId;
-import io.nexusd.model.note.JobNote.Outcome;
-import io.nexusd.model.note.JobNote.Report;
-import io.nexusd.model.note.JobNote.Result;
+import io.nexusd.proto.notes.Wire.Inquire;
+import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Outcomes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -47,12 +48,12 @@ final class Leases {
     private final Set<JobId> completed = BoundedMap.newSet(REMEMBERED);
 
     /** The last failed deliveries, whose reports may have ended with their owner. */
-    private final Map<JobId, Outcome> failures = new BoundedMap<>(REMEMBERED_FAILURES);
+    private final Map<JobId, JobOutcome> failures = new BoundedMap<>(REMEMBERED_FAILURES);
 
     /** By open lease, the jobs of owners before 0.4. */
     private final Map<Long, JobCopy> ofOlderOwners = new HashMap<>();
 
-    private final Map<NodeId, Deque<Outcome>> reports = new HashMap<>();
+    private final Map<NodeId, Deque<JobOutcome>> reports = new HashMap<>();
     private long lastId;
 
     Leases(NotePeers peers, Workers workers, Attempts attempts, JobEffects effects) {
@@ -72,7 +73,7 @@ final class Leases {
         if (known != null || completed.contains(id)) {
             effects.superseded();
             if (known == null) {
-                report(owner, new Outcome(id, Result.DONE));
+                report(owner, new JobOutcome(id, Result.DONE));
             } else {
                 addOwner(known, owner);
             }
@@ -81,7 +82,7 @@ final class Leases {
         Worker worker = workers.choose(job.group(), job.deliveries() == 0 ? null : failedAt.remove(id));
         Lease lease = new Lease(id, worker, Job.bytes(job.message()), new ArrayList<>(List.of(owner)));
         if (worker == null) {
-            report(lease, new Outcome(id, Result.RETURNED, job.status()));
+            report(lease, new JobOutcome(id, Result.RETURNED, job.status()));
             return;
         }
         open.put(++lastId, lease);
@@ -109,7 +110,7 @@ final class Leases {
             return;
         }
         JobCopy ofOlderOwner = ofOlderOwners.remove(end.lease());
-        Outcome outcome = new Outcome(lease.job(), end.result(), status(end));
+        JobOutcome outcome = new JobOutcome(lease.job(), end.result(), status(end));
         if (comesBack(outcome)) {
             returned.put(end.lease(), lease);
             failedAt.put(lease.job(), lease.worker());
@@ -140,11 +141,11 @@ final class Leases {
         };
     }
 
-    private static boolean comesBack(Outcome outcome) {
+    private static boolean comesBack(JobOutcome outcome) {
         return outcome.result() == Result.RETURNED || outcome.result() == Result.FAILED;
     }
 
-    private void report(Lease lease, Outcome outcome) {
+    private void report(Lease lease, JobOutcome outcome) {
         boolean staysHere = false;
         for (NodeId owner : lease.owners()) {
             staysHere |= report(owner, outcome);
@@ -158,7 +159,7 @@ final class Leases {
         }
     }
 
-    private boolean report(NodeId owner, Outcome outcome) {
+    private boolean report(NodeId owner, JobOutcome outcome) {
         if (owner.equals(peers.self())) {
             return attempts.onOutcome(owner, outcome);
         }
@@ -176,19 +177,21 @@ final class Leases {
     void flush() {
         reports.forEach((owner, outcomes) -> {
             while (!outcomes.isEmpty()) {
-                peers.send(owner, new Report(Job.takeForNote(outcomes)));
+                Outcomes.Builder report = JobCodec.encodeOutcomes(
+                        Job.takeForNote(outcomes), peers.clock().nowNs());
+                peers.send(owner, Note.newBuilder().setReport(report));
             }
         });
         reports.clear();
     }
 
     /** Answers an inquiry. The node may own any of the jobs, so it gets their reports too. */
-    Holding holding(NodeId inquirer, Inquire inquiry) {
+    Outcomes holding(NodeId inquirer, Inquire inquiry) {
         flush();
-        List<Outcome> outcomes = new ArrayList<>();
-        Predicate<JobId> isAsked =
-                job -> inquiry.sources().isEmpty() || inquiry.sources().contains(job.source());
-        completed.stream().filter(isAsked).forEach(job -> outcomes.add(new Outcome(job, Result.DONE)));
+        List<JobOutcome> outcomes = new ArrayList<>();
+        Predicate<JobId> isAsked = job ->
+                inquiry.getSourcesList().isEmpty() || inquiry.getSourcesList().contains(job.source());
+        completed.stream().filter(isAsked).forEach(job -> outcomes.add(new JobOutcome(job, Result.DONE)));
         if (attempts.keepsStatus(inquirer)) {
             failures.values().stream()
                     .filter(failure -> isAsked.test(failure.job()))
@@ -197,9 +200,11 @@ final class Leases {
         for (Lease lease : byJob.values()) {
             if (isAsked.test(lease.job())) {
                 addOwner(lease, inquirer);
-                outcomes.add(new Outcome(lease.job(), Result.RUNNING));
+                outcomes.add(new JobOutcome(lease.job(), Result.RUNNING));
             }
         }
-        return new Holding(inquiry.id(), outcomes);
+        return JobCodec.encodeOutcomes(outcomes, peers.clock().nowNs())
+                .setId(inquiry.getId())
+                .build();
     }
 }

@@ -8,10 +8,10 @@ import io.nexusd.core.cluster.Spread;
 import io.nexusd.core.jobs.GroupTable.Group;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.JobNote;
 import io.nexusd.proto.jobs.JobControl;
 import io.nexusd.proto.jobs.Pause;
 import io.nexusd.proto.jobs.PauseList;
+import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -51,10 +51,12 @@ public final class Pauses {
                 new Spread<>(peers, MAX_ENTRIES, (earlier, later) -> later, changed -> List.of(note(changed.values())));
     }
 
-    private static JobNote note(Collection<Pause> pauses) {
-        return new JobNote.Control(JobControl.newBuilder()
-                .setPauses(PauseList.newBuilder().addAllPauses(pauses))
-                .build());
+    private static Note note(Collection<Pause> pauses) {
+        return Note.newBuilder()
+                .setJobControl(JobControl.newBuilder()
+                        .setPauses(PauseList.newBuilder().addAllPauses(pauses))
+                        .build())
+                .build();
     }
 
     public void restore(Row row) {

@@ -1,17 +1,18 @@
 package io.nexusd.core.jobs;
 
+import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Capability;
+import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobOutcome;
+import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.JobNote.Copied;
-import io.nexusd.model.note.JobNote.Copy;
-import io.nexusd.model.note.JobNote.Discard;
-import io.nexusd.model.note.JobNote.JobCopy;
-import io.nexusd.model.note.JobNote.Outcome;
-import io.nexusd.model.note.JobNote.Result;
 import io.nexusd.proto.jobs.RememberedIds;
+import io.nexusd.proto.notes.Wire.Copy;
+import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Verdict;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -64,7 +65,7 @@ final class Replication {
     /** The nodes that may still have copies. They keep them until the present standby has all. */
     private final Set<NodeId> former = BoundedMap.newSet(MAX_FORMER);
 
-    private final Deque<Outcome> changes = new ArrayDeque<>();
+    private final Deque<JobOutcome> changes = new ArrayDeque<>();
     /** Null while there is none. */
     private NodeId standby;
 
@@ -110,7 +111,7 @@ final class Replication {
     private void releaseFormer() {
         if (!areFormerReleased) {
             areFormerReleased = true;
-            former.forEach(node -> peers.send(node, new Discard()));
+            former.forEach(node -> peers.send(node, Note.newBuilder().setDiscard(true)));
         }
     }
 
@@ -179,7 +180,7 @@ final class Replication {
     void onChanged(Job job, JobStatus status) {
         rows.update(job, status);
         if (standby != null && job.isCopied) {
-            changes.add(new Outcome(job.id, Result.RETURNED, status));
+            changes.add(new JobOutcome(job.id, Result.RETURNED, status));
         }
     }
 
@@ -187,7 +188,7 @@ final class Replication {
     void discard(Job job) {
         copiedJobs -= job.wasCopied ? 1 : 0;
         if (standby != null && job.isCopied) {
-            changes.add(new Outcome(job.id, Result.DONE));
+            changes.add(new JobOutcome(job.id, Result.DONE));
         }
     }
 
@@ -208,14 +209,14 @@ final class Replication {
         whenCopied(proceed);
     }
 
-    void onCopied(NodeId from, Copied copied) {
-        if (from.equals(standby) && copied.equals(Copied.WITHDRAWN)) {
+    void onCopied(NodeId from, Verdict copied) {
+        if (from.equals(standby) && copied.equals(Verdict.getDefaultInstance())) {
             decline();
         }
-        if (!from.equals(standby) || sent.isEmpty() || sent.peek().serial() != copied.serial()) {
+        if (!from.equals(standby) || sent.isEmpty() || sent.peek().serial() != copied.getSerial()) {
             return;
         }
-        if (!copied.isKept()) {
+        if (!copied.getAccepted()) {
             decline();
             return;
         }
@@ -240,7 +241,7 @@ final class Replication {
         if (node.equals(standby)) {
             begin(node);
         } else if (former.contains(node) && areFormerReleased) {
-            peers.send(node, new Discard());
+            peers.send(node, Note.newBuilder().setDiscard(true));
         }
     }
 
@@ -323,7 +324,7 @@ final class Replication {
     }
 
     private void sendNext() {
-        List<Outcome> outcomes = Job.takeForNote(changes);
+        List<JobOutcome> outcomes = Job.takeForNote(changes);
         List<JobCopy> copies = new ArrayList<>();
         Map<String, Map<UUID, IdTable.Entry>> entries = new LinkedHashMap<>();
         boolean isPartial = hasOptions && !keepsOptions();
@@ -361,16 +362,16 @@ final class Replication {
         List<RememberedIds> encoded = new ArrayList<>(entries.size());
         entries.forEach((group, latest) -> encoded.add(
                 IdTable.encode(group, latest.values(), 0, peers.clock().nowNs())));
-        peers.send(
-                standby,
-                new Copy(
-                        serial,
-                        isFirst,
-                        through >= initial,
-                        copies,
-                        outcomes,
-                        isPartial ? 0 : storedThrough(through),
-                        encoded));
+        Copy.Builder copy = Copy.newBuilder()
+                .setSerial(serial)
+                .setFirst(isFirst)
+                .setComplete(through >= initial)
+                .setJobs(JobCodec.encode(copies, peers.clock().nowNs()))
+                .addAllOutcomes(
+                        JobCodec.encodeOutcomes(outcomes, peers.clock().nowNs()).getOutcomesList())
+                .setStoredThrough(isPartial ? 0 : storedThrough(through))
+                .addAllIds(encoded);
+        peers.send(standby, Note.newBuilder().setCopy(copy));
         isFirst = false;
     }
 

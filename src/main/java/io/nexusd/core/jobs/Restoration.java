@@ -9,8 +9,9 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings.BacklogPolicy;
-import io.nexusd.model.note.JobNote.Returned;
-import io.nexusd.model.note.JobNote.Succeeded;
+import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Returned;
+import io.nexusd.proto.notes.Wire.Succeeded;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -120,7 +121,7 @@ public final class Restoration {
     }
 
     void onSucceeded(NodeId from, Succeeded answer) {
-        polls.onAnswer(from, answer.id(), answer.through());
+        polls.onAnswer(from, answer.getId(), answer.getThrough());
     }
 
     /** A member is new, or notes to or from it may have been lost. */
@@ -153,7 +154,8 @@ public final class Restoration {
                         .toList(),
                 id -> {
                     polls.onAnswer(peers.self(), id, backlog.takeovers().through(owners));
-                    return new Returned(id, owners);
+                    Returned.Builder returned = Returned.newBuilder().setId(id).addAllOwners(NodeId.values(owners));
+                    return Note.newBuilder().setReturned(returned).build();
                 },
                 Math::max,
                 (through, silent) -> onAnswers(through));

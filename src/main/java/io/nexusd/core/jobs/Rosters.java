@@ -2,8 +2,8 @@ package io.nexusd.core.jobs;
 
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.JobNote.GroupState;
-import io.nexusd.model.note.JobNote.Roster;
+import io.nexusd.proto.notes.Wire.GroupState;
+import io.nexusd.proto.notes.Wire.Roster;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,39 +45,45 @@ final class Rosters {
     /** Records a change of this node, and returns it for the others. */
     Roster change(List<GroupState> states) {
         Kept own = byNode.computeIfAbsent(peers.self(), self -> new Kept());
-        Roster change = new Roster(peers.self(), own.revision + 1, false, states);
+        Roster change = Roster.newBuilder()
+                .setNode(peers.self().value())
+                .setRevision(own.revision + 1)
+                .addAllGroups(states)
+                .build();
         apply(change);
         return change;
     }
 
     Verdict apply(Roster roster) {
-        Kept kept = byNode.get(roster.node());
+        Kept kept = byNode.get(new NodeId(roster.getNode()));
         long revision = kept == null ? 0 : kept.revision;
-        if (roster.revision() <= revision || (kept == null && byNode.size() >= MAX_NODES)) {
+        if (roster.getRevision() <= revision || (kept == null && byNode.size() >= MAX_NODES)) {
             return Verdict.KNOWN;
         }
-        if (!roster.isWhole() && roster.revision() != revision + 1) {
+        if (!roster.getWhole() && roster.getRevision() != revision + 1) {
             return Verdict.PREMATURE;
         }
-        kept = byNode.computeIfAbsent(roster.node(), node -> new Kept());
-        if (roster.isWhole()) {
+        kept = byNode.computeIfAbsent(new NodeId(roster.getNode()), node -> new Kept());
+        if (roster.getWhole()) {
             kept.groups.clear();
         }
-        kept.revision = roster.revision();
+        kept.revision = roster.getRevision();
         kept.presentNs = peers.clock().nowNs();
-        for (GroupState state : roster.groups()) {
-            kept.groups.put(state.group(), new Entry(state, kept.presentNs));
+        for (GroupState state : roster.getGroupsList()) {
+            kept.groups.put(state.getGroup(), new Entry(state, kept.presentNs));
         }
         return Verdict.NEW;
     }
 
     Optional<Roster> whole(NodeId node) {
         return Optional.ofNullable(byNode.get(node))
-                .map(kept -> new Roster(
-                        node,
-                        kept.revision,
-                        true,
-                        kept.groups.values().stream().map(Entry::state).toList()));
+                .map(kept -> Roster.newBuilder()
+                        .setNode(node.value())
+                        .setRevision(kept.revision)
+                        .setWhole(true)
+                        .addAllGroups(
+                                kept.groups.values().stream().map(Entry::state).toList())
+                        .build());
     }
 
     /** The rosters of this node, its members, and nodes that are about to be. */
@@ -121,11 +127,13 @@ final class Rosters {
         long nowNs = peers.clock().nowNs();
         byNode.forEach((node, kept) -> {
             kept.presentNs = isPresent(node) ? nowNs : kept.presentNs;
-            kept.groups
-                    .values()
-                    .removeIf(entry ->
-                            nowNs - entry.atNs() > MEMORY_NS && entry.state().isEmpty());
+            kept.groups.values().removeIf(entry -> nowNs - entry.atNs() > MEMORY_NS && Rosters.isEmpty(entry.state()));
         });
         byNode.values().removeIf(kept -> nowNs - kept.presentNs > MEMORY_NS);
+    }
+
+    /** Whether a node has no member and no declaration. */
+    static boolean isEmpty(GroupState state) {
+        return state.getWorkers() == 0 && state.getPlainMembers() == 0 && !state.getDeclared();
     }
 }

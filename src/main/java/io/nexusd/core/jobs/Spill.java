@@ -3,7 +3,7 @@ package io.nexusd.core.jobs;
 import io.nexusd.bus.Storage.Extent;
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
-import io.nexusd.model.note.JobNote.JobCopy;
+import io.nexusd.model.JobCopy;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;

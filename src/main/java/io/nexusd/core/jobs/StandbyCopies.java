@@ -1,12 +1,13 @@
 package io.nexusd.core.jobs;
 
+import io.nexusd.codec.JobCodec;
+import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobId;
+import io.nexusd.model.JobOutcome;
+import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.JobNote.Copy;
-import io.nexusd.model.note.JobNote.JobCopy;
-import io.nexusd.model.note.JobNote.JobId;
-import io.nexusd.model.note.JobNote.Outcome;
-import io.nexusd.model.note.JobNote.Result;
+import io.nexusd.proto.notes.Wire.Copy;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -44,10 +45,10 @@ final class StandbyCopies {
     private long idBytes;
 
     /** Applies a note; false if earlier ones are missing or there is no room. Copies that were confirmed stay in any case. */
-    boolean apply(NodeId owner, Copy note, long maxBytes, long nowNs) {
+    boolean apply(NodeId owner, Copy note, List<JobCopy> jobs, long maxBytes, long nowNs) {
         errors.setLimit(maxBytes / 8);
         Kept kept = byOwner.computeIfAbsent(owner, node -> new Kept());
-        for (Outcome outcome : note.outcomes()) {
+        for (JobOutcome outcome : JobCodec.decodeOutcomes(note.getOutcomesList(), nowNs)) {
             if (outcome.result() == Result.RETURNED) {
                 kept.jobs.computeIfPresent(outcome.job(), (id, job) -> {
                     uncount(job);
@@ -58,25 +59,25 @@ final class StandbyCopies {
             }
         }
         List<IdTable.Entry> ids = new ArrayList<>(0);
-        note.ids().forEach(group -> ids.addAll(IdTable.decode(group, 0, nowNs)));
+        note.getIdsList().forEach(group -> ids.addAll(IdTable.decode(group, 0, nowNs)));
         for (IdTable.Entry id : ids) {
             if (id.untilNs() == nowNs) {
                 put(kept, id, nowNs);
             }
         }
-        if (!note.isFirst() && note.serial() != kept.serial + 1) {
+        if (!note.getFirst() && note.getSerial() != kept.serial + 1) {
             return false;
         }
-        if (note.isFirst()) {
+        if (note.getFirst()) {
             kept.unconfirmed.addAll(kept.jobs.keySet());
             kept.ids.all().forEach(id -> kept.unconfirmedIds.put(id, nowNs));
             kept.ids = new IdTable();
             countIds();
         }
         if (!kept.unconfirmed.isEmpty()) {
-            note.jobs().forEach(job -> kept.unconfirmed.remove(job.id()));
+            jobs.forEach(job -> kept.unconfirmed.remove(job.id()));
         }
-        if (bytes() > maxBytes && !note.jobs().stream().allMatch(job -> kept.jobs.containsKey(job.id()))) {
+        if (bytes() > maxBytes && !jobs.stream().allMatch(job -> kept.jobs.containsKey(job.id()))) {
             // An owner always sends its jobs in the same order, so the copies that it has not repeated before a new one
             // are outdated.
             kept.storedThrough = kept.unconfirmed.isEmpty() ? kept.storedThrough : 0;
@@ -90,13 +91,13 @@ final class StandbyCopies {
         }
         ids.forEach(id -> put(kept, id, nowNs));
         kept.hasKeys |= !ids.isEmpty();
-        kept.serial = note.serial();
-        kept.storedThrough = Math.max(kept.storedThrough, note.storedThrough());
-        for (JobCopy job : note.jobs()) {
+        kept.serial = note.getSerial();
+        kept.storedThrough = Math.max(kept.storedThrough, note.getStoredThrough());
+        for (JobCopy job : jobs) {
             kept.hasKeys = kept.hasKeys || OrderKey.of(job.message()) != null;
             uncount(kept.jobs.put(job.id(), count(job, job.status())));
         }
-        if (note.isComplete()) {
+        if (note.getComplete()) {
             removeUnconfirmed(kept);
         }
         return true;

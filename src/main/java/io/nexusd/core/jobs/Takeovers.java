@@ -3,6 +3,7 @@ package io.nexusd.core.jobs;
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.model.NodeId;
+import io.nexusd.proto.notes.Wire;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -50,7 +51,17 @@ final class Takeovers {
                 .orElse(0);
     }
 
-    Map<NodeId, Long> all() {
-        return Map.copyOf(throughByOwner);
+    Wire.Takeovers all() {
+        Wire.Takeovers.Builder all = Wire.Takeovers.newBuilder();
+        throughByOwner.forEach((owner, through) -> all.putThroughByOwner(owner.value(), through));
+        return all.build();
+    }
+
+    void addAll(Wire.Takeovers known) {
+        known.getThroughByOwnerMap().forEach((owner, through) -> add(new NodeId(owner), through));
+    }
+
+    boolean isEmpty() {
+        return throughByOwner.isEmpty();
     }
 }

@@ -3,9 +3,9 @@ package io.nexusd.core.jobs;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings.BacklogPolicy;
-import io.nexusd.model.note.JobNote;
-import io.nexusd.model.note.JobNote.Grant;
-import io.nexusd.model.note.JobNote.Pull;
+import io.nexusd.proto.notes.Wire.Grant;
+import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Pull;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -67,7 +66,7 @@ final class Workers {
     private record Pending(Map<Worker, Integer> reserved, long untilNs) {}
 
     private final MeshClock clock;
-    private final BiConsumer<NodeId, JobNote> post;
+    private final JobPost post;
     private final Map<Long, Worker> byHandle = new HashMap<>();
     private final Map<String, List<Worker>> byGroup = new HashMap<>();
     /** The sources that have jobs and are not being pulled from, the longest-waiting first, and whether each expects an answer. */
@@ -76,7 +75,7 @@ final class Workers {
     private final Map<Source, Pending> pulls = new HashMap<>();
     private final Map<Worker, Integer> reserved = new HashMap<>();
 
-    Workers(MeshClock clock, BiConsumer<NodeId, JobNote> post) {
+    Workers(MeshClock clock, JobPost post) {
         this.clock = clock;
         this.post = post;
     }
@@ -111,9 +110,9 @@ final class Workers {
     }
 
     void onGrant(NodeId from, Grant grant) {
-        Source source = new Source(grant.group(), from);
+        Source source = new Source(grant.getGroup(), from);
         release(pulls.remove(source));
-        if (grant.hasMore()) {
+        if (grant.getMore()) {
             offers.putIfAbsent(source, false);
         }
     }
@@ -154,7 +153,8 @@ final class Workers {
             Source source = offer.getKey();
             int jobs = pulls.containsKey(source) || isPaused.test(source.group()) ? 0 : reserve(source, nowNs);
             if (offer.setValue(false) || jobs > 0) {
-                post.accept(source.owner(), new Pull(source.group(), jobs));
+                Pull.Builder note = Pull.newBuilder().setGroup(source.group()).setJobs(jobs);
+                post.send(source.owner(), Note.newBuilder().setPull(note).build());
             }
             if (jobs > 0 || of(source.group()).isEmpty()) {
                 all.remove();

@@ -3,14 +3,17 @@ package io.nexusd.core.replay;
 import io.nexusd.bus.Recovery.Found;
 import io.nexusd.bus.Recovery.Progress;
 import io.nexusd.bus.Recovery.Read;
+import io.nexusd.codec.PackedCodec;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.store.OriginLog.Page;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Loss;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
-import io.nexusd.model.note.ReplayNote.Fetch;
-import io.nexusd.model.note.ReplayNote.Page;
+import io.nexusd.proto.notes.Wire;
+import io.nexusd.proto.notes.Wire.Fetch;
+import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -68,11 +71,13 @@ final class LogReads {
         }
     }
 
-    void onPage(NodeId from, Page page) {
+    void onPage(NodeId from, Wire.Page answer) {
+        List<Packed> messages = PackedCodec.decode(answer.getMessagesList(), clock.nowNs());
+        Page page = new Page(messages, answer.getThrough(), answer.getEvictedThrough(), answer.getComplete());
         for (Reads reads : byOrigin.values()) {
-            Pending pending = reads.asked.get(page.id());
+            Pending pending = reads.asked.get(answer.getId());
             if (pending != null && from.equals(pending.askedOf)) {
-                reads.asked.remove(page.id());
+                reads.asked.remove(answer.getId());
                 reads.progressNs = clock.nowNs();
                 pending.reply.accept(found(pending.read, page));
                 return;
@@ -116,7 +121,7 @@ final class LogReads {
                 reads.progressNs = reads.asked.isEmpty() ? clock.nowNs() : reads.progressNs;
                 pending.askedOf = holder.get();
                 reads.asked.put(++lastId, pending);
-                peers.send(pending.askedOf, fetch(pending.read));
+                peers.send(pending.askedOf, Note.newBuilder().setFetch(fetch(pending.read)));
             }
         }
         return !reads.waiting.isEmpty() || !reads.asked.isEmpty();
@@ -173,7 +178,13 @@ final class LogReads {
     }
 
     private Fetch fetch(Read read) {
-        return new Fetch(lastId, read.origin(), read.filters(), read.after(), read.maxBytes());
+        return Fetch.newBuilder()
+                .setId(lastId)
+                .setOrigin(read.origin())
+                .addAllFilters(read.filters())
+                .setAfter(read.after())
+                .setMaxBytes(read.maxBytes())
+                .build();
     }
 
     private Found found(Read read, Page page) {

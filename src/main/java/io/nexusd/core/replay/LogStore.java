@@ -1,13 +1,15 @@
 package io.nexusd.core.replay;
 
+import io.nexusd.codec.PackedCodec;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.store.OriginLog;
+import io.nexusd.core.store.OriginLog.Page;
 import io.nexusd.core.store.Store;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.ReplayNote.Fetch;
-import io.nexusd.model.note.ReplayNote.Hole;
-import io.nexusd.model.note.ReplayNote.Page;
+import io.nexusd.proto.notes.Wire;
+import io.nexusd.proto.notes.Wire.Fetch;
+import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -66,14 +68,15 @@ final class LogStore {
 
     /** Reads a log of this node. One that it no longer holds has lost everything. */
     Page read(Fetch fetch, boolean isLive) {
-        OriginLog log = fetch.origin().equals(peers.self().value()) ? own : inherited.get(fetch.origin());
+        OriginLog log = fetch.getOrigin().equals(peers.self().value()) ? own : inherited.get(fetch.getOrigin());
         long head = clock.next();
-        return log == null ? new Page(fetch.id(), List.of(), head, head, true) : log.read(fetch, head, isLive);
+        return log == null ? new Page(List.of(), head, head, true) : log.read(fetch, head, isLive);
     }
 
     void onFetch(NodeId from, Fetch asked) {
-        Fetch fetch = new Fetch(
-                asked.id(), asked.origin(), asked.filters(), asked.after(), Math.min(MAX_PAGE_BYTES, asked.maxBytes()));
+        Fetch fetch = asked.toBuilder()
+                .setMaxBytes(Math.min(MAX_PAGE_BYTES, asked.getMaxBytes()))
+                .build();
         Request request = new Request(from, fetch, clock.nowNs() + INTEREST_WAIT_NS);
         if (!answer(request, waiting.size() >= MAX_WAITING)) {
             waiting.add(request);
@@ -81,11 +84,17 @@ final class LogStore {
     }
 
     private boolean answer(Request request, boolean isDue) {
-        boolean isOwn = request.fetch().origin().equals(peers.self().value());
-        boolean isLive = !isOwn || isRouted.test(request.from(), request.fetch().filters());
+        boolean isOwn = request.fetch().getOrigin().equals(peers.self().value());
+        boolean isLive = !isOwn || isRouted.test(request.from(), request.fetch().getFiltersList());
         if (isLive || isDue) {
             Page page = read(request.fetch(), isLive);
-            peers.send(request.from(), page);
+            Wire.Page.Builder answer = Wire.Page.newBuilder()
+                    .setId(request.fetch().getId())
+                    .addAllMessages(PackedCodec.encode(page.messages(), clock.nowNs()))
+                    .setThrough(page.through())
+                    .setEvictedThrough(page.evictedThrough())
+                    .setComplete(page.isComplete());
+            peers.send(request.from(), Note.newBuilder().setPage(answer));
             if (isOwn && page.isComplete()) {
                 completed.add(new Request(request.from(), request.fetch(), clock.nowNs() + NotePeers.PATIENCE_NS));
                 if (completed.size() > MAX_WAITING) {
@@ -99,8 +108,8 @@ final class LogStore {
     /** The routes to a peer have changed. */
     void onInterest(NodeId peer) {
         if (completed.removeIf(request -> request.from().equals(peer)
-                && !isRouted.test(peer, request.fetch().filters()))) {
-            peers.send(peer, new Hole());
+                && !isRouted.test(peer, request.fetch().getFiltersList()))) {
+            peers.send(peer, Note.newBuilder().setHole(true));
         }
         waiting.removeIf(request -> request.from().equals(peer) && answer(request, false));
     }

@@ -4,10 +4,11 @@ import io.nexusd.bus.Recovery.Interrupted;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.ReplayNote.Fact;
-import io.nexusd.model.note.ReplayNote.Occasion;
-import io.nexusd.model.note.ReplayNote.Status;
-import io.nexusd.model.note.ReplayNote.Whereabouts;
+import io.nexusd.proto.notes.Wire.Fact;
+import io.nexusd.proto.notes.Wire.Fact.Whereabouts;
+import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Status;
+import io.nexusd.proto.notes.Wire.Status.Occasion;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -32,52 +33,54 @@ final class OriginMerge {
         this.interruptions = interruptions;
     }
 
-    void onStatus(NodeId from, Status status) {
-        clock.observe(status.clock());
-        origins.onForgotten(status.forgottenThrough());
-        if (status.occasion() == Occasion.GREETING) {
+    void onStatus(NodeId from, Note note) {
+        Status status = note.getStatus();
+        clock.observe(status.getClock());
+        origins.onForgotten(status.getForgottenThrough());
+        if (status.getOccasion() == Occasion.GREETING) {
             peers.onGreeted(from);
         }
-        for (Fact fact : status.facts()) {
-            if (origins.isFull() && origins.get(fact.origin()) == null) {
+        for (Fact fact : status.getFactsList()) {
+            if (origins.isFull() && origins.get(fact.getOrigin()) == null) {
                 origins.onForgotten(clock.next());
-            } else if (!fact.origin().equals(origins.own().id)) {
-                merge(from, fact, status);
+            } else if (!fact.getOrigin().equals(origins.own().id)) {
+                merge(from, fact, note);
             }
         }
     }
 
-    private void merge(NodeId from, Fact fact, Status status) {
-        boolean isGreeting = status.occasion() == Occasion.GREETING || status.occasion() == Occasion.INTRODUCTION;
-        boolean isRelayed = news.spread.isRelayed(status);
-        boolean isNew = origins.get(fact.origin()) == null;
-        boolean isOfSender = fact.origin().equals(from.value());
-        Origin origin = origins.obtain(fact.origin());
+    private void merge(NodeId from, Fact fact, Note note) {
+        Status status = note.getStatus();
+        boolean isGreeting = status.getOccasion() == Occasion.GREETING || status.getOccasion() == Occasion.INTRODUCTION;
+        boolean isRelayed = news.spread.isRelayed(note);
+        boolean isNew = origins.get(fact.getOrigin()) == null;
+        boolean isOfSender = fact.getOrigin().equals(from.value());
+        Origin origin = origins.obtain(fact.getOrigin().intern());
         boolean isInterrupted = isGreeting && isOfSender;
-        if (fact.isLate() && !origin.isLate && origin.received == 0) {
+        if (fact.getLate() && !origin.isLate && origin.received == 0) {
             // Its messages may be older than the floors of the subscriptions.
             origin.absentSince = 0;
             origin.absentNs = clock.nowNs();
         }
-        origin.isLate = isOfSender ? fact.isLate() : origin.isLate || fact.isLate();
-        List<String> added = fact.topics().stream()
+        origin.isLate = isOfSender ? fact.getLate() : origin.isLate || fact.getLate();
+        List<String> added = fact.getTopicsList().stream()
                 .map(topic -> origin.topics.add(topic, 1))
                 .filter(Objects::nonNull)
                 .toList();
         isInterrupted |= !added.isEmpty() && origin.isGivenUp;
-        boolean isNews = !added.isEmpty() || (isNew && fact.lostAt() > 0);
-        long endedNs = clock.nowNs() - fact.endedAgoMs() * 1_000_000;
-        if (fact.whereabouts() == Whereabouts.HELD) {
+        boolean isNews = !added.isEmpty() || (isNew && fact.getLostAt() > 0);
+        long endedNs = clock.nowNs() - fact.getEndedAgoMs() * 1_000_000;
+        if (fact.getWhereabouts() == Whereabouts.HELD) {
             isInterrupted |= origins.hold(origin, from);
         } else if (isNew) {
-            origin.isOlder = fact.isOlder();
-            origin.isSilent = fact.isSilent();
-            origin.isGivenUp = fact.whereabouts() == Whereabouts.LOST;
-            origin.lostAt = fact.lostAt() > 0 ? fact.lostAt() : clock.next();
+            origin.isOlder = fact.getOlder();
+            origin.isSilent = fact.getSilent();
+            origin.isGivenUp = fact.getWhereabouts() == Whereabouts.LOST;
+            origin.lostAt = fact.getLostAt() > 0 ? fact.getLostAt() : clock.next();
             origin.endedNs = endedNs;
             isInterrupted = origin.isGivenUp;
         }
-        for (NodeId heir : fact.heirs()) {
+        for (NodeId heir : NodeId.all(fact.getHeirsList())) {
             if (origin.addHeir(heir)) {
                 isNews = true;
                 isInterrupted |= peers.isMember(heir) && origins.hold(origin, heir);
@@ -86,10 +89,13 @@ final class OriginMerge {
         if (isRelayed && !isNew) {
             isNews |= mergeEnd(origin, fact);
         }
-        if (isGreeting && fact.whereabouts() == Whereabouts.REACHABLE && fact.sealedAt() == 0 && !fact.isOlder()) {
-            peers.joining().onAnnounced(status, new NodeId(origin.id));
+        if (isGreeting
+                && fact.getWhereabouts() == Whereabouts.REACHABLE
+                && fact.getSealedAt() == 0
+                && !fact.getOlder()) {
+            peers.joining().onAnnounced(note, new NodeId(origin.id));
         }
-        if (fact.whereabouts() == Whereabouts.REACHABLE && origin.holders.isEmpty() && !origin.isVouchedFor) {
+        if (fact.getWhereabouts() == Whereabouts.REACHABLE && origin.holders.isEmpty() && !origin.isVouchedFor) {
             // A publisher may have moved from there to the sender, whose messages must not overtake the earlier ones.
             origin.isVouchedFor = true;
             origin.changedNs = clock.nowNs();
@@ -97,16 +103,16 @@ final class OriginMerge {
             origin.expectedUntilNs = clock.nowNs() + NotePeers.PATIENCE_NS;
             isInterrupted = true;
         }
-        if (fact.sealedAt() > 0 && (isOfSender || isRelayed)) {
+        if (fact.getSealedAt() > 0 && (isOfSender || isRelayed)) {
             peers.onDraining(new NodeId(origin.id));
         }
-        if (fact.sealedAt() > origin.sealedAt) {
-            origin.sealedAt = fact.sealedAt();
+        if (fact.getSealedAt() > origin.sealedAt) {
+            origin.sealedAt = fact.getSealedAt();
             origin.endedNs = endedNs;
             isInterrupted = true;
             isNews = true;
-            if (fact.whereabouts() != Whereabouts.LOST
-                    && fact.endedAgoMs() * 1_000_000 < NotePeers.PATIENCE_NS
+            if (fact.getWhereabouts() != Whereabouts.LOST
+                    && fact.getEndedAgoMs() * 1_000_000 < NotePeers.PATIENCE_NS
                     && !origin.topics.isEmpty()) {
                 origin.expectedUntilNs = clock.nowNs() + NotePeers.PATIENCE_NS;
                 news.announceAhead(origin);
@@ -116,11 +122,11 @@ final class OriginMerge {
                 news.announce(List.of(origin));
             }
         }
-        if (isNews && fact.endedAgoMs() < MAX_RELAYED_AGE_MS) {
-            news.spread.relay(origin, new LinkedHashSet<>(added), status);
+        if (isNews && fact.getEndedAgoMs() < MAX_RELAYED_AGE_MS) {
+            news.spread.relay(origin, new LinkedHashSet<>(added), note);
         }
         // The sender's own note precedes its messages, even if the topics are known by another way.
-        List<String> newTopics = isOfSender ? fact.topics() : added;
+        List<String> newTopics = isOfSender ? fact.getTopicsList() : added;
         if (!newTopics.isEmpty() && origin.unconfirmedUntilNs - clock.nowNs() > 0) {
             interruptions.accept(Interrupted.ofUnconfirmed(origin.id, newTopics, origin.unconfirmedSince));
         }
@@ -135,12 +141,12 @@ final class OriginMerge {
 
     /** Takes from the neighbours of an origin what only its link could tell. Returns whether that is news. */
     private boolean mergeEnd(Origin origin, Fact fact) {
-        boolean isNews = (fact.isSilent() && !origin.isSilent) || (fact.isRefused() && !origin.isRefused);
+        boolean isNews = (fact.getSilent() && !origin.isSilent) || (fact.getRefused() && !origin.isRefused);
         if (!isNews || origin.sealedAt > 0 || peers.isReachable(new NodeId(origin.id))) {
             return false;
         }
-        origin.isSilent |= fact.isSilent();
-        origin.isRefused |= fact.isRefused();
+        origin.isSilent |= fact.getSilent();
+        origin.isRefused |= fact.getRefused();
         if (origin.holders.isEmpty() && (origin.isRefused || origin.isGivenUp)) {
             origins.giveUp(origin);
         }

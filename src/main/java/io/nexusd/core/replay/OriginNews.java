@@ -5,10 +5,11 @@ import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Spread;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.ReplayNote.Fact;
-import io.nexusd.model.note.ReplayNote.Occasion;
-import io.nexusd.model.note.ReplayNote.Status;
-import io.nexusd.model.note.ReplayNote.Whereabouts;
+import io.nexusd.proto.notes.Wire.Fact;
+import io.nexusd.proto.notes.Wire.Fact.Whereabouts;
+import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Status;
+import io.nexusd.proto.notes.Wire.Status.Occasion;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -55,12 +56,17 @@ final class OriginNews {
         announce(List.of(sealed));
     }
 
-    private Status status(Occasion occasion, List<Fact> facts) {
-        return new Status(clock.next(), occasion, facts, origins.forgottenThrough());
+    private Note status(Occasion occasion, List<Fact> facts) {
+        Status.Builder status = Status.newBuilder()
+                .setClock(clock.next())
+                .setOccasion(occasion)
+                .addAllFacts(facts)
+                .setForgottenThrough(origins.forgottenThrough());
+        return Note.newBuilder().setStatus(status).build();
     }
 
     /** What this node says about itself. */
-    Status ownStatus(Occasion occasion) {
+    Note ownStatus(Occasion occasion) {
         return status(occasion, List.of(fact(origins.own())));
     }
 
@@ -99,7 +105,7 @@ final class OriginNews {
         return topics;
     }
 
-    private Status news(Map<Origin, Set<String>> news) {
+    private Note news(Map<Origin, Set<String>> news) {
         return status(
                 Occasion.NEWS,
                 news.entrySet().stream()
@@ -121,17 +127,18 @@ final class OriginNews {
             whereabouts = origin.isGivenUp ? Whereabouts.LOST : Whereabouts.AWAY;
         }
         long agoMs = origin.sealedAt > 0 || origin.lostAt > 0 ? (clock.nowNs() - origin.endedNs) / 1_000_000 : 0;
-        return new Fact(
-                origin.id,
-                whereabouts,
-                topics,
-                origin.sealedAt,
-                origin.lostAt,
-                agoMs,
-                origin.isSilent,
-                origin.isOlder,
-                origin.isRefused,
-                origin.heirs,
-                origin.isLate);
+        return Fact.newBuilder()
+                .setOrigin(origin.id)
+                .setWhereabouts(whereabouts)
+                .addAllTopics(topics)
+                .setSealedAt(origin.sealedAt)
+                .setLostAt(origin.lostAt)
+                .setEndedAgoMs(agoMs)
+                .setSilent(origin.isSilent)
+                .setOlder(origin.isOlder)
+                .setRefused(origin.isRefused)
+                .addAllHeirs(NodeId.values(origin.heirs))
+                .setLate(origin.isLate)
+                .build();
     }
 }

@@ -9,21 +9,16 @@ import io.nexusd.core.cluster.ClockReadings;
 import io.nexusd.core.cluster.Joining;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.store.OriginLog.Page;
 import io.nexusd.core.store.Store;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Position;
 import io.nexusd.model.RemovalReason;
-import io.nexusd.model.note.ReplayNote;
-import io.nexusd.model.note.ReplayNote.Aware;
-import io.nexusd.model.note.ReplayNote.Bequest;
-import io.nexusd.model.note.ReplayNote.Fetch;
-import io.nexusd.model.note.ReplayNote.Hole;
-import io.nexusd.model.note.ReplayNote.Inherited;
-import io.nexusd.model.note.ReplayNote.Occasion;
-import io.nexusd.model.note.ReplayNote.Page;
-import io.nexusd.model.note.ReplayNote.Status;
+import io.nexusd.proto.notes.Wire.Fetch;
+import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Status.Occasion;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -56,8 +51,8 @@ public final class ReplayNode {
     private final OriginMerge merge;
     private final LogStore logs;
     private final LogReads reads;
-    private final Annex annex;
-    private final Estates estates;
+    private final Attachment attachment;
+    private final LogHandover handover;
     /** The members whose interest is known. */
     private final Set<NodeId> routed = new HashSet<>();
     /** The members that are no neighbours and have needed no greeting so far, with the time of their first interest. */
@@ -86,7 +81,7 @@ public final class ReplayNode {
     public ReplayNode(
             NotePeers peers,
             Store store,
-            Annex annex,
+            Attachment attachment,
             String clusterId,
             ReplayLimits limits,
             BiPredicate<NodeId, List<String>> isRouted,
@@ -100,8 +95,8 @@ public final class ReplayNode {
         merge = new OriginMerge(peers, origins, interruptions);
         logs = new LogStore(peers, store, isRouted);
         reads = new LogReads(peers, origins, logs, () -> this.limits);
-        this.annex = annex;
-        estates = new Estates(peers, origins, logs, annex);
+        this.attachment = attachment;
+        handover = new LogHandover(peers, origins, logs, attachment);
         readings = new ClockReadings(peers);
         trimmedNs = clock.nowNs();
         aloneNs = trimmedNs;
@@ -110,7 +105,7 @@ public final class ReplayNode {
     /** Changes the limits. Logs that are larger lose messages at once. */
     public void setLimits(ReplayLimits changed) {
         limits = changed;
-        estates.shrink(changed);
+        handover.shrink(changed);
         logs.shrink(changed);
     }
 
@@ -120,7 +115,7 @@ public final class ReplayNode {
             cluster = clusterId.hashCode();
             logs.clear();
             origins.clear();
-            annex.removeBefore(Long.MAX_VALUE);
+            attachment.removeBefore(Long.MAX_VALUE);
         }
     }
 
@@ -157,7 +152,14 @@ public final class ReplayNode {
 
     /** The matching messages of this node after a number, as far as its log has them. */
     public Page publishedAfter(long number, String filter) {
-        return logs.read(new Fetch(0, peers.self().value(), List.of(filter), number, Integer.MAX_VALUE), true);
+        return logs.read(
+                Fetch.newBuilder()
+                        .setOrigin(peers.self().value())
+                        .addFilters(filter)
+                        .setAfter(number)
+                        .setMaxBytes(Integer.MAX_VALUE)
+                        .build(),
+                true);
     }
 
     /** Notes the last numbered message of a burst that its origin has forwarded. */
@@ -228,7 +230,7 @@ public final class ReplayNode {
         routed.remove(id);
         ungreeted.remove(id);
         origins.onDown(id, reason);
-        estates.onDown(id);
+        handover.onDown(id);
     }
 
     /** A member has become silent, or was heard again. */
@@ -274,42 +276,51 @@ public final class ReplayNode {
         }
         news.witnesses.onReset(id);
         reads.onReset(id);
-        estates.onReset(id);
+        handover.onReset(id);
     }
 
-    public void onNote(NodeId from, ReplayNote note) {
-        origins.setMute(from, false);
-        if (note instanceof Status status) {
-            merge.onStatus(from, status);
-            if (status.facts().stream()
-                    .anyMatch(fact -> fact.sealedAt() > 0
-                            && fact.origin().equals(peers.self().value()))) {
-                unaware.remove(from);
-            }
-            if (status.occasion() == Occasion.SEAL) {
-                peers.waves().answer(from, status, new Aware());
-            }
-        } else if (note instanceof Aware) {
-            unaware.remove(from);
-        } else if (note instanceof Hole) {
-            Optional.ofNullable(origins.get(from.value())).ifPresent(origins::interrupt);
-        } else if (note instanceof Fetch fetch) {
-            if (clock.nowNs() - trimmedNs > PAUSE_NS) {
-                // Positions no longer tell which of the messages beyond the age of the log a subscriber has.
-                trim();
-            }
-            if (peers.isMember(from)) {
-                news.brief(from);
-            }
-            logs.onFetch(from, fetch);
-        } else if (note instanceof Page page) {
-            news.witnesses.onPage(page.id());
-            reads.onPage(from, page);
-        } else if (note instanceof Bequest part) {
-            estates.onBequest(from, part, limits);
-        } else if (note instanceof Inherited inherited) {
-            estates.onInherited(from, inherited);
+    public void onNote(NodeId from, Note note) {
+        switch (note.getKindCase()) {
+            case STATUS, AWARE, HOLE, FETCH, PAGE, LOG_PART, LOG_PART_TAKEN, CLAIM, CLAIMED ->
+                origins.setMute(from, false);
+            default -> {}
         }
+        switch (note.getKindCase()) {
+            case STATUS -> onStatus(from, note);
+            case AWARE -> unaware.remove(from);
+            case HOLE -> Optional.ofNullable(origins.get(from.value())).ifPresent(origins::interrupt);
+            case FETCH -> onFetch(from, note.getFetch());
+            case PAGE -> {
+                news.witnesses.onPage(note.getPage().getId());
+                reads.onPage(from, note.getPage());
+            }
+            case LOG_PART -> handover.onPart(from, note.getLogPart(), limits);
+            case LOG_PART_TAKEN -> handover.onTaken(from, note.getLogPartTaken());
+            default -> {}
+        }
+    }
+
+    private void onStatus(NodeId from, Note note) {
+        merge.onStatus(from, note);
+        String self = peers.self().value();
+        if (note.getStatus().getFactsList().stream()
+                .anyMatch(fact -> fact.getSealedAt() > 0 && fact.getOrigin().equals(self))) {
+            unaware.remove(from);
+        }
+        if (note.getStatus().getOccasion() == Occasion.SEAL) {
+            peers.waves().answer(from, note, Note.newBuilder().setAware(true));
+        }
+    }
+
+    private void onFetch(NodeId from, Fetch fetch) {
+        if (clock.nowNs() - trimmedNs > PAUSE_NS) {
+            // Positions no longer tell which of the messages beyond the age of the log a subscriber has.
+            trim();
+        }
+        if (peers.isMember(from)) {
+            news.brief(from);
+        }
+        logs.onFetch(from, fetch);
     }
 
     /** Announces that applications publish no more on this node. */
@@ -327,20 +338,20 @@ public final class ReplayNode {
         return unaware.stream().filter(peers::isReachable).count();
     }
 
-    /** Begins to hand the logs and their annex to other members. */
+    /** Begins to hand the logs and their attachment to other members. */
     public void handOver() {
         // Dead letters can follow the seal.
         if (lastNumber >= origins.own().sealedAt) {
             seal();
         }
-        estates.handOver();
+        handover.handOver();
         isHandingOver = true;
     }
 
-    /** Whether logs or their annex are left, and a member can take them or may need them. */
+    /** Whether logs or their attachment are left, and a member can take them or may need them. */
     public boolean isHandingOver() {
         return isHandingOver
-                && !estates.isPlaced()
+                && !handover.isPlaced()
                 && (origins.expectsPeers()
                         || peers.standby(any -> true).isPresent()
                         || (unplacedMessages() > 0 && mayBeMissed()));
@@ -356,7 +367,7 @@ public final class ReplayNode {
 
     /** The number of messages in the logs that no heir has yet. */
     public long unplacedMessages() {
-        return estates.unplacedMessages();
+        return handover.unplacedMessages();
     }
 
     /** Does what the last inputs allow; returns whether something waits for a timeout. */
@@ -374,7 +385,7 @@ public final class ReplayNode {
         }
         boolean waits = logs.answerDue();
         waits |= reads.advance();
-        waits |= estates.advance();
+        waits |= handover.advance();
         return waits || !afterStart.isEmpty();
     }
 
@@ -383,7 +394,7 @@ public final class ReplayNode {
         origins.tick(limits);
         logs.inherited().keySet().removeIf(id -> origins.get(id) == null);
         trim();
-        annex.removeBefore(clock.ago(limits.memoryNs()));
+        attachment.removeBefore(clock.ago(limits.memoryNs()));
         ungreeted.values().removeIf(sinceNs -> clock.nowNs() - sinceNs > 2 * NotePeers.PATIENCE_NS);
         if (readings.isDue()) {
             announceClock();
@@ -433,6 +444,6 @@ public final class ReplayNode {
 
     /** The size of the logs of other nodes, also of those that are still arriving. */
     public long inheritedBytes() {
-        return LogStore.bytes(logs.inherited().values()) + estates.arrivingBytes();
+        return LogStore.bytes(logs.inherited().values()) + handover.arrivingBytes();
     }
 }

@@ -14,8 +14,7 @@ import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Settings;
-import io.nexusd.model.note.Note;
-import io.nexusd.model.note.ReplayNote;
+import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
@@ -40,7 +39,7 @@ public final class ReplayService implements NoteExchange.Protocol {
     private final NoteExchange notes;
     private final ReplayNode node;
     private final Runnable balance;
-    private final Annex annex;
+    private final Attachment attachment;
     /** Read by metrics scrapes on other threads. */
     private final AtomicLong coveredSeconds = new AtomicLong();
 
@@ -56,18 +55,18 @@ public final class ReplayService implements NoteExchange.Protocol {
             NoteExchange notes,
             BiPredicate<NodeId, List<String>> isRouted,
             Store store,
-            Annex annex,
+            Attachment attachment,
             Settings settings,
             Runnable balance) {
         this.balance = balance;
         this.bus = bus;
         this.meters = meters;
         this.notes = notes;
-        this.annex = annex;
+        this.attachment = attachment;
         node = new ReplayNode(
                 notes.peers(),
                 store,
-                annex,
+                attachment,
                 settings.cluster().id(),
                 new ReplayLimits(0, 0, settings.history().lingerMs() * 1_000_000L),
                 isRouted,
@@ -151,7 +150,7 @@ public final class ReplayService implements NoteExchange.Protocol {
 
     /** Begins to hand over the logs. */
     public void handOver(Vertx vertx, int withinMs) {
-        long delayMs = annex.hasOwn()
+        long delayMs = attachment.hasOwn()
                         && notes.peers().joining().hasMet()
                         && node.bytes() > SMALL_LOG_BYTES
                         && withinMs >= 4 * RESUME_MS
@@ -171,9 +170,7 @@ public final class ReplayService implements NoteExchange.Protocol {
 
     @Override
     public void onNote(NodeId from, Note note) {
-        if (note instanceof ReplayNote replay) {
-            node.onNote(from, replay);
-        }
+        node.onNote(from, note);
         // Logs and copies of jobs arrive as notes.
         balance.run();
     }

@@ -2,7 +2,8 @@ package io.nexusd.core.replay;
 
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.ReplayNote.Fetch;
+import io.nexusd.proto.notes.Wire.Fetch;
+import io.nexusd.proto.notes.Wire.Note;
 import java.util.List;
 
 /**
@@ -49,7 +50,11 @@ final class TopicWitnesses {
 
     /** The member has no log of this node, so it answers at once with an empty page. The fetches of subscriptions have positive ids. */
     private void ask(NodeId member) {
-        peers.send(member, new Fetch(-announced, peers.self().value(), List.of("#"), 0, 0));
+        Fetch.Builder fetch = Fetch.newBuilder()
+                .setId(-announced)
+                .setOrigin(peers.self().value())
+                .addFilters("#");
+        peers.send(member, Note.newBuilder().setFetch(fetch));
     }
 
     void onPage(long id) {

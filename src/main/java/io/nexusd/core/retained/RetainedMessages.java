@@ -16,7 +16,7 @@ import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Topic;
-import io.nexusd.model.note.RetainedNote;
+import io.nexusd.proto.notes.Wire.Retained;
 import io.nexusd.security.Audit;
 import io.nexusd.telemetry.FetchLog;
 import io.nexusd.telemetry.LogValue;
@@ -311,7 +311,7 @@ public final class RetainedMessages implements RetainedPublishes {
     }
 
     /** A neighbour has new retained messages. */
-    public void onNote(NodeId from, RetainedNote note) {
+    public void onNote(NodeId from, Retained note) {
         relay.onNote(from, note);
     }
 

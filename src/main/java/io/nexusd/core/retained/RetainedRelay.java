@@ -9,8 +9,9 @@ import io.nexusd.core.cluster.Spread;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.RetainedNote;
-import io.nexusd.model.note.RetainedNote.Change;
+import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Retained;
+import io.nexusd.proto.notes.Wire.Retained.Change;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -69,12 +70,13 @@ final class RetainedRelay {
     /** The store has taken a message in place of an older one, or as the first of its topic. */
     void onStored(Envelope message) {
         String topic = message.topic();
-        Change change = new Change(
-                topic,
-                message.timestampMs(),
-                message.source(),
-                message.messageId(),
-                message.payload().isEmpty());
+        Change change = Change.newBuilder()
+                .setTopic(topic)
+                .setTimestampMs(message.timestampMs())
+                .setSource(message.source())
+                .setMessageId(message.messageId())
+                .setCleared(message.payload().isEmpty())
+                .build();
         if (!spread.relay(topic, change)) {
             return;
         }
@@ -83,16 +85,22 @@ final class RetainedRelay {
         schedule();
     }
 
-    private static List<RetainedNote> notes(Map<String, Change> byTopic) {
+    private static List<Note> notes(Map<String, Change> byTopic) {
         return Parts.of(List.copyOf(byTopic.values()), change -> 1, CHANGES_PER_NOTE).stream()
-                .map(RetainedNote::new)
+                .map(part -> Note.newBuilder()
+                        .setRetained(Retained.newBuilder().addAllChanges(part))
+                        .build())
                 .toList();
     }
 
-    void onNote(NodeId from, RetainedNote note) {
-        for (Change change : note.changes()) {
+    void onNote(NodeId from, Retained note) {
+        for (Change change : note.getChangesList()) {
             Version version = new Version(
-                    change.topic(), change.timestampMs(), change.source(), change.messageId(), change.isCleared());
+                    change.getTopic(),
+                    change.getTimestampMs(),
+                    change.getSource(),
+                    change.getMessageId(),
+                    change.getCleared());
             if (store.wants(version)) {
                 wanted.merge(
                         version.topic(),

@@ -4,9 +4,9 @@ import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Polls;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.RoamingNote;
 import io.nexusd.proto.admin.GetMqttClientsResponse;
 import io.nexusd.proto.admin.MqttClient;
+import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Roll;
 import io.nexusd.proto.notes.Wire.RollCall;
 import java.util.Comparator;
@@ -42,7 +42,7 @@ final class ClientCensus {
                 id -> {
                     RollCall call = wanted.toBuilder().setId(id).setLimit(limit).build();
                     own.accept(call, roll -> polls.onAnswer(peers.self(), id, roll));
-                    return new RoamingNote.RollCall(call);
+                    return Note.newBuilder().setRollCall(call).build();
                 },
                 ClientCensus::sum,
                 (sum, silent) -> reply.accept(GetMqttClientsResponse.newBuilder()
@@ -77,16 +77,11 @@ final class ClientCensus {
                 .map(peers::name);
     }
 
-    void onRollCall(NodeId from, RoamingNote.RollCall call) {
-        own.accept(
-                call.message(),
-                roll -> peers.waves()
-                        .answer(
-                                from,
-                                call,
-                                new RoamingNote.Roll(roll.toBuilder()
-                                        .setId(call.message().getId())
-                                        .build())));
+    void onRollCall(NodeId from, Note question) {
+        own.accept(question.getRollCall(), roll -> {
+            Roll.Builder answer = roll.toBuilder().setId(question.getRollCall().getId());
+            peers.waves().answer(from, question, Note.newBuilder().setRoll(answer));
+        });
     }
 
     void onRoll(NodeId from, Roll roll) {

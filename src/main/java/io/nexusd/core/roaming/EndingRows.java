@@ -3,30 +3,31 @@ package io.nexusd.core.roaming;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.disk.Disk;
 import io.nexusd.model.Bytes;
-import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.model.SessionEpochs;
+import io.nexusd.proto.notes.Wire.Epoch;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The {@link Endings} in the data directory: a row for each key and principal, with the stamp as its number. */
 public record EndingRows(Disk disk) {
-    public Future<List<Title>> load() {
-        List<Title> endings = new ArrayList<>();
+    public Future<List<Epoch>> load() {
+        List<Epoch> endings = new ArrayList<>();
         return disk.load(Table.ENDINGS, row -> {
                     int slash = row.key().indexOf('/');
-                    endings.add(
-                            new Title(row.key().substring(0, slash), row.key().substring(slash + 1), row.number()));
+                    endings.add(SessionEpochs.of(
+                            row.key().substring(0, slash), row.key().substring(slash + 1), row.number()));
                 })
                 .map(endings);
     }
 
-    public void write(Title ending, boolean isKept) {
+    public void write(Epoch ending, boolean isKept) {
         // While the disk fails, the changes of clients with random ids would collect without a bound.
         if (disk.isOn() && !disk.isFailing()) {
-            String key = ending.key() + "/" + ending.owner();
+            String key = ending.getKey() + "/" + ending.getOwner();
             disk.delete(Table.ENDINGS, key, 0, Long.MAX_VALUE);
             if (isKept) {
-                disk.put(Table.ENDINGS, key, ending.stamp(), Bytes.EMPTY, null);
+                disk.put(Table.ENDINGS, key, ending.getStamp(), Bytes.EMPTY, null);
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.nexusd.core.roaming;
 
 import io.nexusd.bus.Roaming.Cause;
+import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.bus.Roaming.Release;
 import io.nexusd.bus.Roaming.Released;
 import io.nexusd.core.cluster.NotePeers;
@@ -8,10 +9,9 @@ import io.nexusd.core.cluster.Transfer;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.RoamingNote;
-import io.nexusd.model.note.RoamingNote.Parcel;
-import io.nexusd.model.note.RoamingNote.Testament;
-import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.model.SessionEpochs;
+import io.nexusd.proto.notes.Wire.Epoch;
+import io.nexusd.proto.notes.Wire.Replica;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -36,10 +36,10 @@ final class Holdings implements Transfer.Cargo<Parcel> {
 
     private final NotePeers peers;
     private final RoamingNode.Frontend frontend;
-    private final Consumer<Title> onGone;
+    private final Consumer<Epoch> onGone;
     private final Endings endings;
     private final Transfer<Parcel> transfers;
-    private final Map<String, Title> held = new HashMap<>();
+    private final Map<String, Epoch> held = new HashMap<>();
     /** The sessions that the frontend was asked for or has given up, with the node that wants each. */
     private final Map<String, Optional<NodeId>> leaving = new HashMap<>();
 
@@ -48,22 +48,22 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     /** The held sessions that came from the disk, and whose clients have not connected since. */
     private final Set<String> restored = new HashSet<>();
     /** The wills that wait for the answer to the node that has taken their client id. */
-    private final Map<String, Testament> wills = new BoundedMap<>(REMEMBERED_MOVES);
+    private final Map<String, Replica> wills = new BoundedMap<>(REMEMBERED_MOVES);
 
     private final Map<String, NodeId> moved = new BoundedMap<>(REMEMBERED_MOVES);
     /** A parcel comes again if its confirmation was lost. */
-    private final Map<String, Title> adopted = new BoundedMap<>(REMEMBERED_ARRIVALS);
+    private final Map<String, Epoch> adopted = new BoundedMap<>(REMEMBERED_ARRIVALS);
     /** The sessions of a draining node that wait for an heir, by what that needs. */
     private final Map<Capability, Deque<Parcel>> orphans = new EnumMap<>(Capability.class);
     /** The subscriptions that have the streams of held names. */
     private final Map<String, String> holders = new HashMap<>();
 
-    private final List<Title> arrivals = new ArrayList<>();
+    private final List<Epoch> arrivals = new ArrayList<>();
     /** Null unless this node drains. */
     private Parcel lastOrphan;
 
     /** Creates empty holdings, which call {@code onGone} when a session has ended or has reached another node. */
-    Holdings(NotePeers peers, RoamingNode.Frontend frontend, Endings endings, Consumer<Title> onGone) {
+    Holdings(NotePeers peers, RoamingNode.Frontend frontend, Endings endings, Consumer<Epoch> onGone) {
         this.endings = endings;
         this.onGone = onGone;
         this.peers = peers;
@@ -76,11 +76,11 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     }
 
     /** Null if this node has no session under the key. */
-    Title get(String key) {
+    Epoch get(String key) {
         return held.get(key);
     }
 
-    List<Title> titles() {
+    List<Epoch> epochs() {
         return List.copyOf(held.values());
     }
 
@@ -97,26 +97,26 @@ final class Holdings implements Transfer.Cargo<Parcel> {
         return Optional.ofNullable(moved.get(key));
     }
 
-    void restore(Title title) {
-        hold(title);
-        restored.add(title.key());
+    void restore(Epoch epoch) {
+        hold(epoch);
+        restored.add(epoch.getKey());
     }
 
     boolean isRestored(String key) {
         return restored.contains(key);
     }
 
-    void hold(Title title) {
-        restored.remove(title.key());
-        held.put(title.key(), title);
-        moved.remove(title.key());
-        holders.remove(title.key());
-        unprotected.remove(title.key());
+    void hold(Epoch epoch) {
+        restored.remove(epoch.getKey());
+        held.put(epoch.getKey(), epoch);
+        moved.remove(epoch.getKey());
+        holders.remove(epoch.getKey());
+        unprotected.remove(epoch.getKey());
     }
 
     /** Notes the subscription that has got a name. */
-    void setHolder(Title title, String holder) {
-        holders.put(title.key(), holder);
+    void setHolder(Epoch epoch, String holder) {
+        holders.put(epoch.getKey(), holder);
     }
 
     /** Whether a subscription that resumes a name, if there is one, finds another one connected. */
@@ -126,60 +126,60 @@ final class Holdings implements Transfer.Cargo<Parcel> {
                 && !holders.getOrDefault(key, resumer).equals(resumer);
     }
 
-    void setProtected(Title title, boolean isProtected) {
+    void setProtected(Epoch epoch, boolean isProtected) {
         if (isProtected) {
-            unprotected.remove(title.key());
-        } else if (title.equals(held.get(title.key()))) {
-            unprotected.add(title.key());
+            unprotected.remove(epoch.getKey());
+        } else if (epoch.equals(held.get(epoch.getKey()))) {
+            unprotected.add(epoch.getKey());
         }
     }
 
     /** Whether a held session keeps another principal from its client id. */
-    boolean excludes(Title own, Title other) {
-        return !own.owner().equals(other.owner()) && !unprotected.contains(own.key());
+    boolean excludes(Epoch own, Epoch other) {
+        return !own.getOwner().equals(other.getOwner()) && !unprotected.contains(own.getKey());
     }
 
     /** The sessions that have arrived or returned since the last call. */
-    List<Title> takeArrivals() {
-        List<Title> taken = List.copyOf(arrivals);
+    List<Epoch> takeArrivals() {
+        List<Epoch> taken = List.copyOf(arrivals);
         arrivals.clear();
         return taken;
     }
 
-    Optional<Testament> takeWill(String key) {
+    Optional<Replica> takeWill(String key) {
         return Optional.ofNullable(wills.remove(key));
     }
 
     /** Passes a session to the frontend, unless this node has a later one under its id. */
     void adopt(Parcel parcel) {
-        Title known = held.get(parcel.title().key());
-        if (parcel.isStored() && endings.after(parcel.title()).isPresent()) {
+        Epoch known = held.get(parcel.epoch().getKey());
+        if (parcel.isStored() && endings.after(parcel.epoch()).isPresent()) {
             // It may have returned from a transfer, and then has rows here.
-            frontend.onPlaced(parcel.title());
-        } else if (known == null || known.stamp() < parcel.title().stamp()) {
-            hold(parcel.title());
+            frontend.onPlaced(parcel.epoch());
+        } else if (known == null || known.getStamp() < parcel.epoch().getStamp()) {
+            hold(parcel.epoch());
             frontend.onArrived(parcel);
-            arrivals.add(parcel.title());
+            arrivals.add(parcel.epoch());
         } else if (parcel.isStored()
-                || !parcel.title().equals(adopted.get(parcel.title().key()))) {
+                || !parcel.epoch().equals(adopted.get(parcel.epoch().getKey()))) {
             frontend.onOutdated(parcel);
         }
-        adopted.put(parcel.title().key(), parcel.title());
+        adopted.put(parcel.epoch().getKey(), parcel.epoch());
     }
 
     /** Takes a session from the frontend. Without a receiver it ends. */
-    void release(Title title, Optional<NodeId> receiver, Cause cause) {
-        held.remove(title.key());
-        holders.remove(title.key());
-        restored.remove(title.key());
-        unprotected.remove(title.key());
-        leaving.put(title.key(), receiver);
-        frontend.release(new Release(title, receiver.isPresent(), cause));
+    void release(Epoch epoch, Optional<NodeId> receiver, Cause cause) {
+        held.remove(epoch.getKey());
+        holders.remove(epoch.getKey());
+        restored.remove(epoch.getKey());
+        unprotected.remove(epoch.getKey());
+        leaving.put(epoch.getKey(), receiver);
+        frontend.release(new Release(epoch, receiver.isPresent(), cause));
     }
 
     void onReleased(Released released) {
-        String key = released.title().key();
-        if (held.remove(key, released.title())) {
+        String key = released.epoch().getKey();
+        if (held.remove(key, released.epoch())) {
             unprotected.remove(key);
             holders.remove(key);
             restored.remove(key);
@@ -188,7 +188,7 @@ final class Holdings implements Transfer.Cargo<Parcel> {
         Optional<NodeId> receiver = leaving.getOrDefault(key, Optional.empty());
         if (released.parcel().isEmpty()) {
             leaving.remove(key);
-            onGone.accept(released.title());
+            onGone.accept(released.epoch());
         } else if (receiver.isPresent()) {
             transfers.send(receiver.get(), released.parcel().get());
         } else {
@@ -209,29 +209,28 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     @Override
     public Iterator<Transfer.Piece> pieces(Parcel parcel, NodeId receiver, long id) {
         if (peers.has(receiver, Capability.MERGE)) {
-            endings.of(parcel.title())
-                    .ifPresent(ending -> peers.send(receiver, new RoamingNote.Ended(List.of(ending))));
+            endings.of(parcel.epoch()).ifPresent(ending -> peers.send(receiver, Endings.note(List.of(ending))));
         }
-        return Parcels.cut(parcel, id).iterator();
+        return Parcels.cut(parcel, id, peers.clock());
     }
 
     @Override
     public void onPlaced(Parcel parcel, NodeId to) {
-        leaving.remove(parcel.title().key());
-        moved.put(parcel.title().key(), to);
-        onGone.accept(parcel.title());
-        frontend.onPlaced(parcel.title());
+        leaving.remove(parcel.epoch().getKey());
+        moved.put(parcel.epoch().getKey(), to);
+        onGone.accept(parcel.epoch());
+        frontend.onPlaced(parcel.epoch());
     }
 
     @Override
     public void onReturned(Parcel parcel) {
         if (peers.isDraining(peers.self())) {
-            leaving.put(parcel.title().key(), Optional.empty());
+            leaving.put(parcel.epoch().getKey(), Optional.empty());
             lastOrphan = parcel;
-            orphans.computeIfAbsent(parcel.title().capability(), needed -> new ArrayDeque<>())
+            orphans.computeIfAbsent(SessionEpochs.capability(parcel.epoch()), needed -> new ArrayDeque<>())
                     .add(parcel);
         } else {
-            leaving.remove(parcel.title().key());
+            leaving.remove(parcel.epoch().getKey());
             adopt(parcel);
         }
     }

@@ -1,65 +1,65 @@
 package io.nexusd.core.roaming;
 
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.RoamingNote.Testament;
-import io.nexusd.model.note.RoamingNote.Testaments;
+import io.nexusd.proto.notes.Wire.Replica;
+import io.nexusd.proto.notes.Wire.Replicas;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What a standby keeps of the {@link TestamentCopies} of other nodes, within a limit of bytes. Does no I/O. Not thread-safe. */
+/** What a standby keeps of the {@link SessionReplication} of other nodes, within a limit of bytes. Does no I/O. Not thread-safe. */
 final class InheritedCopies {
     /** A node is the standby of about one other, and of two while a dead one is not removed yet. */
-    private static final long MAX_BYTES = 2 * TestamentCopies.MAX_BYTES;
+    private static final long MAX_BYTES = 2 * SessionReplication.MAX_BYTES;
 
-    private final Map<NodeId, Map<String, Testament>> copies = new HashMap<>();
+    private final Map<NodeId, Map<String, Replica>> copies = new HashMap<>();
     private long bytes;
     private long uncopied;
 
-    void apply(NodeId holder, Testaments note) {
-        if (note.isFirst()) {
+    void apply(NodeId holder, Replicas note) {
+        if (note.getFirst()) {
             take(holder);
         }
-        Map<String, Testament> kept = copies.computeIfAbsent(holder, node -> new HashMap<>());
-        for (Testament copy : note.changes()) {
-            remove(holder, copy.title().key());
-            if (!copy.will().isEmpty() && reserve(copy)) {
-                kept.put(copy.title().key(), copy);
+        Map<String, Replica> kept = copies.computeIfAbsent(holder, node -> new HashMap<>());
+        for (Replica copy : note.getChangesList()) {
+            remove(holder, copy.getEpoch().getKey());
+            if (!copy.getState().isEmpty() && reserve(copy)) {
+                kept.put(copy.getEpoch().getKey(), copy);
             }
         }
     }
 
     /** The copies by holder and key, for reading. */
-    Map<NodeId, Map<String, Testament>> byHolder() {
+    Map<NodeId, Map<String, Replica>> byHolder() {
         return Collections.unmodifiableMap(copies);
     }
 
     /** Removes a copy of a known holder, if it exists. */
     void remove(NodeId holder, String key) {
-        bytes -= TestamentCopies.bytes(copies.get(holder).remove(key));
+        bytes -= SessionReplication.bytes(copies.get(holder).remove(key));
     }
 
     /** Removes and returns the copies of a node. */
-    List<Testament> take(NodeId holder) {
-        Map<String, Testament> kept = copies.remove(holder);
-        List<Testament> taken = kept == null ? List.of() : List.copyOf(kept.values());
+    List<Replica> take(NodeId holder) {
+        Map<String, Replica> kept = copies.remove(holder);
+        List<Replica> taken = kept == null ? List.of() : List.copyOf(kept.values());
         taken.forEach(this::release);
         return taken;
     }
 
     /** Counts a copy against the limit, or as uncopied if there is no room. */
-    boolean reserve(Testament copy) {
-        if (bytes + TestamentCopies.bytes(copy) > MAX_BYTES) {
+    boolean reserve(Replica copy) {
+        if (bytes + SessionReplication.bytes(copy) > MAX_BYTES) {
             uncopied++;
             return false;
         }
-        bytes += TestamentCopies.bytes(copy);
+        bytes += SessionReplication.bytes(copy);
         return true;
     }
 
-    void release(Testament copy) {
-        bytes -= TestamentCopies.bytes(copy);
+    void release(Replica copy) {
+        bytes -= SessionReplication.bytes(copy);
     }
 
     /** The number of copies since the start for which there was no room. */

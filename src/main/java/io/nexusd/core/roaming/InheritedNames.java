@@ -1,13 +1,15 @@
 package io.nexusd.core.roaming;
 
+import io.nexusd.bus.Roaming.Parcel;
+import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.codec.NameState;
+import io.nexusd.model.Bytes;
 import io.nexusd.model.Loss;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.RoamingNote.Parcel;
-import io.nexusd.model.note.RoamingNote.Spare;
-import io.nexusd.model.note.RoamingNote.Testament;
-import io.nexusd.model.note.RoamingNote.Testaments;
-import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.model.SessionEpochs;
+import io.nexusd.proto.notes.Wire.Epoch;
+import io.nexusd.proto.notes.Wire.Replica;
+import io.nexusd.proto.notes.Wire.Replicas;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -18,16 +20,22 @@ import java.util.Set;
  * these from the origin logs. Does no I/O. Not thread-safe.
  */
 final class InheritedNames {
+    /** The copy of a name, with which it continues if its holder does not answer. */
+    record Spare(NodeId holder, Replica copy) {}
+
     private final InheritedCopies copies = new InheritedCopies();
 
-    /** The session that continues a copy. Its title is just earlier than that of the original, which prevails if its node returns. */
-    static Parcel parcel(Testament copy) {
-        Title title = copy.title();
-        return new Parcel(new Title(title.key(), title.owner(), title.stamp() - 1), copy.will(), List.of());
+    /** The session that continues a copy. Its epoch is just earlier than that of the original, which prevails if its node returns. */
+    static Parcel parcel(Replica copy) {
+        Epoch epoch = copy.getEpoch();
+        return new Parcel(
+                SessionEpochs.of(epoch.getKey(), epoch.getOwner(), epoch.getStamp() - 1),
+                Bytes.wrap(copy.getState().toByteArray()),
+                List.of());
     }
 
     /** The copy of a name whose messages stay on the disk of a node. It begins after them, and has a gap until that node returns. */
-    static Testament afterStored(Parcel stored, NodeId holder) {
+    static Replica afterStored(Parcel stored, NodeId holder) {
         NameState name = NameState.decode(stored.state());
         List<NameState.Gap> gaps = stored.messages().isEmpty()
                 ? List.of()
@@ -36,9 +44,9 @@ final class InheritedNames {
                         holder.value(),
                         stored.messages().get(0).timestampMs(),
                         stored.messages().get(stored.messages().size() - 1).timestampMs()));
-        return new Testament(
-                stored.title(),
-                new NameState(
+        return Replica.newBuilder()
+                .setEpoch(stored.epoch())
+                .setState(EnvelopeEncoder.toProto(new NameState(
                                 name.name(),
                                 name.caller(),
                                 name.filters(),
@@ -50,11 +58,11 @@ final class InheritedNames {
                                 0,
                                 gaps,
                                 name.written())
-                        .encode(),
-                0);
+                        .encode()))
+                .build();
     }
 
-    void onCopies(NodeId holder, Testaments note) {
+    void onCopies(NodeId holder, Replicas note) {
         copies.apply(holder, note);
     }
 
@@ -64,15 +72,15 @@ final class InheritedNames {
                 .filter(ofHolder -> ofHolder.getValue().containsKey(key))
                 .map(ofHolder ->
                         new Spare(ofHolder.getKey(), ofHolder.getValue().get(key)))
-                .max(Comparator.comparingLong(spare -> spare.copy().title().stamp()));
+                .max(Comparator.comparingLong(spare -> spare.copy().getEpoch().getStamp()));
     }
 
-    /** Forgets the copies that are earlier than a title which a node holds. */
-    void onHeld(Title title) {
+    /** Forgets the copies that are earlier than an epoch which a node holds. */
+    void onHeld(Epoch epoch) {
         copies.byHolder().forEach((holder, kept) -> {
-            Testament copy = kept.get(title.key());
-            if (copy != null && copy.title().stamp() < title.stamp()) {
-                copies.remove(holder, title.key());
+            Replica copy = kept.get(epoch.getKey());
+            if (copy != null && copy.getEpoch().getStamp() < epoch.getStamp()) {
+                copies.remove(holder, epoch.getKey());
             }
         });
     }

@@ -6,10 +6,12 @@ import io.nexusd.core.cluster.Parts;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.RemovalReason;
-import io.nexusd.model.note.RoamingNote.Executed;
-import io.nexusd.model.note.RoamingNote.Testament;
-import io.nexusd.model.note.RoamingNote.Testaments;
-import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.model.SessionEpochs;
+import io.nexusd.proto.notes.Wire.Epoch;
+import io.nexusd.proto.notes.Wire.Epochs;
+import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Replica;
+import io.nexusd.proto.notes.Wire.Replicas;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,9 +33,9 @@ final class InheritedWills {
 
     private static final int REMEMBERED_CLAIMS = 32_768;
     private static final int REMEMBERED_HOLDERS = 4;
-    private static final int TITLES_PER_NOTE = 2048;
+    private static final int EPOCHS_PER_NOTE = 2048;
 
-    private record Waiting(Testament will, NodeId holder, long sinceNs, long dueNs) {}
+    private record Waiting(Replica will, NodeId holder, long sinceNs, long dueNs) {}
 
     private final NotePeers peers;
     private final RoamingNode.Frontend frontend;
@@ -44,7 +46,7 @@ final class InheritedWills {
     /** The stamps of the latest connections, by the hashes of their keys and owners. */
     private final Map<Long, Long> latest = BoundedMap.leastRecentlyUsed(REMEMBERED_CLAIMS);
     /** What was published for each holder, which learns of it if it returns. */
-    private final Map<NodeId, List<Title>> executed = new BoundedMap<>(REMEMBERED_HOLDERS);
+    private final Map<NodeId, List<Epoch>> executed = new BoundedMap<>(REMEMBERED_HOLDERS);
 
     private long tickedNs;
     private long doubtEndsNs;
@@ -56,26 +58,26 @@ final class InheritedWills {
         doubtEndsNs = tickedNs;
     }
 
-    /** Identifies the key and the owner of a title. */
-    static long hash(Title title) {
-        long hash = title.owner().hashCode();
-        for (int i = 0; i < title.key().length(); i++) {
-            hash = hash * 1_099_511_628_211L + title.key().charAt(i);
+    /** Identifies the key and the owner of an epoch. */
+    static long hash(Epoch epoch) {
+        long hash = epoch.getOwner().hashCode();
+        for (int i = 0; i < epoch.getKey().length(); i++) {
+            hash = hash * 1_099_511_628_211L + epoch.getKey().charAt(i);
         }
         return hash;
     }
 
     /** A client has connected, to this node or another. */
-    void onClaimed(Title title) {
-        latest.merge(hash(title), title.stamp(), Math::max);
-        Waiting one = waiting.get(title.key());
+    void onClaimed(Epoch epoch) {
+        latest.merge(hash(epoch), epoch.getStamp(), Math::max);
+        Waiting one = waiting.get(epoch.getKey());
         if (one != null && isOutdated(one.will())) {
-            forget(title.key());
+            forget(epoch.getKey());
         }
     }
 
-    private boolean isOutdated(Testament will) {
-        return latest.getOrDefault(hash(will.title()), 0L) > will.title().stamp();
+    private boolean isOutdated(Replica will) {
+        return latest.getOrDefault(hash(will.getEpoch()), 0L) > will.getEpoch().getStamp();
     }
 
     private void forget(String key) {
@@ -85,10 +87,10 @@ final class InheritedWills {
         }
     }
 
-    void onCopies(NodeId from, Testaments note) {
+    void onCopies(NodeId from, Replicas note) {
         if (peers.isMember(from)) {
             copies.apply(from, note);
-        } else if (note.isFirst()) {
+        } else if (note.getFirst()) {
             copies.take(from);
         }
     }
@@ -100,10 +102,10 @@ final class InheritedWills {
 
     /** A node that leaves has published its wills, and one that was dismissed still has its clients. */
     void onDown(NodeId holder, RemovalReason reason) {
-        List<Testament> wills = copies.take(holder);
+        List<Replica> wills = copies.take(holder);
         if (reason == RemovalReason.DEAD || reason == RemovalReason.REPLACED) {
             wills.forEach(will ->
-                    await(will, holder, Math.max(GRACE_NS, Math.min(will.delayMs(), MAX_DELAY_MS) * 1_000_000)));
+                    await(will, holder, Math.max(GRACE_NS, Math.min(will.getDelayMs(), MAX_DELAY_MS) * 1_000_000)));
         }
     }
 
@@ -111,13 +113,13 @@ final class InheritedWills {
     void onUp(NodeId holder) {
         waiting.values().stream()
                 .filter(one -> one.holder().equals(holder))
-                .map(one -> one.will().title().key())
+                .map(one -> one.will().getEpoch().getKey())
                 .toList()
                 .forEach(this::forget);
     }
 
     /** Keeps a will of this node, or one that came too late for its takeover, until later connections would be known. */
-    void postpone(Testament will) {
+    void postpone(Replica will) {
         if (peers.joining().mayMeetPeers()) {
             await(will, peers.self(), DOUBT_NS);
         } else {
@@ -125,22 +127,22 @@ final class InheritedWills {
         }
     }
 
-    private void await(Testament will, NodeId holder, long delayNs) {
+    private void await(Replica will, NodeId holder, long delayNs) {
         if (!isOutdated(will)) {
-            forget(will.title().key());
+            forget(will.getEpoch().getKey());
             if (copies.reserve(will)) {
                 long nowNs = peers.clock().nowNs();
-                waiting.put(will.title().key(), new Waiting(will, holder, nowNs, nowNs + delayNs));
+                waiting.put(will.getEpoch().getKey(), new Waiting(will, holder, nowNs, nowNs + delayNs));
             }
         }
     }
 
     /** The standby of this node has published these wills. */
-    void onExecuted(Executed note) {
-        for (Title title : note.titles()) {
+    void onExecuted(Epochs note) {
+        for (Epoch epoch : note.getEpochsList()) {
             // As if the client had connected again, which also stops a will that is about to be postponed.
-            onClaimed(new Title(title.key(), title.owner(), title.stamp() + 1));
-            frontend.onWillSpent(title);
+            onClaimed(SessionEpochs.of(epoch.getKey(), epoch.getOwner(), epoch.getStamp() + 1));
+            frontend.onWillSpent(epoch);
         }
     }
 
@@ -158,8 +160,11 @@ final class InheritedWills {
         executed.entrySet().removeIf(entry -> {
             boolean hasReturned = peers.isReachable(entry.getKey());
             if (hasReturned) {
-                Parts.of(entry.getValue(), title -> 1, TITLES_PER_NOTE)
-                        .forEach(part -> peers.send(entry.getKey(), new Executed(part)));
+                Parts.of(entry.getValue(), epoch -> 1, EPOCHS_PER_NOTE)
+                        .forEach(part -> peers.send(
+                                entry.getKey(),
+                                Note.newBuilder()
+                                        .setWillsPublished(Epochs.newBuilder().addAllEpochs(part))));
             }
             return hasReturned;
         });
@@ -171,10 +176,10 @@ final class InheritedWills {
     }
 
     private void execute(Waiting one) {
-        forget(one.will().title().key());
+        forget(one.will().getEpoch().getKey());
         if (!one.holder().equals(peers.self())) {
             executed.computeIfAbsent(one.holder(), node -> new ArrayList<>())
-                    .add(one.will().title());
+                    .add(one.will().getEpoch());
         }
         long lateMs = (peers.clock().nowNs() - one.sinceNs()) / 1_000_000;
         frontend.onWillDue(new DueWill(one.will(), one.holder(), Math.max(1, lateMs)));

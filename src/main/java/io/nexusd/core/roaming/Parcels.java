@@ -1,6 +1,9 @@
 package io.nexusd.core.roaming;
 
+import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.codec.EnvelopeEncoder;
+import io.nexusd.codec.PackedCodec;
+import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Parts;
 import io.nexusd.core.cluster.Transfer;
@@ -9,11 +12,12 @@ import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.RoamingNote.Parcel;
-import io.nexusd.model.note.RoamingNote.Piece;
-import io.nexusd.model.note.RoamingNote.Taken;
+import io.nexusd.model.Packed;
+import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Piece;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,57 +47,74 @@ final class Parcels {
         clearedNs = peers.clock().nowNs();
     }
 
-    static List<Transfer.Piece> cut(Parcel parcel, long serial) {
+    /** Each piece is encoded when it is due. */
+    static Iterator<Transfer.Piece> cut(Parcel parcel, long serial, MeshClock clock) {
         List<List<Envelope>> parts = parcel.messages().isEmpty()
                 ? List.of(List.of())
                 : Parts.of(parcel.messages(), Envelope::memoryBytes, PIECE_BYTES - PIECE_OVERHEAD_BYTES);
-        List<Transfer.Piece> pieces = new ArrayList<>();
-        int offset = 0;
+
         long storedBytes = parcel.isStored()
                 ? PIECE_OVERHEAD_BYTES
                         + parcel.messages().stream()
                                 .mapToLong(message -> Heap.ofArray(message.memoryBytes()) + QUEUED_BYTES)
                                 .sum()
                 : 0;
-        for (List<Envelope> part : parts) {
-            boolean isLast = pieces.size() == parts.size() - 1;
-            Bytes state = isLast ? parcel.state() : Bytes.EMPTY;
-            pieces.add(new Transfer.Piece(
-                    List.of(new Piece(
-                            serial,
-                            offset,
-                            isLast,
-                            new Parcel(parcel.title(), state, part, isLast ? parcel.passed() : Bytes.EMPTY),
-                            storedBytes)),
-                    PIECE_OVERHEAD_BYTES
-                            + state.size()
-                            + part.stream().mapToInt(Envelope::memoryBytes).sum()));
-            offset += part.size();
+        Piece.Builder piece =
+                Piece.newBuilder().setSerial(serial).setEpoch(parcel.epoch()).setStoredBytes(storedBytes);
+        return parts.stream()
+                .map(part -> next(piece, parcel, part, clock.nowNs()))
+                .iterator();
+    }
+
+    /** Turns the previous piece of a parcel into the next one. */
+    private static Transfer.Piece next(Piece.Builder piece, Parcel parcel, List<Envelope> part, long nowNs) {
+        List<Packed> packed = part.stream().map(Parcels::pack).toList();
+        piece.setOffset(piece.getOffset() + piece.getMessagesCount());
+        piece.clearMessages().addAllMessages(PackedCodec.encode(packed, nowNs));
+        if (piece.getOffset() + part.size() == parcel.messages().size()) {
+            piece.setLast(true)
+                    .setState(EnvelopeEncoder.toProto(parcel.state()))
+                    .setPassed(EnvelopeEncoder.toProto(parcel.passed()));
         }
-        return pieces;
+        int bytes = piece.getState().size()
+                + part.stream().mapToInt(Envelope::memoryBytes).sum();
+        return new Transfer.Piece(List.of(Note.newBuilder().setPiece(piece).build()), PIECE_OVERHEAD_BYTES + bytes);
+    }
+
+    /** A record needs a number above 0, which retained messages and those of older nodes lack. */
+    private static Packed pack(Envelope message) {
+        return Packed.of(message.numbered(message.number() + 1));
+    }
+
+    private static Envelope unpack(Packed packed) {
+        return packed.unpack().numbered(packed.number() - 1);
     }
 
     /** Takes a piece, and returns the parcel that it completes, which the caller confirms. A draining node takes none, and its sender learns why. */
     Optional<Parcel> onPiece(NodeId from, Piece piece) {
-        List<Envelope> messages = piece.offset() == 0 ? new ArrayList<>() : incoming.get(from);
+        List<Envelope> messages = piece.getOffset() == 0 ? new ArrayList<>() : incoming.get(from);
         incoming.remove(from);
         if (messages == null
-                || messages.size() != piece.offset()
+                || messages.size() != piece.getOffset()
                 || !peers.isMember(from)
                 || peers.isDraining(peers.self())) {
             return Optional.empty();
         }
-        Parcel content = piece.content();
-        for (Envelope message : content.messages()) {
+        for (Packed packed :
+                PackedCodec.decode(piece.getMessagesList(), peers.clock().nowNs())) {
+            Envelope message = unpack(packed);
             messages.add(shared.computeIfAbsent(
-                    message.messageId(), id -> piece.storedBytes() > 0 ? EnvelopeEncoder.withHead(message) : message));
+                    message.messageId(),
+                    id -> piece.getStoredBytes() > 0 ? EnvelopeEncoder.withHead(message) : message));
         }
-        if (!piece.isLast()) {
-            peers.send(from, new Taken(piece.serial()));
+        if (!piece.getLast()) {
+            peers.send(from, Note.newBuilder().setTaken(piece.getSerial()));
             incoming.put(from, messages);
             return Optional.empty();
         }
-        return Optional.of(new Parcel(content.title(), content.state(), messages, content.passed()));
+        Bytes state = Bytes.wrap(piece.getState().toByteArray());
+        Bytes passed = Bytes.wrap(piece.getPassed().toByteArray());
+        return Optional.of(new Parcel(piece.getEpoch(), state, messages, passed));
     }
 
     /** Forgets the pieces of the parcel that a member is sending. */

@@ -1,14 +1,15 @@
 package io.nexusd.core.roaming;
 
+import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.RoamingNote;
-import io.nexusd.model.note.RoamingNote.Parcel;
-import io.nexusd.model.note.RoamingNote.Piece;
-import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.model.SessionEpochs;
+import io.nexusd.proto.notes.Wire.Epoch;
+import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Piece;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** Takes the sessions that other nodes send, and declines the stored ones for which there is no room. Does no I/O. Not thread-safe. */
 final class Reception {
@@ -17,12 +18,12 @@ final class Reception {
     private final NotePeers peers;
     private final RoamingNode.Frontend frontend;
     private final Holdings holdings;
-    private final RivalTitles rivals;
+    private final RivalEpochs rivals;
     private final Parcels parcels;
     /** They wait until another copy has left this node, whose rows they would replace. The windows of their senders bound them. */
     private final List<Received> waiting = new ArrayList<>();
 
-    Reception(NotePeers peers, RoamingNode.Frontend frontend, Holdings holdings, RivalTitles rivals) {
+    Reception(NotePeers peers, RoamingNode.Frontend frontend, Holdings holdings, RivalEpochs rivals) {
         this.peers = peers;
         this.frontend = frontend;
         this.holdings = holdings;
@@ -31,33 +32,33 @@ final class Reception {
     }
 
     /** Takes a piece, given whether a client of this node waits for its session. */
-    void onPiece(NodeId from, Piece piece, BooleanSupplier isSought) {
-        Title title = piece.content().title();
-        peers.clock().observe(title.stamp());
-        if (piece.storedBytes() > 0
-                && !frontend.hasRoom(piece.storedBytes(), holdings.get(title.key()) != null)
-                && !isSought.getAsBoolean()) {
+    void onPiece(NodeId from, Piece piece, Predicate<String> isSought) {
+        Epoch epoch = piece.getEpoch();
+        peers.clock().observe(epoch.getStamp());
+        if (piece.getStoredBytes() > 0
+                && !frontend.hasRoom(piece.getStoredBytes(), holdings.get(epoch.getKey()) != null)
+                && !isSought.test(epoch.getKey())) {
             parcels.discard(from);
-            peers.send(from, new RoamingNote.Declined(piece.serial()));
+            peers.send(from, Note.newBuilder().setSessionDeclined(piece.getSerial()));
             return;
         }
         parcels.onPiece(from, piece)
-                .map(parcel -> new Received(from, piece.serial(), parcel))
+                .map(parcel -> new Received(from, piece.getSerial(), parcel))
                 .filter(received -> !adopt(received))
                 .ifPresent(waiting::add);
     }
 
     private boolean adopt(Received received) {
-        Title title = received.parcel().title();
-        if (received.parcel().isStored() && holdings.isLeaving(title.key())) {
+        Epoch epoch = received.parcel().epoch();
+        if (received.parcel().isStored() && holdings.isLeaving(epoch.getKey())) {
             return false;
         }
-        if (rivals.isOlder(received.from()) && !title.isName()) {
+        if (rivals.isOlder(received.from()) && !SessionEpochs.isName(epoch)) {
             // It does not say whether the session began with a clean start.
-            rivals.onEnded(title);
+            rivals.onEnded(epoch);
         }
         holdings.adopt(received.parcel());
-        frontend.whenStored(() -> peers.send(received.from(), new RoamingNote.Taken(received.serial())));
+        frontend.whenStored(() -> peers.send(received.from(), Note.newBuilder().setTaken(received.serial())));
         return true;
     }
 

@@ -7,27 +7,25 @@ import io.nexusd.bus.Roaming.Decided;
 import io.nexusd.bus.Roaming.DueWill;
 import io.nexusd.bus.Roaming.Loaded;
 import io.nexusd.bus.Roaming.Outcome;
+import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.bus.Roaming.Protection;
 import io.nexusd.bus.Roaming.Release;
 import io.nexusd.bus.Roaming.Released;
 import io.nexusd.core.cluster.Canvass;
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.roaming.InheritedNames.Spare;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.RemovalReason;
-import io.nexusd.model.note.RoamingNote;
-import io.nexusd.model.note.RoamingNote.Executed;
-import io.nexusd.model.note.RoamingNote.Parcel;
-import io.nexusd.model.note.RoamingNote.Piece;
-import io.nexusd.model.note.RoamingNote.Seek;
-import io.nexusd.model.note.RoamingNote.Sought;
-import io.nexusd.model.note.RoamingNote.Spare;
-import io.nexusd.model.note.RoamingNote.Taken;
-import io.nexusd.model.note.RoamingNote.Testament;
-import io.nexusd.model.note.RoamingNote.Testaments;
-import io.nexusd.model.note.RoamingNote.Title;
-import io.nexusd.model.note.RoamingNote.Titles;
+import io.nexusd.model.SessionEpochs;
+import io.nexusd.proto.notes.Wire.Epoch;
+import io.nexusd.proto.notes.Wire.Epochs;
+import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Replica;
+import io.nexusd.proto.notes.Wire.Replicas;
+import io.nexusd.proto.notes.Wire.Seek;
+import io.nexusd.proto.notes.Wire.Sought;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -43,23 +41,23 @@ import java.util.Set;
 /**
  * The part of a node in keeping one session for each client id, and for each name of a subscription. A node that lacks the session of a connecting client asks every member, and
  * the holder passes it on before it answers. Of two searches for one id, the earlier one ends first and then yields, so neither waits for
- * ever. A title never yields to an earlier one, so the latest remains. After each input the caller invokes {@link #advance}. Does no I/O. Not thread-safe.
+ * ever. An epoch never yields to an earlier one, so the latest remains. After each input the caller invokes {@link #advance}. Does no I/O. Not thread-safe.
  */
 public final class RoamingNode {
     private static final int MAX_UNANSWERED = 65_536;
     /** The part of the memory limit that endings may take. */
     private static final int ENDINGS_DIVISOR = 32;
-    /** Each standby that continues a name lowers its stamp by one. An ending reaches this far beyond its title, to void the original too. */
+    /** Each standby that continues a name lowers its stamp by one. An ending reaches this far beyond its epoch, to void the original too. */
     private static final int STANDBY_STEPS = 8;
     /** A node of this age has met the members of its mesh, so one that appears later was cut off. */
     private static final long YOUNG_NS = 30_000_000_000L;
-    /** The members that return from a partition within this time share one wave of titles. */
+    /** The members that return from a partition within this time share one wave of epochs. */
     private static final long GATHER_NS = 2_000_000_000L;
 
     /** A member that has been out of reach for less may return with its sessions. Within the time limit of a search. */
     private static final long SILENCE_NS = 8_000_000_000L;
 
-    /** The clocks of two nodes may differ by this much. A claim that is less behind a title may be the later one, and starts again. */
+    /** The clocks of two nodes may differ by this much. A claim that is less behind an epoch may be the later one, and starts again. */
     private static final long SKEW_NS = 1_000_000_000L;
 
     /** The owner of the state of the sessions. Its methods must not call back into this class. */
@@ -77,7 +75,7 @@ public final class RoamingNode {
         void onWillDue(DueWill will);
 
         /** Another node has published the will of a session of this one. */
-        void onWillSpent(Title title);
+        void onWillSpent(Epoch epoch);
 
         /** Runs an action when the sessions that have arrived are on disk, which may be never. */
         default void whenStored(Runnable action) {
@@ -85,7 +83,7 @@ public final class RoamingNode {
         }
 
         /** Another node has taken a session. */
-        default void onPlaced(Title title) {}
+        default void onPlaced(Epoch epoch) {}
 
         /** The number of members to expect after a restart has changed. */
         default void onMembers(Roaming.Members members) {}
@@ -96,20 +94,20 @@ public final class RoamingNode {
         }
 
         /** An ending is to be stored, or else deleted. */
-        default void onEnding(Title ending, boolean isKept) {}
+        default void onEnding(Epoch ending, boolean isKept) {}
     }
 
     /** A claim of this node. */
     private final class Search {
         private final Claim claim;
-        private final Title title;
+        private final Epoch epoch;
         private final long firstStamp;
         private final long untilNs;
         private final Canvass canvass = new Canvass(peers);
         /** The members that have answered, while a name is sought. */
         private final Set<NodeId> answered = new HashSet<>(0);
 
-        private final Map<NodeId, Testament> spares = new HashMap<>(0);
+        private final Map<NodeId, Replica> spares = new HashMap<>(0);
         private boolean isForeign;
 
         /** The highest stamp under which the same principal is known to have got the id. */
@@ -119,7 +117,7 @@ public final class RoamingNode {
             this.firstStamp = firstStamp;
             this.claim = claim;
             this.untilNs = untilNs;
-            title = new Title(claim.key(), claim.owner(), stamp);
+            epoch = SessionEpochs.of(claim.key(), claim.owner(), stamp);
         }
 
         void note(Spare spare) {
@@ -127,33 +125,37 @@ public final class RoamingNode {
         }
 
         /** The latest copy whose holder has not answered. One that has answered no longer has the name. */
-        Optional<Testament> spare() {
+        Optional<Replica> spare() {
             return spares.entrySet().stream()
                     .filter(spare -> !answered.contains(spare.getKey())
                             && !spare.getKey().equals(peers.self()))
                     .map(Map.Entry::getValue)
-                    .max(Comparator.comparingLong(copy -> copy.title().stamp()));
+                    .max(Comparator.comparingLong(copy -> copy.getEpoch().getStamp()));
         }
 
-        /** Notes another title under the same key, which may be null. */
-        void note(Title other) {
-            if (other != null && other.owner().equals(title.owner())) {
-                rival = Math.max(rival, other.stamp());
+        /** Notes another epoch under the same key, which may be null. */
+        void note(Epoch other) {
+            if (other != null && other.getOwner().equals(epoch.getOwner())) {
+                rival = Math.max(rival, other.getStamp());
             }
         }
     }
 
-    private record Asked(NodeId by, Seek seek, long atNs) {}
+    private record Asked(NodeId by, Seek seek, long atNs) {
+        Note question() {
+            return Note.newBuilder().setSeek(seek).build();
+        }
+    }
 
     private final NotePeers peers;
     private final Frontend frontend;
     private final Holdings holdings;
-    private final RivalTitles rivals;
+    private final RivalEpochs rivals;
     private final Endings endings;
     private final Reception reception;
-    private final TestamentCopies copies;
+    private final SessionReplication copies;
     private final InheritedWills wills;
-    private final TestamentCopies nameCopies;
+    private final SessionReplication nameCopies;
     private final InheritedNames names = new InheritedNames();
     /** When members were first found out of reach. */
     private final Map<NodeId, Long> silentSinceNs = new HashMap<>();
@@ -162,7 +164,7 @@ public final class RoamingNode {
 
     private final List<Asked> unanswered = new ArrayList<>();
     private final long startedNs;
-    private OptionalLong titlesDueNs = OptionalLong.empty();
+    private OptionalLong epochsDueNs = OptionalLong.empty();
     private boolean isMoving;
     /** Null without a disk. */
     private FormerMembers former;
@@ -172,10 +174,10 @@ public final class RoamingNode {
         this.frontend = frontend;
         endings = new Endings(frontend::onEnding);
         holdings = new Holdings(peers, frontend, endings, this::onGone);
-        rivals = new RivalTitles(peers, holdings, endings);
+        rivals = new RivalEpochs(peers, holdings, endings);
         reception = new Reception(peers, frontend, holdings, rivals);
-        copies = new TestamentCopies(peers, false);
-        nameCopies = new TestamentCopies(peers, true);
+        copies = new SessionReplication(peers, false);
+        nameCopies = new SessionReplication(peers, true);
         wills = new InheritedWills(peers, frontend);
         startedNs = peers.clock().nowNs();
     }
@@ -186,28 +188,31 @@ public final class RoamingNode {
     }
 
     /** Takes the endings from the disk, given the memory limit of the node. */
-    public void restoreEndings(List<Title> stored, long limitBytes) {
-        stored.forEach(ending -> peers.clock().observe(ending.stamp()));
+    public void restoreEndings(List<Epoch> stored, long limitBytes) {
+        stored.forEach(ending -> peers.clock().observe(ending.getStamp()));
         endings.restore(stored, (int) Math.min(Endings.MAX_ENDINGS, limitBytes / ENDINGS_DIVISOR / Endings.BYTES));
     }
 
     /** A session of this node was ended on purpose. */
-    public void onEnded(Title title) {
-        Title ending = new Title(title.key(), title.owner(), title.stamp() + (title.isName() ? STANDBY_STEPS : 1));
-        Title held = holdings.get(title.key());
+    public void onEnded(Epoch epoch) {
+        Epoch ending = SessionEpochs.of(
+                epoch.getKey(), epoch.getOwner(), epoch.getStamp() + (SessionEpochs.isName(epoch) ? STANDBY_STEPS : 1));
+        Epoch held = holdings.get(epoch.getKey());
         // Its client may have got the next one already.
         rivals.onEnded(
-                held != null && held.owner().equals(title.owner()) && held.stamp() < ending.stamp() ? held : ending);
+                held != null && held.getOwner().equals(epoch.getOwner()) && held.getStamp() < ending.getStamp()
+                        ? held
+                        : ending);
     }
 
     /** The node drains. */
     public void handOver() {
-        rivals.bequeath();
+        rivals.handOver();
     }
 
-    public void onRestored(Title title) {
-        peers.clock().observe(title.stamp());
-        holdings.restore(title);
+    public void onRestored(Epoch epoch) {
+        peers.clock().observe(epoch.getStamp());
+        holdings.restore(epoch);
     }
 
     /** This node has a disk, and has restored its sessions. */
@@ -224,26 +229,26 @@ public final class RoamingNode {
     }
 
     public void onProtection(Protection changed) {
-        holdings.setProtected(changed.title(), changed.isProtected());
+        holdings.setProtected(changed.epoch(), changed.isProtected());
     }
 
-    public void onWillChanged(Testament will) {
+    public void onWillChanged(Replica will) {
         copies.onChanged(will);
     }
 
-    public void onNameChanged(Testament state) {
+    public void onNameChanged(Replica state) {
         nameCopies.onChanged(state);
     }
 
     /** The copy of a name stays while the name is on its way, in case this node dies meanwhile. */
-    private void onGone(Title title) {
-        endings.unpin(title);
-        if (title.isName()) {
-            nameCopies.onChanged(Testament.withdrawn(title));
+    private void onGone(Epoch epoch) {
+        endings.unpin(epoch);
+        if (SessionEpochs.isName(epoch)) {
+            nameCopies.onChanged(Replica.newBuilder().setEpoch(epoch).build());
         }
     }
 
-    public void onWillPostponed(Testament will) {
+    public void onWillPostponed(Replica will) {
         wills.postpone(will);
     }
 
@@ -262,108 +267,123 @@ public final class RoamingNode {
         return copies.heldBytes() + wills.heldBytes() + nameCopies.heldBytes() + names.heldBytes() + endings.bytes();
     }
 
-    public void onNote(NodeId from, RoamingNote note) {
-        if (note instanceof Seek seek) {
-            peers.clock().observe(seek.title().stamp());
-            wills.onClaimed(seek.title());
-            if (!seek.isClean() && peers.has(from, Capability.MERGE)) {
-                // The next session takes the ending along.
-                endings.of(seek.title())
-                        .filter(ending ->
-                                former != null && ending.stamp() < seek.title().stamp())
-                        .ifPresent(ending -> peers.send(from, new RoamingNote.Ended(List.of(ending))));
+    public void onNote(NodeId from, Note note) {
+        switch (note.getKindCase()) {
+            case SEEK -> onSeek(from, note.getSeek());
+            case SOUGHT -> onSought(from, note.getSought());
+            case PIECE -> reception.onPiece(from, note.getPiece(), this::isSought);
+            case TAKEN -> holdings.transfers().onConfirmed(from, note.getTaken());
+            case SESSION_DECLINED -> onDeclined(from, note.getSessionDeclined());
+            case EPOCHS -> {
+                if (note.getEpochs().getEndedCount() > 0) {
+                    onEndings(note.getEpochs().getEndedList());
+                } else {
+                    onEpochs(from, note.getEpochs());
+                }
             }
-            if (unanswered.size() < MAX_UNANSWERED) {
-                unanswered.add(new Asked(from, seek, peers.clock().nowNs()));
-            }
-        } else if (note instanceof Sought sought) {
-            onSought(from, sought);
-        } else if (note instanceof Piece piece) {
-            String key = piece.content().title().key();
-            reception.onPiece(
-                    from,
-                    piece,
-                    () -> searches.values().stream()
-                            .anyMatch(search -> search.title.key().equals(key)));
-        } else if (note instanceof RoamingNote.Declined declined) {
-            // A standby would read the same messages from the logs, and has no room for them either.
-            holdings.onDeclined(from, declined.serial())
-                    .filter(stored -> stored.title().isName())
-                    .ifPresent(stored -> nameCopies.onChanged(InheritedNames.afterStored(stored, peers.self())));
-        } else if (note instanceof RoamingNote.Ended ended) {
-            ended.titles().forEach(wills::onClaimed);
-            ended.titles().forEach(names::onHeld);
-            ended.titles().forEach(rivals::onEnded);
-        } else if (note instanceof Taken taken) {
-            holdings.transfers().onConfirmed(from, taken.serial());
-        } else if (note instanceof Testaments changed && changed.isOfNames()) {
-            if (peers.isMember(from)) {
-                names.onCopies(from, changed);
-            }
-        } else if (note instanceof Testaments changed) {
+            case REPLICAS -> onReplicas(from, note.getReplicas());
+            case WILLS_PUBLISHED -> wills.onExecuted(note.getWillsPublished());
+            default -> {}
+        }
+    }
+
+    private void onSeek(NodeId from, Seek seek) {
+        Epoch epoch = seek.getEpoch();
+        peers.clock().observe(epoch.getStamp());
+        wills.onClaimed(epoch);
+        if (!seek.getClean() && peers.has(from, Capability.MERGE)) {
+            // The next session takes the ending along.
+            endings.of(epoch)
+                    .filter(ending -> former != null && ending.getStamp() < epoch.getStamp())
+                    .ifPresent(ending -> peers.send(from, Endings.note(List.of(ending))));
+        }
+        if (unanswered.size() < MAX_UNANSWERED) {
+            unanswered.add(new Asked(from, seek, peers.clock().nowNs()));
+        }
+    }
+
+    private boolean isSought(String key) {
+        return searches.values().stream().anyMatch(search -> key.equals(search.epoch.getKey()));
+    }
+
+    /** A standby would read the same messages from the logs, and has no room for them either. */
+    private void onDeclined(NodeId from, long serial) {
+        holdings.onDeclined(from, serial)
+                .filter(stored -> SessionEpochs.isName(stored.epoch()))
+                .ifPresent(stored -> nameCopies.onChanged(InheritedNames.afterStored(stored, peers.self())));
+    }
+
+    private void onEndings(List<Epoch> ended) {
+        ended.forEach(wills::onClaimed);
+        ended.forEach(names::onHeld);
+        ended.forEach(rivals::onEnded);
+    }
+
+    private void onReplicas(NodeId from, Replicas changed) {
+        if (!changed.getOfNames()) {
             wills.onCopies(from, changed);
-        } else if (note instanceof Executed executed) {
-            wills.onExecuted(executed);
-        } else if (note instanceof Titles titles) {
-            onTitles(from, titles);
+        } else if (peers.isMember(from)) {
+            names.onCopies(from, changed);
         }
     }
 
     private void onSought(NodeId from, Sought sought) {
-        Search search = searches.get(sought.stamp());
-        if (search != null) {
-            sought.will().ifPresent(will -> frontend.onWillDue(new DueWill(will, from, 0)));
-        } else {
-            sought.will().ifPresent(wills::postpone);
+        Search search = searches.get(sought.getStamp());
+        if (sought.hasWill() && search != null) {
+            frontend.onWillDue(new DueWill(sought.getWill(), from, 0));
+        } else if (sought.hasWill()) {
+            wills.postpone(sought.getWill());
         }
         if (search != null && search.canvass.onAnswer(from)) {
-            search.isForeign |= sought.isForeign();
-            if (search.title.isName()) {
+            search.isForeign |= sought.getForeign();
+            if (SessionEpochs.isName(search.epoch)) {
                 search.answered.add(from);
-                sought.spare().ifPresent(search::note);
+                if (sought.hasSpare()) {
+                    search.note(new Spare(new NodeId(sought.getSpareHolder()), sought.getSpare()));
+                }
             }
-            if (!sought.movedTo().isEmpty()) {
+            if (!sought.getMovedTo().isEmpty()) {
                 // That node may have answered before the session reached it.
-                search.canvass.repeat(new NodeId(sought.movedTo()));
+                search.canvass.repeat(new NodeId(sought.getMovedTo()));
             }
         }
     }
 
-    private void onTitles(NodeId from, Titles stated) {
-        Map<String, Title> byKey = new HashMap<>();
-        for (Title title : stated.titles()) {
-            peers.clock().observe(title.stamp());
-            wills.onClaimed(title);
-            names.onHeld(title);
-            byKey.put(title.key(), title);
+    private void onEpochs(NodeId from, Epochs stated) {
+        Map<String, Epoch> byKey = new HashMap<>();
+        for (Epoch epoch : stated.getEpochsList()) {
+            peers.clock().observe(epoch.getStamp());
+            wills.onClaimed(epoch);
+            names.onHeld(epoch);
+            byKey.put(epoch.getKey(), epoch);
         }
-        rivals.onTitles(from, stated);
-        searches.values().forEach(search -> search.note(byKey.get(search.title.key())));
+        rivals.onEpochs(from, stated);
+        searches.values().forEach(search -> search.note(byKey.get(search.epoch.getKey())));
     }
 
-    /** Gives a new stamp to the searches that seem just earlier than a title. */
+    /** Gives a new stamp to the searches that seem just earlier than an epoch. */
     private void restartOvertaken() {
         List<Search> overtaken = new ArrayList<>(0);
         for (Search search : searches.values()) {
-            search.note(holdings.get(search.title.key()));
-            if (search.rival > search.title.stamp() && search.rival - search.firstStamp <= SKEW_NS) {
+            search.note(holdings.get(search.epoch.getKey()));
+            if (search.rival > search.epoch.getStamp() && search.rival - search.firstStamp <= SKEW_NS) {
                 overtaken.add(search);
             }
         }
         for (Search search : overtaken) {
             long stamp = peers.clock().next();
-            searches.remove(search.title.stamp());
+            searches.remove(search.epoch.getStamp());
             searches.put(stamp, new Search(search.claim, search.firstStamp, stamp, search.untilNs));
         }
     }
 
-    /** A member was added. If it is no neighbour, the titles are spread unless it has only just joined the mesh of this node. */
+    /** A member was added. If it is no neighbour, the epochs are spread unless it has only just joined the mesh of this node. */
     public void onUp(NodeIdentity peer) {
         wills.onUp(peer.id());
         long nowNs = peers.clock().nowNs();
         boolean isNewcomer = peers.clock().next() - peer.startedAtMs() * 1_000_000 < YOUNG_NS;
-        if (peers.isOnDemand(peer.id()) && titlesDueNs.isEmpty() && (!isNewcomer || nowNs - startedNs < YOUNG_NS)) {
-            titlesDueNs = OptionalLong.of(nowNs + GATHER_NS);
+        if (peers.isOnDemand(peer.id()) && epochsDueNs.isEmpty() && (!isNewcomer || nowNs - startedNs < YOUNG_NS)) {
+            epochsDueNs = OptionalLong.of(nowNs + GATHER_NS);
         }
     }
 
@@ -376,9 +396,9 @@ public final class RoamingNode {
             former.tick().ifPresent(frontend::onMembers);
         }
         noteSilence();
-        if (titlesDueNs.isPresent() && titlesDueNs.getAsLong() - peers.clock().nowNs() <= 0) {
-            titlesDueNs = OptionalLong.empty();
-            RivalTitles.notes(holdings.titles()).forEach(peers.waves()::flood);
+        if (epochsDueNs.isPresent() && epochsDueNs.getAsLong() - peers.clock().nowNs() <= 0) {
+            epochsDueNs = OptionalLong.empty();
+            RivalEpochs.notes(holdings.epochs()).forEach(peers.waves()::flood);
         }
     }
 
@@ -398,7 +418,7 @@ public final class RoamingNode {
         nameCopies.onReset(peer);
         searches.values().forEach(search -> search.canvass.repeat(peer));
         if (peers.has(peer, Capability.ROAMING)) {
-            RivalTitles.notes(holdings.titles()).forEach(note -> peers.send(peer, note));
+            RivalEpochs.notes(holdings.epochs()).forEach(note -> peers.send(peer, note));
         }
     }
 
@@ -416,10 +436,10 @@ public final class RoamingNode {
     }
 
     private void inherit(Parcel copy) {
-        String key = copy.title().key();
+        String key = copy.epoch().getKey();
         if (holdings.get(key) == null
                 && !holdings.isLeaving(key)
-                && endings.after(copy.title()).isEmpty()) {
+                && endings.after(copy.epoch()).isEmpty()) {
             // This node continues it, or passes it on if it drains.
             holdings.onReturned(copy);
             isMoving = true;
@@ -433,7 +453,7 @@ public final class RoamingNode {
 
     /** The number of sessions that this node holds or is passing on. */
     public int sessions() {
-        return holdings.titles().size() + holdings.leaving();
+        return holdings.epochs().size() + holdings.leaving();
     }
 
     /** The number of sessions that have left the frontend and have reached no other node. */
@@ -452,11 +472,11 @@ public final class RoamingNode {
     }
 
     private void noteArrivals() {
-        List<Title> arrivals = holdings.takeArrivals();
+        List<Epoch> arrivals = holdings.takeArrivals();
         if (!arrivals.isEmpty()) {
             Set<String> sought = new HashSet<>();
-            searches.values().forEach(search -> sought.add(search.title.key()));
-            arrivals.stream().filter(title -> !sought.contains(title.key())).forEach(rivals::onUnasked);
+            searches.values().forEach(search -> sought.add(search.epoch.getKey()));
+            arrivals.stream().filter(epoch -> !sought.contains(epoch.getKey())).forEach(rivals::onUnasked);
         }
     }
 
@@ -486,29 +506,29 @@ public final class RoamingNode {
             });
         }
         boolean isComplete = searches.isEmpty() || !peers.isAnyArriving();
-        Map<String, Title> oldestOpen = new HashMap<>();
+        Map<String, Epoch> oldestOpen = new HashMap<>();
         searches.values().removeIf(search -> {
             // A client that wants its session waits for a member that may only have paused.
             Set<NodeId> members = search.claim.isClean() ? reachable : expected;
-            boolean isDecided = !oldestOpen.containsKey(search.title.key()) && decide(search, members, isComplete);
+            boolean isDecided = !oldestOpen.containsKey(search.epoch.getKey()) && decide(search, members, isComplete);
             if (!isDecided) {
-                oldestOpen.putIfAbsent(search.title.key(), search.title);
+                oldestOpen.putIfAbsent(search.epoch.getKey(), search.epoch);
             }
             return isDecided;
         });
         unanswered.removeIf(
-                asked -> answer(asked, oldestOpen.get(asked.seek().title().key())));
+                asked -> answer(asked, oldestOpen.get(asked.seek().getEpoch().getKey())));
         return isMoving || isCopying || !searches.isEmpty() || !unanswered.isEmpty();
     }
 
     private boolean decide(Search search, Set<NodeId> reachable, boolean isComplete) {
-        Title title = search.title;
-        Title held = holdings.get(title.key());
+        Epoch epoch = search.epoch;
+        Epoch held = holdings.get(epoch.getKey());
         Outcome outcome = Outcome.GRANTED;
-        if (search.rival > title.stamp()) {
+        if (search.rival > epoch.getStamp()) {
             outcome = Outcome.SUPERSEDED;
-        } else if (held != null && (!holdings.isRestored(title.key()) || holdings.excludes(held, title))) {
-            outcome = holdings.excludes(held, title) || holdings.hasOtherHolder(title.key(), search.claim.resumer())
+        } else if (held != null && (!holdings.isRestored(epoch.getKey()) || holdings.excludes(held, epoch))) {
+            outcome = holdings.excludes(held, epoch) || holdings.hasOtherHolder(epoch.getKey(), search.claim.resumer())
                     ? Outcome.FOREIGN
                     : Outcome.GRANTED;
         } else if (search.isForeign) {
@@ -516,7 +536,7 @@ public final class RoamingNode {
         } else if (peers.isDraining(peers.self())) {
             // The holder keeps the session and answers like a node without one. A new one would replace it.
             outcome = Outcome.UNDECIDED;
-        } else if (holdings.isLeaving(title.key())
+        } else if (holdings.isLeaving(epoch.getKey())
                 || !(search.claim.isAssigned() || ask(search, reachable, isComplete))) {
             if (search.untilNs - peers.clock().nowNs() > 0) {
                 return false;
@@ -524,83 +544,90 @@ public final class RoamingNode {
             outcome = Outcome.UNDECIDED;
         }
         if (outcome == Outcome.GRANTED) {
-            holdings.hold(title);
-            if (title.isName()) {
+            holdings.hold(epoch);
+            if (SessionEpochs.isName(epoch)) {
                 onNameGranted(search, held == null);
             }
-            rivals.onGranted(title);
+            rivals.onGranted(epoch);
             if (search.claim.isClean() && !search.claim.isAssigned()) {
-                endings.add(title);
+                endings.add(epoch);
             }
-            wills.onClaimed(title);
+            wills.onClaimed(epoch);
             if (held == null && !search.claim.isAssigned()) {
                 // They end their session under this id when they run again.
-                silentSinceNs.keySet().forEach(node -> peers.send(node, new Titles(List.of(title))));
+                silentSinceNs.keySet().forEach(node -> peers.send(node, RivalEpochs.note(List.of(epoch))));
             }
         }
-        frontend.onDecided(new Decided(search.claim.id(), outcome, title));
+        frontend.onDecided(new Decided(search.claim.id(), outcome, epoch));
         return true;
     }
 
     /** Continues a name from its copy if no node has sent it. */
     private void onNameGranted(Search search, boolean isMissing) {
-        Title title = search.title;
-        holdings.setHolder(title, search.claim.holder());
+        Epoch epoch = search.epoch;
+        holdings.setHolder(epoch, search.claim.holder());
         if (isMissing) {
-            names.find(title.key()).ifPresent(search::note);
+            names.find(epoch.getKey()).ifPresent(search::note);
             search.spare().ifPresent(copy -> {
                 frontend.onArrived(InheritedNames.parcel(copy));
                 // Otherwise the standby would continue it too.
-                peers.waves().tell(Capability.NAMES, new Titles(List.of(title)));
+
+                peers.waves().tell(Capability.NAMES, RivalEpochs.note(List.of(epoch)));
             });
         }
-        names.onHeld(title);
+        names.onHeld(epoch);
     }
 
     /** Asks the members that were not asked yet; returns whether all have answered. */
     private boolean ask(Search search, Set<NodeId> reachable, boolean isComplete) {
         Canvass canvass = search.canvass;
         canvass.giveUp(node -> !reachable.contains(node));
+        Seek.Builder seek = Seek.newBuilder()
+                .setEpoch(search.epoch)
+                .setClean(search.claim.isClean())
+                .setResumer(search.claim.resumer());
         canvass.ask(
                 reachable.stream()
-                        .filter(node -> !canvass.awaits(node) && peers.has(node, search.title.capability()))
+                        .filter(node ->
+                                !canvass.awaits(node) && peers.has(node, SessionEpochs.capability(search.epoch)))
                         .toList(),
-                new Seek(search.title, search.claim.isClean(), search.claim.resumer()),
-                node -> searches.containsKey(search.title.stamp()) && canvass.awaits(node));
-        // A new session need not wait for the start of this node: an earlier one ends when its node gets the titles.
-        return canvass.isAnswered() && isComplete && (search.claim.isClean() || hasMetHolders(search.title));
+                Note.newBuilder().setSeek(seek).build(),
+                node -> searches.containsKey(search.epoch.getStamp()) && canvass.awaits(node));
+        // A new session need not wait for the start of this node: an earlier one ends when its node gets the epochs.
+        return canvass.isAnswered() && isComplete && (search.claim.isClean() || hasMetHolders(search.epoch));
     }
 
-    private boolean hasMetHolders(Title title) {
+    private boolean hasMetHolders(Epoch epoch) {
         return peers.joining().isSettled(false)
-                && (former == null || holdings.get(title.key()) != null || !former.areMissing());
+                && (former == null || holdings.get(epoch.getKey()) != null || !former.areMissing());
     }
 
     /**
      * Answers another node, unless the session has to leave first.
      *
-     * @param own the title of an open search of this node for the same id, or null
+     * @param own the epoch of an open search of this node for the same id, or null
      */
-    private boolean answer(Asked asked, Title own) {
-        Title wanted = asked.seek().title();
-        Title held = holdings.get(wanted.key());
+    private boolean answer(Asked asked, Epoch own) {
+        Epoch wanted = asked.seek().getEpoch();
+        Epoch held = holdings.get(wanted.getKey());
         boolean isForeign = held != null
                 && (holdings.excludes(held, wanted)
-                        || holdings.hasOtherHolder(wanted.key(), asked.seek().resumer()));
-        boolean ends = asked.seek().isClean() || (held != null && !held.owner().equals(wanted.owner()));
-        if (holdings.isLeaving(wanted.key()) || (own != null && precedes(own, wanted, asked.by()))) {
+                        || holdings.hasOtherHolder(wanted.getKey(), asked.seek().getResumer()));
+        boolean ends =
+                asked.seek().getClean() || (held != null && !held.getOwner().equals(wanted.getOwner()));
+        if (holdings.isLeaving(wanted.getKey()) || (own != null && precedes(own, wanted, asked.by()))) {
             return false;
         }
-        boolean isLater = held != null && held.owner().equals(wanted.owner()) && held.stamp() > wanted.stamp();
+        boolean isLater =
+                held != null && held.getOwner().equals(wanted.getOwner()) && held.getStamp() > wanted.getStamp();
         if (isLater && (!peers.isMember(asked.by()) || peers.has(asked.by(), Capability.FLEET))) {
-            // The answer of a wave can overtake the title, so it makes its author ask again.
-            peers.send(asked.by(), new Titles(List.of(held)));
-            peers.waves()
-                    .answer(
-                            asked.by(),
-                            asked.seek(),
-                            new Sought(
-                                    wanted.stamp(), false, peers.self().value(), Optional.empty(), Optional.empty()));
+            // The answer of a wave can overtake the epoch, so it makes its author ask again.
+
+            peers.send(asked.by(), RivalEpochs.note(List.of(held)));
+            Sought.Builder sought = Sought.newBuilder()
+                    .setStamp(wanted.getStamp())
+                    .setMovedTo(peers.self().value());
+            peers.waves().answer(asked.by(), asked.question(), Note.newBuilder().setSought(sought));
             return true;
         }
         if (held != null && !isForeign && !ends && !peers.isMember(asked.by())) {
@@ -610,27 +637,29 @@ public final class RoamingNode {
         boolean isWanted = ends || !peers.isDraining(asked.by());
         if (held != null && !isForeign && isWanted) {
             // A node that is no member has given up on this one, and has granted the id long ago.
-            Cause cause = !peers.isMember(asked.by()) && peers.clock().next() - wanted.stamp() > NotePeers.PATIENCE_NS
-                    ? Cause.OUTDATED
-                    : peers.has(asked.by(), Capability.FLEET) ? Cause.TAKEOVER_WITH_WILL : Cause.TAKEOVER;
+            Cause cause =
+                    !peers.isMember(asked.by()) && peers.clock().next() - wanted.getStamp() > NotePeers.PATIENCE_NS
+                            ? Cause.OUTDATED
+                            : peers.has(asked.by(), Capability.FLEET) ? Cause.TAKEOVER_WITH_WILL : Cause.TAKEOVER;
             holdings.release(held, ends ? Optional.empty() : Optional.of(asked.by()), cause);
             return false;
         }
-        String movedTo = holdings.movedTo(wanted.key()).map(NodeId::value).orElse("");
-        peers.waves()
-                .answer(
-                        asked.by(),
-                        asked.seek(),
-                        new Sought(
-                                wanted.stamp(),
-                                isForeign,
-                                movedTo,
-                                holdings.takeWill(wanted.key()),
-                                names.find(wanted.key())));
+        String movedTo = holdings.movedTo(wanted.getKey()).map(NodeId::value).orElse("");
+        Sought.Builder sought = Sought.newBuilder()
+                .setStamp(wanted.getStamp())
+                .setForeign(isForeign)
+                .setMovedTo(movedTo);
+        holdings.takeWill(wanted.getKey()).ifPresent(sought::setWill);
+        names.find(wanted.getKey())
+                .ifPresent(spare -> sought.setSpare(spare.copy())
+                        .setSpareHolder(spare.holder().value()));
+        peers.waves().answer(asked.by(), asked.question(), Note.newBuilder().setSought(sought));
         return true;
     }
 
-    private boolean precedes(Title own, Title other, NodeId node) {
-        return own.stamp() == other.stamp() ? peers.self().compareTo(node) < 0 : own.stamp() < other.stamp();
+    private boolean precedes(Epoch own, Epoch other, NodeId node) {
+        return own.getStamp() == other.getStamp()
+                ? peers.self().compareTo(node) < 0
+                : own.getStamp() < other.getStamp();
     }
 }

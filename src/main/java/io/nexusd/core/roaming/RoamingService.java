@@ -3,6 +3,7 @@ package io.nexusd.core.roaming;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Roaming;
+import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.bus.Storage;
 import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.disk.Disk;
@@ -11,8 +12,8 @@ import io.nexusd.core.memory.Holder;
 import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
-import io.nexusd.model.note.Note;
-import io.nexusd.model.note.RoamingNote;
+import io.nexusd.proto.notes.Wire.Epoch;
+import io.nexusd.proto.notes.Wire.Note;
 import io.vertx.core.Future;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,7 +101,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     }
 
     @Override
-    public void onEnding(RoamingNote.Title ending, boolean isKept) {
+    public void onEnding(Epoch ending, boolean isKept) {
         endings.write(ending, isKept);
     }
 
@@ -156,9 +157,9 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     }
 
     @Override
-    public void onPlaced(RoamingNote.Title title) {
+    public void onPlaced(Epoch epoch) {
         if (hasDisk) {
-            bus.publish(Roaming.PLACED, title);
+            bus.publish(Roaming.PLACED, epoch);
             // A drain waits for the deletion, or the session would return.
             whenStored(() -> {});
         }
@@ -180,12 +181,12 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     }
 
     @Override
-    public void onArrived(RoamingNote.Parcel parcel) {
+    public void onArrived(Parcel parcel) {
         bus.publish(Roaming.ARRIVED, parcel);
     }
 
     @Override
-    public void onOutdated(RoamingNote.Parcel parcel) {
+    public void onOutdated(Parcel parcel) {
         bus.publish(Roaming.OUTDATED, parcel);
     }
 
@@ -195,18 +196,16 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     }
 
     @Override
-    public void onWillSpent(RoamingNote.Title title) {
-        bus.publish(Roaming.WILL_SPENT, title);
+    public void onWillSpent(Epoch epoch) {
+        bus.publish(Roaming.WILL_SPENT, epoch);
     }
 
     @Override
     public void onNote(NodeId from, Note note) {
-        if (note instanceof RoamingNote.RollCall call) {
-            census.onRollCall(from, call);
-        } else if (note instanceof RoamingNote.Roll roll) {
-            census.onRoll(from, roll.message());
-        } else if (note instanceof RoamingNote roaming) {
-            node.onNote(from, roaming);
+        switch (note.getKindCase()) {
+            case ROLL_CALL -> census.onRollCall(from, note);
+            case ROLL -> census.onRoll(from, note.getRoll());
+            default -> node.onNote(from, note);
         }
     }
 

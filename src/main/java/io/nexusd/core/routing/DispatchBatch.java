@@ -13,7 +13,7 @@ import io.nexusd.bus.Routing.SubscriberCount;
 import io.nexusd.core.jobs.Acceptance;
 import io.nexusd.core.jobs.Intake.Admission;
 import io.nexusd.model.Envelope;
-import io.nexusd.model.note.JobNote;
+import io.nexusd.model.JobId;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ final class DispatchBatch {
     private final List<Integer> receivers;
 
     private List<Redelivery> unassigned = List.of();
-    private final List<JobNote.JobId> jobs = new ArrayList<>(0);
+    private final List<JobId> jobs = new ArrayList<>(0);
     /** The messages that a backlog has taken. */
     private final List<Integer> jobIndexes = new ArrayList<>(0);
 
@@ -95,7 +95,7 @@ final class DispatchBatch {
     }
 
     /** Adds a job, which its backlog counts as a target. */
-    void addJob(int index, JobNote.JobId job, Admission admission) {
+    void addJob(int index, JobId job, Admission admission) {
         jobs.add(job);
         boolean hasDropped = admission == Admission.DROPPED || admission == Admission.DISPLACING;
         boolean isUnattended = admission == Admission.UNATTENDED;
@@ -206,7 +206,7 @@ final class DispatchBatch {
         copies = nodes;
     }
 
-    List<JobNote.JobId> jobs() {
+    List<JobId> jobs() {
         return jobs;
     }
 

@@ -5,9 +5,10 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
+import io.nexusd.codec.GroupFigures;
 import io.nexusd.core.jobs.JobNode;
 import io.nexusd.model.SharedFilter;
-import io.nexusd.model.note.JobNote.Figures;
+import io.nexusd.proto.notes.Wire.Figures;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
 import java.util.HashMap;
@@ -48,10 +49,10 @@ final class JobMeters {
         copies.set(node.copies());
         Set<String> ended = new HashSet<>(byGroup.keySet());
         for (Figures figures : node.census().foremost(MAX_GROUPS)) {
-            if (ended.remove(figures.group())) {
-                byGroup.get(figures.group()).figures().set(figures);
+            if (ended.remove(figures.getGroup())) {
+                byGroup.get(figures.getGroup()).figures().set(figures);
             } else {
-                byGroup.put(figures.group(), register(new AtomicReference<>(figures)));
+                byGroup.put(figures.getGroup(), register(new AtomicReference<>(figures)));
             }
         }
         ended.forEach(group -> byGroup.remove(group).meters().forEach(registry::remove));
@@ -61,21 +62,21 @@ final class JobMeters {
         return new OfGroup(
                 figures,
                 List.of(
-                        meter(MeterId.JOBS_BACKLOG, figures, Figures::backlog),
-                        meter(MeterId.JOBS_WAITING, figures, Figures::waiting),
-                        meter(MeterId.JOBS_DELAYED, figures, Figures::delayed),
-                        meter(MeterId.JOBS_FAILED, figures, Figures::failed),
-                        meter(MeterId.JOBS_DONE, figures, Figures::done),
-                        meter(MeterId.JOBS_PAUSED_SECONDS, figures, of -> of.pausedMs() / 1000.0),
-                        meter(MeterId.JOBS_RUNNING, figures, Figures::running),
-                        meter(MeterId.JOBS_OLDEST_AGE_SECONDS, figures, of -> of.oldestAgeMs() / 1000.0),
-                        meter(MeterId.JOBS_WORKERS, figures, Figures::workers),
-                        meter(MeterId.JOBS_REDELIVERED, figures, Figures::redelivered),
-                        meter(MeterId.JOBS_DEAD_LETTERS, figures, Figures::deadLetters)));
+                        meter(MeterId.JOBS_BACKLOG, figures, Figures::getBacklog),
+                        meter(MeterId.JOBS_WAITING, figures, GroupFigures::waiting),
+                        meter(MeterId.JOBS_DELAYED, figures, Figures::getDelayed),
+                        meter(MeterId.JOBS_FAILED, figures, Figures::getFailed),
+                        meter(MeterId.JOBS_DONE, figures, Figures::getDone),
+                        meter(MeterId.JOBS_PAUSED_SECONDS, figures, of -> of.getPausedMs() / 1000.0),
+                        meter(MeterId.JOBS_RUNNING, figures, Figures::getRunning),
+                        meter(MeterId.JOBS_OLDEST_AGE_SECONDS, figures, of -> of.getOldestAgeMs() / 1000.0),
+                        meter(MeterId.JOBS_WORKERS, figures, Figures::getWorkers),
+                        meter(MeterId.JOBS_REDELIVERED, figures, Figures::getRedelivered),
+                        meter(MeterId.JOBS_DEAD_LETTERS, figures, Figures::getDeadLetters)));
     }
 
     private Meter meter(MeterId id, AtomicReference<Figures> figures, ToDoubleFunction<Figures> value) {
-        SharedFilter shared = SharedFilter.of(figures.get().group()).orElseThrow();
+        SharedFilter shared = SharedFilter.of(figures.get().getGroup()).orElseThrow();
         Tags tags = id.tags(shared.group(), shared.filter());
         ToDoubleFunction<AtomicReference<Figures>> read = latest -> value.applyAsDouble(latest.get());
         return id.kind() == MeterId.Kind.COUNTER

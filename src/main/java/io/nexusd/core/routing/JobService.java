@@ -21,6 +21,8 @@ import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.core.memory.Shares;
 import io.nexusd.model.Capability;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobId;
 import io.nexusd.model.JobOptions;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
@@ -28,10 +30,7 @@ import io.nexusd.model.RetryPolicy;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.BacklogPolicy;
 import io.nexusd.model.SharedFilter;
-import io.nexusd.model.note.JobNote;
-import io.nexusd.model.note.JobNote.JobCopy;
-import io.nexusd.model.note.JobNote.JobId;
-import io.nexusd.model.note.Note;
+import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
 import java.util.HashMap;
@@ -361,11 +360,10 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
 
     @Override
     public void onNote(NodeId from, Note note) {
-        if (note instanceof JobNote job) {
-            node.setRoom(budget.room(Holder.JOB_COPIES));
-            node.onNote(from, job);
-            charge();
-        }
+
+        node.setRoom(budget.room(Holder.JOB_COPIES));
+        node.onNote(from, note);
+        charge();
     }
 
     @Override

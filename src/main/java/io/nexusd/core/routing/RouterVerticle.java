@@ -40,8 +40,7 @@ import io.nexusd.core.store.Store;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
-import io.nexusd.model.note.Note;
-import io.nexusd.model.note.RetainedNote;
+import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -244,8 +243,8 @@ public final class RouterVerticle extends VerticleBase {
     }
 
     private void onRetainedNote(NodeId from, Note note) {
-        if (note instanceof RetainedNote changes) {
-            retained.onNote(from, changes);
+        if (note.hasRetained()) {
+            retained.onNote(from, note.getRetained());
         }
     }
 

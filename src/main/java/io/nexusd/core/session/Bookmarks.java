@@ -1,7 +1,7 @@
 package io.nexusd.core.session;
 
 import io.nexusd.model.Position;
-import io.nexusd.model.note.ReplayNote.Bookmark;
+import io.nexusd.proto.notes.Wire.Bookmark;
 import io.nexusd.security.Caller;
 import io.vertx.core.Future;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.nexusd.core.session;
 
 import io.nexusd.model.Position;
-import io.nexusd.model.note.ReplayNote;
+import io.nexusd.proto.notes.Wire.Bookmark;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -57,16 +57,16 @@ public record ResumeOptions(
     }
 
     /** The request with the filters and the position that a drained node has left. */
-    public ResumeOptions at(ReplayNote.Bookmark bookmark) {
+    public ResumeOptions at(Bookmark bookmark) {
         return new ResumeOptions(
                 id,
                 recovery,
                 lastMessageId,
                 lastSequences,
                 retained,
-                bookmark.filters(),
+                bookmark.getFiltersList(),
                 options,
-                position.or(() -> Optional.of(bookmark.position())),
+                position.or(() -> Optional.of(Position.parse(bookmark.getPosition()))),
                 unstated);
     }
 

@@ -2,7 +2,7 @@ package io.nexusd.core.store;
 
 import io.nexusd.bus.Interests.Numbered;
 import io.nexusd.model.Envelope;
-import io.nexusd.model.note.ReplayNote.Step;
+import io.nexusd.proto.notes.Wire.Step;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -234,13 +234,14 @@ public final class History {
                     boolean isAfterCut = sequence > 1 && i == topic.historyFirst;
                     steps.put(
                             topic.position(i),
-                            new Step(
-                                    message.messageId(),
-                                    topic.name,
-                                    sequence,
-                                    message.source(),
-                                    message.number(),
-                                    isAfterCut));
+                            Step.newBuilder()
+                                    .setMessageId(message.messageId())
+                                    .setTopic(topic.name)
+                                    .setSequence(sequence)
+                                    .setOrigin(message.source())
+                                    .setNumber(message.number())
+                                    .setAfterCut(isAfterCut)
+                                    .build());
                 }
             }
         }

@@ -1,14 +1,15 @@
 package io.nexusd.core.store;
 
+import io.nexusd.codec.PackedCodec;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Packed;
-import io.nexusd.model.note.ReplayNote.Estate;
-import io.nexusd.model.note.ReplayNote.Fetch;
-import io.nexusd.model.note.ReplayNote.Page;
+import io.nexusd.proto.notes.Wire.Fetch;
+import io.nexusd.proto.notes.Wire.LogPart;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.function.LongSupplier;
 
 /**
  * The recent messages of one origin, as a view of a {@link Store}. When room is short the oldest messages leave, except those of topics
@@ -16,6 +17,15 @@ import java.util.NoSuchElementException;
  * remembers up to which number each topic has lost messages. Not thread-safe.
  */
 public final class OriginLog {
+    /**
+     * What a read has found.
+     *
+     * @param through the page has all matching messages of the log up to this number
+     * @param evictedThrough the last matching message that has left the log, 0 for none
+     * @param isComplete whether later messages, if there are any, are forwarded as they are published
+     */
+    public record Page(List<Packed> messages, long through, long evictedThrough, boolean isComplete) {}
+
     /** A topic keeps its messages while it holds less than this part of what the topic of an average byte holds. */
     private static final int SHARE_DIVISOR = 4;
 
@@ -97,12 +107,13 @@ public final class OriginLog {
     }
 
     /** Adds a part of a log that another node hands over. The messages of a topic come in order. */
-    public void inherit(Estate estate, long maxBytes) {
-        estate.evicted().forEach((filter, number) -> {
+    public void inherit(LogPart part, long maxBytes, long nowNs) {
+        List<Packed> blocks = PackedCodec.decode(part.getBlocksList(), nowNs);
+        part.getEvictedMap().forEach((filter, number) -> {
             topics.evicted().add(filter, number);
             highestEvicted = Math.max(highestEvicted, number);
         });
-        for (Packed block : estate.blocks()) {
+        for (Packed block : blocks) {
             block.split().forEach(one -> append(one.unpack(), maxBytes));
         }
         // No idle topic of this log is used again.
@@ -222,13 +233,12 @@ public final class OriginLog {
      * @param isLive whether the reader gets the messages after the head without another fetch
      */
     public Page read(Fetch fetch, long head, boolean isLive) {
-        LogPage page = new LogPage(store, fetch.after(), fetch.maxBytes());
-        page.fill(fetch.filters(), isOrdered);
+        LogPage page = new LogPage(store, fetch.getAfter(), fetch.getMaxBytes());
+        page.fill(fetch.getFiltersList(), isOrdered);
         return new Page(
-                fetch.id(),
                 page.messages(),
                 page.isLast() ? head : page.nextNumber() - 1,
-                highestEvicted <= fetch.after() ? 0 : evictedThrough(fetch.filters()),
+                highestEvicted <= fetch.getAfter() ? 0 : evictedThrough(fetch.getFiltersList()),
                 isLive && page.isLast());
     }
 
@@ -241,7 +251,7 @@ public final class OriginLog {
     }
 
     /** The whole log in parts of about the given size. Each is copied when it is due, and the last one says what has been evicted by then. */
-    public Iterator<Estate> estates(int partBytes) {
+    public Iterator<LogPart> parts(int partBytes, LongSupplier nowNs) {
         return new Iterator<>() {
             private long after;
             private boolean isComplete;
@@ -252,7 +262,7 @@ public final class OriginLog {
             }
 
             @Override
-            public Estate next() {
+            public LogPart next() {
                 if (isComplete) {
                     throw new NoSuchElementException();
                 }
@@ -261,7 +271,11 @@ public final class OriginLog {
                 isComplete = page.isLast();
                 after = page.nextNumber() - 1;
                 Map<String, Long> evicted = isComplete ? topics.evictedNumbers() : Map.of();
-                return new Estate(store.origin, page.messages(), evicted, List.of(), List.of());
+                return LogPart.newBuilder()
+                        .setOrigin(store.origin)
+                        .addAllBlocks(PackedCodec.encode(page.messages(), nowNs.getAsLong()))
+                        .putAllEvicted(evicted)
+                        .build();
             }
         };
     }

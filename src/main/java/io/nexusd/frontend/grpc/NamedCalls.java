@@ -1,5 +1,6 @@
 package io.nexusd.frontend.grpc;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.nexusd.bus.Bus;
@@ -14,12 +15,11 @@ import io.nexusd.core.session.registry.SessionKeys.Name;
 import io.nexusd.core.session.service.Sessions;
 import io.nexusd.frontend.SessionStatus;
 import io.nexusd.frontend.SubscriptionRequests;
-import io.nexusd.model.Bytes;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.CallNote.Call;
-import io.nexusd.model.note.CallNote.Method;
-import io.nexusd.model.note.CallNote.Outcome;
-import io.nexusd.model.note.CallNote.Presence;
+import io.nexusd.proto.notes.Wire.Call;
+import io.nexusd.proto.notes.Wire.Call.Method;
+import io.nexusd.proto.notes.Wire.CallOutcome;
+import io.nexusd.proto.notes.Wire.CallOutcome.Presence;
 import io.nexusd.proto.sidecar.AckMode;
 import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.AckResponse;
@@ -90,11 +90,11 @@ final class NamedCalls {
                         request.toBuilder().clearSubscriptionId().build(),
                         bound)
                 .compose(forwarded -> attempt(() -> {
-                    Outcome outcome = forwarded.outcome();
+                    CallOutcome outcome = forwarded.outcome();
                     if (bound.isEmpty() && isForHere(caller, id, outcome)) {
                         return acknowledgeHere(caller, request);
                     }
-                    if (outcome.presence() == Presence.ABSENT && outcome.status() == 0) {
+                    if (outcome.getPresence() == Presence.ABSENT && outcome.getStatus() == 0) {
                         throw new GrpcStatusException(
                                 GrpcStatus.NOT_FOUND, "the subscription has ended or moved; report on a new call");
                     }
@@ -121,7 +121,7 @@ final class NamedCalls {
     }
 
     /** Completes when no other node has the subscription any more, if a resume needs its bookmark; empty if there is nothing to wait for. */
-    Optional<Future<Outcome>> release(Caller caller, ResumeOptions request) {
+    Optional<Future<CallOutcome>> release(Caller caller, ResumeOptions request) {
         if (!keys.needsRelease(caller, request)) {
             return Optional.empty();
         }
@@ -164,74 +164,89 @@ final class NamedCalls {
         }
     }
 
-    private Future<Outcome> forward(Caller caller, String id, Method method, Message request) {
+    private Future<CallOutcome> forward(Caller caller, String id, Method method, Message request) {
         return forward(caller, id, method, request, Optional.empty()).map(Calls.Forwarded::outcome);
     }
 
     private Future<Calls.Forwarded> forward(
             Caller caller, String id, Method method, Message request, Optional<NodeId> node) {
         boolean isKeptHere = keys.presence(caller, id) == Presence.KEPT;
-        Call call = new Call(0, SessionKeys.of(caller, id), method, Bytes.wrap(request.toByteArray()), isKeptHere);
+        Call call = Call.newBuilder()
+                .setKey(SessionKeys.of(caller, id))
+                .setMethod(method)
+                .setRequest(request.toByteString())
+                .setNeedsStream(isKeptHere)
+                .build();
         return bus.request(Calls.FORWARD, new Calls.Forward(call, node))
-                .otherwise(new Calls.Forwarded(Outcome.absent(0), Optional.empty()));
+                .otherwise(new Calls.Forwarded(CallOutcome.getDefaultInstance(), Optional.empty()));
     }
 
     /** No other node has taken the call. If one was silent, only a subscription on this node settles it. */
-    private boolean isForHere(Caller caller, String id, Outcome outcome) {
-        return outcome.presence() == Presence.ABSENT
-                && (outcome.status() == 0 || keys.presence(caller, id) != Presence.ABSENT);
+    private boolean isForHere(Caller caller, String id, CallOutcome outcome) {
+        return outcome.getPresence() == Presence.ABSENT
+                && (outcome.getStatus() == 0 || keys.presence(caller, id) != Presence.ABSENT);
     }
 
-    Outcome serve(Call call) {
-        Optional<Name> name = keys.find(call.key());
+    CallOutcome serve(Call call) {
+        Optional<Name> name = keys.find(call.getKey());
         Presence presence =
                 name.map(known -> keys.presence(known.caller(), known.id())).orElse(Presence.ABSENT);
-        if (presence == Presence.ABSENT || (call.needsStream() && presence != Presence.STREAMING)) {
-            return Outcome.absent(call.serial());
+        if (presence == Presence.ABSENT || (call.getNeedsStream() && presence != Presence.STREAMING)) {
+            return CallOutcome.newBuilder().setSerial(call.getSerial()).build();
         }
         try {
-            return new Outcome(call.serial(), presence, 0, apply(name.orElseThrow(), call));
+            return CallOutcome.newBuilder()
+                    .setSerial(call.getSerial())
+                    .setPresence(presence)
+                    .setResponse(apply(name.orElseThrow(), call))
+                    .build();
         } catch (GrpcStatusException e) {
-            return new Outcome(call.serial(), presence, e.status().code, Bytes.utf8(e.getMessage()));
+            return CallOutcome.newBuilder()
+                    .setSerial(call.getSerial())
+                    .setPresence(presence)
+                    .setStatus(e.status().code)
+                    .setResponse(ByteString.copyFromUtf8(e.getMessage()))
+                    .build();
         }
     }
 
-    private Bytes apply(Name name, Call call) {
-        return switch (call.method()) {
-            case FIND, RENEW -> Bytes.EMPTY;
+    private ByteString apply(Name name, Call call) {
+        return switch (call.getMethod()) {
+            case FIND, RENEW, UNRECOGNIZED -> ByteString.EMPTY;
             case ACKNOWLEDGE -> {
-                AckRequest.Builder request = parsed(call.request(), AckRequest.parser()).toBuilder();
-                yield Bytes.wrap(acknowledgeHere(
+                AckRequest.Builder request = parsed(call.getRequest(), AckRequest.parser()).toBuilder();
+                yield acknowledgeHere(
                                 name.caller(),
                                 request.setSubscriptionId(name.id()).build())
-                        .toByteArray());
+                        .toByteString();
             }
             case UNSUBSCRIBE -> {
-                UnsubscribeRequest.Builder request = parsed(call.request(), UnsubscribeRequest.parser()).toBuilder();
-                yield Bytes.wrap(unsubscribeHere(
+                UnsubscribeRequest.Builder request = parsed(call.getRequest(), UnsubscribeRequest.parser()).toBuilder();
+                yield unsubscribeHere(
                                 name.caller(),
                                 request.setSubscriptionId(name.id()).build())
-                        .toByteArray());
+                        .toByteString();
             }
             case RELEASE -> {
                 keys.release(
-                        name, parsed(call.request(), SubscribeRequest.parser()).getAckMode() == AckMode.ACK_EXPLICIT);
-                yield Bytes.EMPTY;
+                        name,
+                        parsed(call.getRequest(), SubscribeRequest.parser()).getAckMode() == AckMode.ACK_EXPLICIT);
+                yield ByteString.EMPTY;
             }
         };
     }
 
-    private static <T extends Message> T response(Outcome outcome, Parser<T> parser) {
-        if (outcome.status() != 0) {
+    private static <T extends Message> T response(CallOutcome outcome, Parser<T> parser) {
+        if (outcome.getStatus() != 0) {
             throw new GrpcStatusException(
-                    Objects.requireNonNullElse(GrpcStatus.valueOf(outcome.status()), GrpcStatus.UNKNOWN),
-                    outcome.response().toUtf8String());
+                    Objects.requireNonNullElse(GrpcStatus.valueOf(outcome.getStatus()), GrpcStatus.UNKNOWN),
+                    outcome.getResponse().toStringUtf8());
         }
-        return parsed(outcome.response(), parser);
+        return parsed(outcome.getResponse(), parser);
     }
 
-    private static <T extends Message> T parsed(Bytes bytes, Parser<T> parser) {
-        return new MessageSlice(bytes.array(), bytes.offset(), bytes.offset() + bytes.size()).parsed(parser);
+    private static <T extends Message> T parsed(ByteString bytes, Parser<T> parser) {
+        return MessageSlice.of(bytes.toByteArray()).parsed(parser);
     }
 
     private static <T> Future<T> attempt(Supplier<T> operation) {

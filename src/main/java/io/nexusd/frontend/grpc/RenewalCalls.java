@@ -3,15 +3,13 @@ package io.nexusd.frontend.grpc;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Calls;
-import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.StoredCallers;
-import io.nexusd.model.Bytes;
-import io.nexusd.model.note.CallNote.Call;
-import io.nexusd.model.note.CallNote.Method;
-import io.nexusd.model.note.CallNote.Outcome;
-import io.nexusd.model.note.CallNote.Presence;
 import io.nexusd.proto.mqtt.Stored;
+import io.nexusd.proto.notes.Wire.Call;
+import io.nexusd.proto.notes.Wire.Call.Method;
+import io.nexusd.proto.notes.Wire.CallOutcome;
+import io.nexusd.proto.notes.Wire.CallOutcome.Presence;
 import io.nexusd.proto.sidecar.RenewTokenRequest;
 import io.nexusd.proto.sidecar.RenewTokenResponse;
 import io.nexusd.security.Caller;
@@ -77,30 +75,30 @@ final class RenewalCalls {
     }
 
     private Future<Boolean> forward(String key, Caller caller) {
-        Call call = new Call(
-                0,
-                key,
-                Method.RENEW,
-                Bytes.wrap(StoredCallers.toStored(caller).build().toByteArray()),
-                true);
+        Call call = Call.newBuilder()
+                .setKey(key)
+                .setMethod(Method.RENEW)
+                .setRequest(StoredCallers.toStored(caller).build().toByteString())
+                .setNeedsStream(true)
+                .build();
         return bus.request(Calls.FORWARD, new Calls.Forward(call, Optional.empty()))
-                .map(forwarded -> forwarded.outcome().presence() == Presence.STREAMING)
+                .map(forwarded -> forwarded.outcome().getPresence() == Presence.STREAMING)
                 .otherwise(false);
     }
 
     /** Serves a call of another node that has one of the {@link StreamKeys}. */
-    Future<Outcome> serve(Call call) {
+    Future<CallOutcome> serve(Call call) {
         Future<Boolean> found;
         try {
-            found = call.method() == Method.RENEW
-                    ? renewHere(
-                            call.key(),
-                            StoredCallers.fromStored(Stored.Caller.parseFrom(EnvelopeEncoder.toProto(call.request()))))
-                    : loops.anyMatch(admission -> admission.has(call.key()));
+            found = call.getMethod() == Method.RENEW
+                    ? renewHere(call.getKey(), StoredCallers.fromStored(Stored.Caller.parseFrom(call.getRequest())))
+                    : loops.anyMatch(admission -> admission.has(call.getKey()));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             return Future.failedFuture(e);
         }
-        return found.map(
-                isHere -> new Outcome(call.serial(), isHere ? Presence.STREAMING : Presence.ABSENT, 0, Bytes.EMPTY));
+        return found.map(isHere -> CallOutcome.newBuilder()
+                .setSerial(call.getSerial())
+                .setPresence(isHere ? Presence.STREAMING : Presence.ABSENT)
+                .build());
     }
 }

@@ -53,7 +53,7 @@ public final class SessionCalls {
         RenewalCalls renewals = new RenewalCalls(bus, loops);
         bus.answer(
                 Calls.SERVE,
-                call -> StreamKeys.isKey(call.key())
+                call -> StreamKeys.isKey(call.getKey())
                         ? renewals.serve(call)
                         : Future.succeededFuture(named.serve(call)));
         acknowledgements = new AcknowledgeCalls(named);

@@ -1,12 +1,12 @@
 package io.nexusd.frontend.mqtt;
 
 import io.nexusd.bus.Roaming;
+import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.core.session.storage.Journal;
-import io.nexusd.model.note.RoamingNote.Parcel;
-import io.nexusd.model.note.RoamingNote.Testament;
-import io.nexusd.model.note.RoamingNote.Title;
 import io.nexusd.proto.admin.MqttClient;
+import io.nexusd.proto.notes.Wire.Epoch;
+import io.nexusd.proto.notes.Wire.Replica;
 import io.nexusd.security.Access;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.SafeText;
@@ -29,7 +29,7 @@ final class ClientSession {
     /** The ids of the client's QoS 2 packets that it has not released. */
     private final Set<Integer> unreleased = new HashSet<>(2);
 
-    private Title title;
+    private Epoch epoch;
     private Caller caller;
     /** Null while the client is away. */
     private Connection connection;
@@ -48,10 +48,10 @@ final class ClientSession {
     private long willNs;
     /** The time for which the client was silent before the node gave up its connection. */
     private long silentMs;
-    /** The title under which another node has a copy of the will; null for none. */
-    private Title insured;
+    /** The epoch under which another node has a copy of the will; null for none. */
+    private Epoch insured;
     /** Gets a will that becomes due in place of its publication; null unless another node is taking the client id. */
-    private Consumer<Testament> willReceiver;
+    private Consumer<Replica> willReceiver;
     /** The rules by which the router was told whether the session is protected; null if it was not told. */
     private Access judged;
 
@@ -60,13 +60,14 @@ final class ClientSession {
     private boolean hasEnded;
 
     /** Creates a session whose client is away. */
-    ClientSession(SessionServices services, Title title, String clientId, Caller caller, Journal journal) {
+    ClientSession(SessionServices services, Epoch epoch, String clientId, Caller caller, Journal journal) {
         this.services = services;
         node = services.node();
-        this.title = title;
+        this.epoch = epoch;
         this.clientId = SafeText.excerpt(clientId);
         this.caller = caller;
-        sender = title.key().substring(0, Math.min(SENDER_LENGTH, title.key().length()));
+        sender = epoch.getKey()
+                .substring(0, Math.min(SENDER_LENGTH, epoch.getKey().length()));
         this.journal = journal;
         if (journal.isOn()) {
             journal.attach(new SessionSource(this));
@@ -132,15 +133,15 @@ final class ClientSession {
     /** Gives another node a copy of the will, or withdraws it for null. */
     void insureWill(PlainPublication message, long delayNs) {
         if (message != null) {
-            services.wills().insure(title, new Wills.Will(clientId, caller, message), delayNs);
+            services.wills().insure(epoch, new Wills.Will(clientId, caller, message), delayNs);
         } else if (insured != null) {
             services.wills().withdraw(insured);
         }
-        insured = message == null ? null : title;
+        insured = message == null ? null : epoch;
         journal.onHeadChanged();
     }
 
-    boolean isInsuredAs(Title other) {
+    boolean isInsuredAs(Epoch other) {
         return other.equals(insured);
     }
 
@@ -162,7 +163,7 @@ final class ClientSession {
      *
      * @param isLate whether the client has a new session already, and so misses the messages of this one
      */
-    void surrender(Consumer<Testament> receiver, boolean isLate) {
+    void surrender(Consumer<Replica> receiver, boolean isLate) {
         willReceiver = receiver;
         isOutdated = isLate;
     }
@@ -174,7 +175,7 @@ final class ClientSession {
             judged = access;
             if (isProtected == (caller.isAnonymous() || access.isWithdrawn(caller))) {
                 isProtected = !isProtected;
-                node.bus().publish(Roaming.PROTECTION, new Roaming.Protection(title, isProtected));
+                node.bus().publish(Roaming.PROTECTION, new Roaming.Protection(epoch, isProtected));
             }
         }
     }
@@ -235,9 +236,9 @@ final class ClientSession {
         }
         Wills.Will whole = new Wills.Will(clientId, caller, due);
         if (willReceiver == null) {
-            services.wills().onDue(title, whole, silentMs);
+            services.wills().onDue(epoch, whole, silentMs);
         } else {
-            willReceiver.accept(SessionCodec.pack(title, whole, 0));
+            willReceiver.accept(SessionCodec.pack(epoch, whole, 0));
         }
         insureWill(null, 0);
     }
@@ -314,14 +315,14 @@ final class ClientSession {
         return sender;
     }
 
-    Title title() {
-        return title;
+    Epoch epoch() {
+        return epoch;
     }
 
-    void setTitle(Title granted) {
-        title = granted;
+    void setEpoch(Epoch granted) {
+        epoch = granted;
         journal.onHeadChanged();
-        // The router takes a new title for a protected one.
+        // The router takes a new epoch for a protected one.
         isProtected = true;
         judged = null;
     }

@@ -195,7 +195,7 @@ final class Feed implements SubscriberSink {
         Envelope envelope = message.envelope();
         FilterSet.Match match = match(message);
         if (envelope.retain() && match != null && !isShared) {
-            session.services().order().onSent(session.title().key(), envelope, nowNs);
+            session.services().order().onSent(session.epoch().getKey(), envelope, nowNs);
         }
         if (message.deliveryId() == 0) {
             if (match != null && writer.problemWith(envelope, match) == null) {

@@ -2,6 +2,7 @@ package io.nexusd.frontend.mqtt;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.codec.StoredCallers;
 import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.core.session.QueuedMessage;
@@ -10,10 +11,9 @@ import io.nexusd.core.session.storage.Journal;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Position;
-import io.nexusd.model.note.RoamingNote.Parcel;
-import io.nexusd.model.note.RoamingNote.Testament;
-import io.nexusd.model.note.RoamingNote.Title;
 import io.nexusd.proto.mqtt.Stored;
+import io.nexusd.proto.notes.Wire.Epoch;
+import io.nexusd.proto.notes.Wire.Replica;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -95,7 +95,7 @@ final class SessionCodec {
                         .addRetainedRequests((int) rest.messages().get(i).sequence()));
 
         return new Parcel(
-                session.title(),
+                session.epoch(),
                 bytes(out),
                 rest.messages().stream()
                         .map(QueuedMessage::envelope)
@@ -132,7 +132,7 @@ final class SessionCodec {
         Stored.Session in = Stored.Session.parser().parseFrom(state.array(), state.offset(), state.size());
         ClientSession session = new ClientSession(
                 services,
-                parcel.title(),
+                parcel.epoch(),
                 in.getShownId().isEmpty() ? in.getClientId() : in.getShownId(),
                 StoredCallers.fromStored(in.getCaller()),
                 journal);
@@ -198,17 +198,21 @@ final class SessionCodec {
                                 .toList());
     }
 
-    static Testament pack(Title title, Wills.Will will, long delayNs) {
+    static Replica pack(Epoch epoch, Wills.Will will, long delayNs) {
         Stored.LastWill out = Stored.LastWill.newBuilder()
                 .setClientId(will.clientId())
                 .setCaller(StoredCallers.toStored(will.caller()))
                 .setWill(toStored(will.message()))
                 .build();
-        return new Testament(title, Bytes.wrap(out.toByteArray()), delayNs / NS_PER_MS);
+        return Replica.newBuilder()
+                .setEpoch(epoch)
+                .setState(out.toByteString())
+                .setDelayMs(delayNs / NS_PER_MS)
+                .build();
     }
 
-    static Wills.Will unpack(Testament will) throws InvalidProtocolBufferException {
-        Bytes bytes = will.will();
+    static Wills.Will unpack(Replica will) throws InvalidProtocolBufferException {
+        Bytes bytes = Bytes.wrap(will.getState().toByteArray());
         Stored.LastWill in = Stored.LastWill.parser().parseFrom(bytes.array(), bytes.offset(), bytes.size());
         return new Wills.Will(in.getClientId(), StoredCallers.fromStored(in.getCaller()), fromStored(in.getWill()));
     }
@@ -221,7 +225,7 @@ final class SessionCodec {
                     .parseFrom(state.array(), state.offset(), state.size())
                     .getClientId();
         } catch (InvalidProtocolBufferException e) {
-            return parcel.title().key();
+            return parcel.epoch().getKey();
         }
     }
 

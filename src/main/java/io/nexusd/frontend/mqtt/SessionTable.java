@@ -2,16 +2,17 @@ package io.nexusd.frontend.mqtt;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.nexusd.bus.Roaming;
+import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.session.durable.HeldSessions;
 import io.nexusd.core.session.storage.Journal;
 import io.nexusd.core.session.storage.SessionStore;
 import io.nexusd.model.ClientIdPattern;
-import io.nexusd.model.note.RoamingNote.Parcel;
-import io.nexusd.model.note.RoamingNote.Testament;
-import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.model.SessionEpochs;
 import io.nexusd.proto.admin.MqttClient;
+import io.nexusd.proto.notes.Wire.Epoch;
+import io.nexusd.proto.notes.Wire.Replica;
 import io.nexusd.proto.notes.Wire.Roll;
 import io.nexusd.proto.notes.Wire.RollCall;
 import io.nexusd.security.Action;
@@ -37,7 +38,7 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
     private final Account memory;
     private final Runnable onUsed;
     /** The will of the session that is being released, for the node that takes its client id. */
-    private Optional<Testament> surrendered = Optional.empty();
+    private Optional<Replica> surrendered = Optional.empty();
 
     /** Creates an empty table. It calls {@code onUsed} when a session arrives, which needs ticks even if the port is off. */
     SessionTable(MqttNode node, Wills wills, Runnable onUsed) {
@@ -56,8 +57,8 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
         node.bus()
                 .on(
                         Roaming.WILL_SPENT,
-                        title -> Optional.ofNullable(held.get(title.key()))
-                                .filter(session -> session.isInsuredAs(title))
+                        epoch -> Optional.ofNullable(held.get(epoch.getKey()))
+                                .filter(session -> session.isInsuredAs(epoch))
                                 .ifPresent(ClientSession::onWillSpent));
         node.bus().answer(Roaming.CLIENTS, selection -> Future.succeededFuture(select(selection)));
     }
@@ -112,7 +113,7 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
 
     private void onDecided(Connection connection, Roaming.Decided decided) {
         switch (decided.outcome()) {
-            case GRANTED -> grant(connection, decided.title());
+            case GRANTED -> grant(connection, decided.epoch());
             case FOREIGN -> {
                 String text = "the client id '"
                         + SafeText.excerpt(connection.request().clientId())
@@ -134,9 +135,9 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
         }
     }
 
-    private void grant(Connection connection, Title title) {
+    private void grant(Connection connection, Epoch epoch) {
         ConnectRequest request = connection.request();
-        ClientSession known = held.get(title.key());
+        ClientSession known = held.get(epoch.getKey());
         SessionStore store = node.sessions().store();
         boolean wasStored = known != null && known.journal().isOn();
         boolean outlasts = request.expiryS() > 0;
@@ -144,7 +145,7 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
         if (wasStored ? store.committed().failed() : outlasts) {
             store.refusal().ifPresent(problem -> connection.fail(Reason.BUSY, problem));
         }
-        boolean isOfAnother = known != null && !known.title().owner().equals(title.owner());
+        boolean isOfAnother = known != null && !known.epoch().getOwner().equals(epoch.getOwner());
         if (known != null && (isOfAnother || !connection.isClosed())) {
             services.wills().takeOver(() -> {
                 known.disconnect(Reason.TAKEN_OVER, TAKEN_OVER);
@@ -163,30 +164,30 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
                             + " sessions, as many as are allowed (mqtt.max-sessions); use another node");
         }
         if (isPresent) {
-            known.setTitle(title);
+            known.setEpoch(epoch);
         } else if (connection.isClosed()) {
-            release(title, Optional.empty());
+            release(epoch, Optional.empty());
         } else {
-            Journal journal = outlasts ? store.open(title.key()) : Journal.NONE;
-            held.add(title, new ClientSession(services, title, request.clientId(), connection.caller(), journal));
+            Journal journal = outlasts ? store.open(epoch.getKey()) : Journal.NONE;
+            held.add(epoch, new ClientSession(services, epoch, request.clientId(), connection.caller(), journal));
         }
         if (!connection.isClosed()) {
-            connection.accept(held.get(title.key()), isPresent, wasStored);
+            connection.accept(held.get(epoch.getKey()), isPresent, wasStored);
         }
     }
 
     private void onEnded(ClientSession session) {
         if (session.isDeleted()) {
-            held.delete(session.title(), surrendered);
+            held.delete(session.epoch(), surrendered);
             surrendered = Optional.empty();
         } else {
-            release(session.title(), Optional.empty());
+            release(session.epoch(), Optional.empty());
         }
     }
 
     @Override
-    public Title title(ClientSession session) {
-        return session.title();
+    public Epoch epoch(ClientSession session) {
+        return session.epoch();
     }
 
     @Override
@@ -206,8 +207,8 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
     }
 
     @Override
-    public boolean has(Title title) {
-        return !title.isName();
+    public boolean has(Epoch epoch) {
+        return !SessionEpochs.isName(epoch);
     }
 
     /** Room for all sessions of another node like this one. */
@@ -252,12 +253,12 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
     private void send(ClientSession session, Reason reason, String text) {
         session.disconnect(reason, text);
         if (!session.hasEnded()) {
-            release(session.title(), Optional.of(session.leave()));
+            release(session.epoch(), Optional.of(session.leave()));
         }
     }
 
-    private void release(Title title, Optional<Parcel> parcel) {
-        held.remove(title, parcel, surrendered);
+    private void release(Epoch epoch, Optional<Parcel> parcel) {
+        held.remove(epoch, parcel, surrendered);
         surrendered = Optional.empty();
     }
 

@@ -8,8 +8,8 @@ import io.nexusd.bus.Routing;
 import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.model.Envelope;
-import io.nexusd.model.note.RoamingNote.Testament;
-import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.proto.notes.Wire.Epoch;
+import io.nexusd.proto.notes.Wire.Replica;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Refusal;
 import java.util.List;
@@ -67,12 +67,12 @@ final class Wills {
     }
 
     /** Has another node publish a will if this one dies. */
-    void insure(Title title, Will will, long delayNs) {
-        bus.publish(Roaming.WILL_CHANGED, SessionCodec.pack(title, will, delayNs));
+    void insure(Epoch epoch, Will will, long delayNs) {
+        bus.publish(Roaming.WILL_CHANGED, SessionCodec.pack(epoch, will, delayNs));
     }
 
-    void withdraw(Title title) {
-        bus.publish(Roaming.WILL_CHANGED, Testament.withdrawn(title));
+    void withdraw(Epoch epoch) {
+        bus.publish(Roaming.WILL_CHANGED, Replica.newBuilder().setEpoch(epoch).build());
     }
 
     /**
@@ -80,10 +80,10 @@ final class Wills {
      *
      * @param silentMs how long the client has been unheard. It may have connected beyond a partition since, and what it retains there is newer
      */
-    void onDue(Title title, Will will, long silentMs) {
+    void onDue(Epoch epoch, Will will, long silentMs) {
         long nowNs = System.nanoTime();
         if (!isDraining && !isTakingOver && (nowNs - tickedNs > PAUSE_NS || nowNs - doubtEndsNs < 0)) {
-            bus.publish(Roaming.WILL_POSTPONED, SessionCodec.pack(title, will, 0));
+            bus.publish(Roaming.WILL_POSTPONED, SessionCodec.pack(epoch, will, 0));
         } else {
             publish(will, silentMs);
         }
@@ -97,7 +97,7 @@ final class Wills {
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             node.log().log(
                     ClientLog.Event.PROBLEM,
-                    due.will().title().key(),
+                    due.will().getEpoch().getKey(),
                     "another-node",
                     "its will cannot be read: " + e.getMessage());
             return;
@@ -107,7 +107,7 @@ final class Wills {
             return;
         }
         long nowMs = System.currentTimeMillis();
-        long connectedMs = Math.min(nowMs, due.will().title().stamp() / 1_000_000);
+        long connectedMs = Math.min(nowMs, due.will().getEpoch().getStamp() / 1_000_000);
         // A device with random client ids is known to have reconnected only by what it has retained since.
         bus.request(
                         Retention.MESSAGES,

@@ -1,8 +1,7 @@
 package io.nexusd.mesh.dialer;
 
-import io.nexusd.codec.NoteCodec;
 import io.nexusd.model.Bytes;
-import io.nexusd.model.note.ReplayNote;
+import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -12,7 +11,8 @@ final class NoteQueue {
     private static final long MAX_BYTES = 64L * 1024 * 1024;
 
     private static final int OVERHEAD_BYTES = 64;
-    private static final Bytes HOLE = NoteCodec.encode(new ReplayNote.Hole(), 0);
+    private static final Bytes HOLE =
+            Bytes.wrap(Note.newBuilder().setHole(true).build().toByteArray());
 
     /** A note that was sent. */
     record Numbered(long sequence, Bytes note) {}

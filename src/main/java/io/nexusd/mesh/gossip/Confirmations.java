@@ -4,7 +4,9 @@ import io.nexusd.core.cluster.echo.Echo;
 import io.nexusd.mesh.gossip.MembershipEvent.InterestAwaited;
 import io.nexusd.mesh.gossip.MembershipEvent.InterestConfirmed;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.Rumour;
+import io.nexusd.proto.mesh.GossipFrame.Await;
+import io.nexusd.proto.mesh.GossipFrame.Confirmed;
+import io.nexusd.proto.mesh.GossipFrame.Rumour;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +57,7 @@ final class Confirmations {
     /** Asks all members to confirm a revision of the interest of this node. */
     void ask(long revision) {
         askedAtMs = lag.awakeMs();
-        queue.spread(new Rumour.Await(self, ++round, revision, true));
+        queue.spread(Rumours.await(self, ++round, revision, true));
     }
 
     /** Asks the members that have not answered for an interval. */
@@ -74,19 +76,19 @@ final class Confirmations {
         askedAtMs = lag.awakeMs();
         round++;
         for (NodeId id : missing) {
-            queue.tell(id, new Rumour.InterestOffer(self, revision));
-            queue.tell(id, new Rumour.Await(self, round, revision, false));
+            queue.tell(id, Rumours.interestOffer(self, revision));
+            queue.tell(id, Rumours.await(self, round, revision, false));
         }
     }
 
-    void onAwait(NodeId from, Rumour.Await await, List<MembershipEvent> events) {
-        RemoteMember origin = members.gossiper(await.origin());
-        if (origin == null || echo.hear(origin.id(), await.round(), from).isEmpty()) {
+    void onAwait(NodeId from, Await await, List<MembershipEvent> events) {
+        RemoteMember origin = members.gossiper(new NodeId(await.getOrigin()));
+        if (origin == null || echo.hear(origin.id(), await.getRound(), from).isEmpty()) {
             return;
         }
-        open.put(origin.id(), new Question(await.revision(), lag.awakeMs()));
-        if (await.relayed()) {
-            queue.spread(await);
+        open.put(origin.id(), new Question(await.getRevision(), lag.awakeMs()));
+        if (await.getRelayed()) {
+            queue.spread(Rumour.newBuilder().setAwait(await).build());
         }
         onStored(origin, events);
     }
@@ -108,11 +110,11 @@ final class Confirmations {
         }
     }
 
-    void onConfirmed(Rumour.Confirmed confirmed, List<MembershipEvent> events) {
-        if (confirmed.origin().equals(self)) {
-            events.add(new InterestConfirmed(confirmed.members(), confirmed.revision()));
+    void onConfirmed(Confirmed confirmed, List<MembershipEvent> events) {
+        if (new NodeId(confirmed.getOrigin()).equals(self)) {
+            events.add(new InterestConfirmed(NodeId.all(confirmed.getMembersList()), confirmed.getRevision()));
         } else {
-            collect(confirmed.origin(), confirmed.revision(), confirmed.members());
+            collect(new NodeId(confirmed.getOrigin()), confirmed.getRevision(), NodeId.all(confirmed.getMembersList()));
         }
     }
 
@@ -132,7 +134,11 @@ final class Confirmations {
         byRevision.forEach((revision, ids) -> {
             for (int from = 0; from < ids.size(); from += MAX_NAMED) {
                 List<NodeId> part = ids.subList(from, Math.min(ids.size(), from + MAX_NAMED));
-                queue.tell(parent, new Rumour.Confirmed(origin, revision, part));
+                Confirmed.Builder confirmed = Confirmed.newBuilder()
+                        .setOrigin(origin.value())
+                        .setRevision(revision)
+                        .addAllMembers(NodeId.values(part));
+                queue.tell(parent, Rumour.newBuilder().setConfirmed(confirmed).build());
             }
         });
     }

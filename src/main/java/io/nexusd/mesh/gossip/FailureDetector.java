@@ -3,7 +3,9 @@ package io.nexusd.mesh.gossip;
 import io.nexusd.mesh.gossip.MembershipEvent.SuspicionChanged;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.RemovalReason;
-import io.nexusd.model.Rumour;
+import io.nexusd.proto.mesh.GossipFrame.Dead;
+import io.nexusd.proto.mesh.GossipFrame.Rumour;
+import io.nexusd.proto.mesh.GossipFrame.Suspect;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +93,7 @@ final class FailureDetector {
             if (known != null && known.isOwn()) {
                 // Only the member can clear its name elsewhere, and what kept it silent may have kept the accusation
                 // from it.
-                queue.tell(member.id(), new Rumour.Suspect(member.id(), known.incarnation(), own.id()));
+                queue.tell(member.id(), Rumours.suspect(member.id(), known.incarnation(), own.id()));
                 known.withdraw();
                 neighbourhood.setPassedOver(member, false);
             }
@@ -110,7 +112,7 @@ final class FailureDetector {
             lag.doubt();
         }
         if (suspicion.addAccuser(own.id(), lag.awakeMs())) {
-            queue.spreadLater(new Rumour.Suspect(member.id(), suspicion.incarnation(), own.id()));
+            queue.spreadLater(Rumours.suspect(member.id(), suspicion.incarnation(), own.id()));
         }
     }
 
@@ -128,10 +130,10 @@ final class FailureDetector {
         if (isProven || (isCondemned && !isAudible(member, nowMonoMs))) {
             remove(member, suspicion, events);
             if (!isCondemned) {
-                queue.spread(new Rumour.Dead(member.id(), suspicion.incarnation()));
+                queue.spread(Rumours.dead(member.id(), suspicion.incarnation()));
             }
         } else if (isCondemned) {
-            queue.tell(member.id(), new Rumour.Dead(member.id(), suspicion.incarnation()));
+            queue.tell(member.id(), Rumours.dead(member.id(), suspicion.incarnation()));
             acquit(member, nowMonoMs, events);
         } else if (!suspicion.isOwn()
                 && suspicion.verdictDueMs() == Suspicion.NEVER
@@ -146,18 +148,19 @@ final class FailureDetector {
         table.remove(member, RemovalReason.DEAD, events);
     }
 
-    void onSuspect(Rumour.Suspect suspect, long nowMonoMs, List<MembershipEvent> events) {
-        if (suspect.id().equals(own.id())) {
-            if (own.refute(suspect.incarnation())) {
+    void onSuspect(Suspect suspect, long nowMonoMs, List<MembershipEvent> events) {
+        NodeId id = new NodeId(suspect.getInstanceUuid());
+        if (id.equals(own.id())) {
+            if (own.refute(suspect.getIncarnation())) {
                 lag.doubt();
                 own.introduction().forEach(queue::spread);
             }
             return;
         }
-        Suspicion suspicion = current(suspect.id(), suspect.incarnation());
-        if (suspicion != null && suspicion.addAccuser(suspect.accuser(), lag.awakeMs())) {
-            queue.spreadLater(suspect);
-            RemoteMember member = members.gossiper(suspect.id());
+        Suspicion suspicion = current(id, suspect.getIncarnation());
+        if (suspicion != null && suspicion.addAccuser(new NodeId(suspect.getAccuser()), lag.awakeMs())) {
+            queue.spreadLater(Rumour.newBuilder().setSuspect(suspect).build());
+            RemoteMember member = members.gossiper(id);
             if (!isAudible(member, nowMonoMs)) {
                 show(member, true, 0, events);
             }
@@ -168,14 +171,15 @@ final class FailureDetector {
      * Another node has removed a member. This node follows only when the member has had time to refute it here: when a split ends, each
      * side hears that it is dead.
      */
-    void onDead(Rumour.Dead dead, long nowMonoMs, List<MembershipEvent> events) {
-        if (dead.id().equals(own.id())) {
-            if (own.refute(dead.incarnation())) {
+    void onDead(Dead dead, long nowMonoMs, List<MembershipEvent> events) {
+        NodeId id = new NodeId(dead.getInstanceUuid());
+        if (id.equals(own.id())) {
+            if (own.refute(dead.getIncarnation())) {
                 own.introduction().forEach(queue::spread);
             }
             return;
         }
-        Suspicion suspicion = current(dead.id(), dead.incarnation());
+        Suspicion suspicion = current(id, dead.getIncarnation());
         if (suspicion == null) {
             return;
         }
@@ -183,8 +187,8 @@ final class FailureDetector {
                 ? lag.awakeMs() + 2 * timeoutMs(0) * lag.patience()
                 : suspicion.rumouredAtMs() + SUSPECT_INTERVALS * table.beaconIntervalMs() * lag.patience();
         if (suspicion.condemn(dueMs)) {
-            queue.spread(dead);
-            conclude(members.gossiper(dead.id()), nowMonoMs, events);
+            queue.spread(Rumour.newBuilder().setDead(dead).build());
+            conclude(members.gossiper(id), nowMonoMs, events);
         }
     }
 

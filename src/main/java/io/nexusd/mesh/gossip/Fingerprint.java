@@ -1,8 +1,8 @@
 package io.nexusd.mesh.gossip;
 
+import io.nexusd.bus.Gossip;
 import io.nexusd.model.Crc64;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.Rumour;
 import java.util.List;
 
 /** The hashes of a member on which all nodes agree. They are part of the protocol; mesh.proto defines them. */
@@ -22,7 +22,7 @@ final class Fingerprint {
     }
 
     static int bucket(long key) {
-        return (int) (key & (Rumour.Buckets.COUNT - 1));
+        return (int) (key & (Gossip.BUCKETS - 1));
     }
 
     /** The place of a member on a ring, as an unsigned number. */

@@ -19,7 +19,8 @@ import io.nexusd.model.Heartbeat;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.RemovalReason;
-import io.nexusd.model.Rumour;
+import io.nexusd.proto.mesh.GossipFrame.Digest;
+import io.nexusd.proto.mesh.GossipFrame.Rumour;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -85,7 +86,7 @@ final class GossipNode {
     }
 
     /** Equal on two nodes that agree on all members and their interest. */
-    Rumour.Digest digest() {
+    Digest digest() {
         return repair.digest();
     }
 
@@ -171,7 +172,7 @@ final class GossipNode {
         detector.onHeard(id);
         long removedAt = members.former().incarnation(id);
         if (takesPart && isNew && removedAt >= 0) {
-            queue.tell(id, new Rumour.Dead(id, removedAt));
+            queue.tell(id, Rumours.dead(id, removedAt));
         }
         if (mayDiffer && members.isSparse()) {
             repair.begin(id);
@@ -210,7 +211,7 @@ final class GossipNode {
                 && members.gossiper(state.id()) != null
                 && events.stream().anyMatch(InterestChanged.class::isInstance)) {
             // The fetch has overtaken the rumour, which this node will therefore not relay.
-            queue.spread(new Rumour.InterestOffer(state.id(), state.revision()));
+            queue.spread(Rumours.interestOffer(state.id(), state.revision()));
         }
         return finish(events, nowMonoMs);
     }
@@ -248,25 +249,24 @@ final class GossipNode {
         detector.onHeard(from);
         List<MembershipEvent> events = table.onActivity(from, 0, nowMonoMs, nowWallMs);
         for (Rumour rumour : rumours) {
-            if (rumour instanceof Rumour.OfMember about) {
-                memberRumours.on(from, about, nowMonoMs, nowWallMs, events);
-            } else if (rumour instanceof Rumour.OfInterest about) {
-                if (takesPart || members.isSparse() || !members.contains(from)) {
-                    interestSpread.on(from, about, events);
-                } else {
-                    interestSpread.onDirect(sender, about, events);
+            switch (rumour.getKindCase()) {
+                case ALIVE, SUSPECT, DEAD, LEFT, NAMED -> memberRumours.on(from, rumour, nowMonoMs, nowWallMs, events);
+                case INTEREST_CHANGE, INTEREST_OFFER, INTEREST_REQUEST, INTEREST_PAGE -> {
+                    if (takesPart || members.isSparse() || !members.contains(from)) {
+                        interestSpread.on(from, rumour, events);
+                    } else {
+                        interestSpread.onDirect(sender, rumour, events);
+                    }
                 }
-            } else if (rumour instanceof Rumour.OfRepair step) {
-                takePart(step instanceof Rumour.Digest);
-                repair.on(from, step);
-            } else if (rumour instanceof Rumour.Probe probe) {
-                probes.onProbe(from, probe.target(), table.beaconIntervalMs(), nowMonoMs);
-            } else if (rumour instanceof Rumour.ProbeResult result) {
-                probes.onResult(result);
-            } else if (rumour instanceof Rumour.Await await) {
-                confirmations.onAwait(from, await, events);
-            } else if (rumour instanceof Rumour.Confirmed confirmed) {
-                confirmations.onConfirmed(confirmed, events);
+                case DIGEST, BUCKETS, FINGERPRINTS -> {
+                    takePart(rumour.hasDigest());
+                    repair.on(from, rumour);
+                }
+                case PROBE -> probes.onProbe(from, new NodeId(rumour.getProbe()), table.beaconIntervalMs(), nowMonoMs);
+                case PROBE_RESULT -> probes.onResult(rumour.getProbeResult());
+                case AWAIT -> confirmations.onAwait(from, rumour.getAwait(), events);
+                case CONFIRMED -> confirmations.onConfirmed(rumour.getConfirmed(), events);
+                case PING, KIND_NOT_SET -> {}
             }
         }
         pulls.request();
@@ -364,7 +364,7 @@ final class GossipNode {
         if (takesPart && removed.reason() == RemovalReason.DEAD) {
             members.former().markLost(peer.id());
         } else if (takesPart && removed.reason() == RemovalReason.LEFT && peer.has(Capability.GOSSIP)) {
-            queue.spread(new Rumour.Left(peer.id(), peer.startedAtMs()));
+            queue.spread(Rumours.left(peer.id(), peer.startedAtMs()));
         }
     }
 }

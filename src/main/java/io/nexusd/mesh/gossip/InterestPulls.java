@@ -3,8 +3,11 @@ package io.nexusd.mesh.gossip;
 import io.nexusd.bus.Links.NodeInterest;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.Rumour;
 import io.nexusd.model.Utf8Order;
+import io.nexusd.proto.mesh.GossipFrame.InterestChange;
+import io.nexusd.proto.mesh.GossipFrame.InterestPage;
+import io.nexusd.proto.mesh.GossipFrame.InterestRequest;
+import io.nexusd.proto.mesh.GossipFrame.Rumour;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -29,11 +32,11 @@ final class InterestPulls {
     private static final int MAX_ATTEMPTS = 3;
 
     /** A complete interest, and the changes that arrived before it. */
-    record Pulled(NodeInterest interest, List<Rumour.InterestChange> changes) {}
+    record Pulled(NodeInterest interest, List<InterestChange> changes) {}
 
     private static final class Pull {
         final List<String> filters = new ArrayList<>();
-        final List<Rumour.InterestChange> early = new ArrayList<>();
+        final List<InterestChange> early = new ArrayList<>();
         /** The newest revision that was offered, and by whom. */
         long offered;
 
@@ -73,12 +76,12 @@ final class InterestPulls {
     }
 
     /** Keeps a change that does not follow the stored revision. Its sender holds the result. */
-    void offered(NodeId by, Rumour.InterestChange change) {
-        Pull pull = pull(change.id());
-        if (change.revision() > pull.offered && pull.early.size() < MAX_EARLY_CHANGES) {
+    void offered(NodeId by, InterestChange change) {
+        Pull pull = pull(new NodeId(change.getInstanceUuid()));
+        if (change.getRevision() > pull.offered && pull.early.size() < MAX_EARLY_CHANGES) {
             pull.early.add(change);
         }
-        offered(by, change.id(), change.revision());
+        offered(by, new NodeId(change.getInstanceUuid()), change.getRevision());
     }
 
     private Pull pull(NodeId id) {
@@ -106,47 +109,52 @@ final class InterestPulls {
     private void requestPage(NodeId id, Pull pull, int from) {
         pull.next = from;
         pull.requestedAtMs = lag.awakeMs();
-        queue.tell(pull.source, new Rumour.InterestRequest(id, from));
+        InterestRequest.Builder interestRequest =
+                InterestRequest.newBuilder().setInstanceUuid(id.value()).setFrom(from);
+        queue.tell(
+                pull.source,
+                Rumour.newBuilder().setInterestRequest(interestRequest).build());
     }
 
     /** Returns the interest of which this is the last page. */
-    Optional<Pulled> onPage(NodeId from, Rumour.InterestPage page) {
-        Pull pull = running.get(page.id());
-        if (pull == null || !pull.source.equals(from) || (page.from() != pull.next && page.from() != 0)) {
+    Optional<Pulled> onPage(NodeId from, InterestPage page) {
+        NodeId id = new NodeId(page.getInstanceUuid());
+        Pull pull = running.get(id);
+        if (pull == null || !pull.source.equals(from) || (page.getFrom() != pull.next && page.getFrom() != 0)) {
             return Optional.empty();
         }
-        if (page.from() == 0) {
+        if (page.getFrom() == 0) {
             pull.filters.clear();
-            pull.pageRevision = page.revision();
+            pull.pageRevision = page.getRevision();
         }
         if (!continues(pull, page)) {
-            running.remove(page.id());
+            running.remove(id);
             return Optional.empty();
         }
-        pull.filters.addAll(page.filters());
-        if (page.next() != 0) {
-            requestPage(page.id(), pull, page.next());
+        pull.filters.addAll(page.getFiltersList());
+        if (page.getNext() != 0) {
+            requestPage(id, pull, page.getNext());
             return Optional.empty();
         }
-        running.remove(page.id());
-        if (pull.offered > page.revision()) {
-            offered(pull.offeredBy, page.id(), pull.offered);
+        running.remove(id);
+        if (pull.offered > page.getRevision()) {
+            offered(pull.offeredBy, id, pull.offered);
         }
         return Optional.of(
-                new Pulled(new NodeInterest(page.id(), pull.filters, page.hash(), page.revision()), pull.early));
+                new Pulled(new NodeInterest(id, pull.filters, page.getHash(), page.getRevision()), pull.early));
     }
 
-    private static boolean continues(Pull pull, Rumour.InterestPage page) {
+    private static boolean continues(Pull pull, InterestPage page) {
         boolean isOrdered = pull.filters.isEmpty()
-                || page.filters().isEmpty()
+                || page.getFiltersList().isEmpty()
                 || Utf8Order.INSTANCE.compare(
                                 pull.filters.get(pull.filters.size() - 1),
-                                page.filters().get(0))
+                                page.getFiltersList().get(0))
                         < 0;
         return isOrdered
-                && page.revision() == pull.pageRevision
-                && (page.next() == 0 || page.next() > page.from())
-                && page.next() <= MAX_FILTERS;
+                && page.getRevision() == pull.pageRevision
+                && (page.getNext() == 0 || page.getNext() > page.getFrom())
+                && page.getNext() <= MAX_FILTERS;
     }
 
     /**
@@ -168,10 +176,14 @@ final class InterestPulls {
             served.put(reader, interest);
         }
         List<String> page = start == 0 && isLast ? filters : filters.subList(start, end);
-        queue.tell(
-                to,
-                new Rumour.InterestPage(
-                        interest.id(), interest.revision(), interest.topicHash(), start, isLast ? 0 : end, page));
+        InterestPage.Builder interestPage = InterestPage.newBuilder()
+                .setInstanceUuid(interest.id().value())
+                .setRevision(interest.revision())
+                .setHash(interest.topicHash())
+                .setFrom(start)
+                .setNext(isLast ? 0 : end)
+                .addAllFilters(page);
+        queue.tell(to, Rumour.newBuilder().setInterestPage(interestPage).build());
     }
 
     /** Starts the pulls that have stalled again, at the node that made the last offer. */

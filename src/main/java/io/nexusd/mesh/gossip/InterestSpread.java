@@ -5,7 +5,10 @@ import io.nexusd.mesh.gossip.MembershipEvent.InterestAwaited;
 import io.nexusd.mesh.gossip.MembershipEvent.InterestChanged;
 import io.nexusd.model.Crc64;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.Rumour;
+import io.nexusd.proto.mesh.GossipFrame.InterestChange;
+import io.nexusd.proto.mesh.GossipFrame.InterestOffer;
+import io.nexusd.proto.mesh.GossipFrame.InterestRequest;
+import io.nexusd.proto.mesh.GossipFrame.Rumour;
 import java.util.List;
 
 /**
@@ -37,38 +40,51 @@ final class InterestSpread {
         boolean fits = FilterLists.endWithin(added, 0, MAX_CHANGE_BYTES) == added.size()
                 && FilterLists.endWithin(removed, 0, MAX_CHANGE_BYTES) == removed.size();
         return fits
-                ? new Rumour.InterestChange(
-                        after.id(), before.revision(), after.revision(), after.topicHash(), added, removed)
-                : new Rumour.InterestOffer(after.id(), after.revision());
+                ? Rumour.newBuilder()
+                        .setInterestChange(InterestChange.newBuilder()
+                                .setInstanceUuid(after.id().value())
+                                .setFromRevision(before.revision())
+                                .setRevision(after.revision())
+                                .setHash(after.topicHash())
+                                .addAllAdded(added)
+                                .addAllRemoved(removed))
+                        .build()
+                : Rumours.interestOffer(after.id(), after.revision());
     }
 
-    void on(NodeId from, Rumour.OfInterest rumour, List<MembershipEvent> events) {
-        if (rumour instanceof Rumour.InterestChange change) {
-            RemoteMember member = behind(change.id(), change.revision());
+    void on(NodeId from, Rumour rumour, List<MembershipEvent> events) {
+        if (rumour.hasInterestChange()) {
+            InterestChange change = rumour.getInterestChange();
+            RemoteMember member = behind(new NodeId(change.getInstanceUuid()), change.getRevision());
             if (member != null && !apply(member, change, events)) {
                 pulls.offered(from, change);
             }
-        } else if (rumour instanceof Rumour.InterestOffer offer) {
-            if (behind(offer.id(), offer.revision()) != null) {
-                pulls.offered(from, offer.id(), offer.revision());
+        } else if (rumour.hasInterestOffer()) {
+            InterestOffer offer = rumour.getInterestOffer();
+            if (behind(new NodeId(offer.getInstanceUuid()), offer.getRevision()) != null) {
+                pulls.offered(from, new NodeId(offer.getInstanceUuid()), offer.getRevision());
             }
-        } else if (rumour instanceof Rumour.InterestRequest request) {
-            onRequest(from, request);
-        } else if (rumour instanceof Rumour.InterestPage page) {
-            pulls.onPage(from, page).ifPresent(pulled -> onPulled(pulled, events));
+        } else if (rumour.hasInterestRequest()) {
+            onRequest(from, rumour.getInterestRequest());
+        } else if (rumour.hasInterestPage()) {
+            pulls.onPage(from, rumour.getInterestPage()).ifPresent(pulled -> onPulled(pulled, events));
         }
     }
 
     /** Applies what a member sends about itself where all are neighbours. What cannot be applied is fetched at its next heartbeat. */
-    void onDirect(RemoteMember from, Rumour.OfInterest rumour, List<MembershipEvent> events) {
-        if (rumour instanceof Rumour.InterestChange change && change.id().equals(from.id())) {
-            if (from.interestRevision() < change.revision() && !apply(from, change, events)) {
+    void onDirect(RemoteMember from, Rumour rumour, List<MembershipEvent> events) {
+        InterestChange change = rumour.getInterestChange();
+        InterestOffer offer = rumour.getInterestOffer();
+        if (rumour.hasInterestChange()
+                && change.getInstanceUuid().equals(from.id().value())) {
+            if (from.interestRevision() < change.getRevision() && !apply(from, change, events)) {
                 from.interest().missDifference();
             } else if (from.interest().isAwaited()) {
                 events.add(new InterestAwaited(from.id(), from.interestRevision()));
             }
-        } else if (rumour instanceof Rumour.InterestOffer offer && offer.id().equals(from.id())) {
-            if (from.interestRevision() < offer.revision()) {
+        } else if (rumour.hasInterestOffer()
+                && offer.getInstanceUuid().equals(from.id().value())) {
+            if (from.interestRevision() < offer.getRevision()) {
                 from.interest().missDifference();
             }
         } else {
@@ -82,17 +98,17 @@ final class InterestSpread {
         return member != null && member.interestRevision() < revision ? member : null;
     }
 
-    private boolean apply(RemoteMember member, Rumour.InterestChange change, List<MembershipEvent> events) {
-        if (member.interestRevision() != change.fromRevision() || change.revision() <= change.fromRevision()) {
+    private boolean apply(RemoteMember member, InterestChange change, List<MembershipEvent> events) {
+        if (member.interestRevision() != change.getFromRevision() || change.getRevision() <= change.getFromRevision()) {
             return false;
         }
-        List<String> filters =
-                FilterLists.union(FilterLists.without(member.interest().filters(), change.removed()), change.added());
-        if (Crc64.ofLines(filters) != change.hash()) {
+        List<String> filters = FilterLists.union(
+                FilterLists.without(member.interest().filters(), change.getRemovedList()), change.getAddedList());
+        if (Crc64.ofLines(filters) != change.getHash()) {
             return false;
         }
-        store(member, filters, change.hash(), change.revision(), events);
-        queue.spread(change);
+        store(member, filters, change.getHash(), change.getRevision(), events);
+        queue.spread(Rumour.newBuilder().setInterestChange(change).build());
         return true;
     }
 
@@ -101,7 +117,7 @@ final class InterestSpread {
         RemoteMember member = behind(interest.id(), interest.revision());
         if (member != null) {
             store(member, interest.filters(), interest.topicHash(), interest.revision(), events);
-            queue.spread(new Rumour.InterestOffer(member.id(), interest.revision()));
+            queue.spread(Rumours.interestOffer(member.id(), interest.revision()));
             pulled.changes().forEach(change -> apply(member, change, events));
         }
     }
@@ -115,14 +131,16 @@ final class InterestSpread {
         confirmations.onStored(member, events);
     }
 
-    private void onRequest(NodeId from, Rumour.InterestRequest request) {
-        RemoteMember member = behind(request.id(), Long.MAX_VALUE);
-        if (request.id().equals(own.id())) {
-            pulls.serve(from, request.from(), own.interest());
+    private void onRequest(NodeId from, InterestRequest request) {
+        RemoteMember member = behind(new NodeId(request.getInstanceUuid()), Long.MAX_VALUE);
+        if (new NodeId(request.getInstanceUuid()).equals(own.id())) {
+            pulls.serve(from, request.getFrom(), own.interest());
         } else if (member != null && member.interestRevision() != Fingerprint.NO_REVISION) {
             MemberInterest held = member.interest();
             pulls.serve(
-                    from, request.from(), new NodeInterest(member.id(), held.filters(), held.hash(), held.revision()));
+                    from,
+                    request.getFrom(),
+                    new NodeInterest(member.id(), held.filters(), held.hash(), held.revision()));
         }
     }
 }

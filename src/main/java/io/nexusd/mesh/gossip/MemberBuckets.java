@@ -1,16 +1,16 @@
 package io.nexusd.mesh.gossip;
 
-import io.nexusd.model.Rumour;
+import io.nexusd.bus.Gossip;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The members that gossip, in buckets with the sums of their fingerprints. A change costs the same at every size. Not thread-safe. */
 final class MemberBuckets {
     private final List<List<RemoteMember>> members = new ArrayList<>();
-    private final long[] sums = new long[Rumour.Buckets.COUNT];
+    private final long[] sums = new long[Gossip.BUCKETS];
 
     MemberBuckets() {
-        for (int i = 0; i < Rumour.Buckets.COUNT; i++) {
+        for (int i = 0; i < Gossip.BUCKETS; i++) {
             members.add(new ArrayList<>());
         }
     }

@@ -1,12 +1,15 @@
 package io.nexusd.mesh.gossip;
 
 import io.nexusd.bus.Links.KnownMember;
+import io.nexusd.codec.MemberCodec;
 import io.nexusd.mesh.gossip.MembershipEvent.ConfigStated;
 import io.nexusd.mesh.gossip.MembershipEvent.Located;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
-import io.nexusd.model.Rumour;
+import io.nexusd.proto.mesh.GossipFrame.Alive;
+import io.nexusd.proto.mesh.GossipFrame.Left;
+import io.nexusd.proto.mesh.GossipFrame.Rumour;
 import java.util.List;
 
 /** Applies the rumours about members, and relays those that are news. Not thread-safe. */
@@ -25,26 +28,22 @@ final class MemberRumours {
         this.queue = queue;
     }
 
-    void on(NodeId from, Rumour.OfMember rumour, long nowMonoMs, long nowWallMs, List<MembershipEvent> events) {
-        if (rumour instanceof Rumour.Alive alive) {
-            onAlive(from, alive, nowMonoMs, nowWallMs, events);
-        } else if (rumour instanceof Rumour.Suspect suspect) {
-            detector.onSuspect(suspect, nowMonoMs, events);
-        } else if (rumour instanceof Rumour.Dead dead) {
-            detector.onDead(dead, nowMonoMs, events);
-        } else if (rumour instanceof Rumour.Left left) {
-            onLeft(left, nowMonoMs, events);
-        } else if (rumour instanceof Rumour.Named named) {
-            table.onNamed(new KnownMember(named.id(), named.name(), named.mesh(), named.observed()), nowMonoMs, events);
+    void on(NodeId from, Rumour rumour, long nowMonoMs, long nowWallMs, List<MembershipEvent> events) {
+        switch (rumour.getKindCase()) {
+            case ALIVE -> onAlive(from, rumour.getAlive(), nowMonoMs, nowWallMs, events);
+            case SUSPECT -> detector.onSuspect(rumour.getSuspect(), nowMonoMs, events);
+            case DEAD -> detector.onDead(rumour.getDead(), nowMonoMs, events);
+            case LEFT -> onLeft(rumour.getLeft(), nowMonoMs, events);
+            case NAMED -> table.onNamed(MemberCodec.fromProto(rumour.getNamed()), nowMonoMs, events);
+            default -> {}
         }
     }
 
-    private void onAlive(
-            NodeId from, Rumour.Alive alive, long nowMonoMs, long nowWallMs, List<MembershipEvent> events) {
-        NodeIdentity identity = alive.identity();
+    private void onAlive(NodeId from, Alive alive, long nowMonoMs, long nowWallMs, List<MembershipEvent> events) {
+        NodeIdentity identity = MemberCodec.identity(alive.getIdentity());
         NodeId id = identity.id();
         RemoteMember member = members.find(id).orElse(null);
-        if (member != null && alive.incarnation() <= member.incarnation()) {
+        if (member != null && alive.getIncarnation() <= member.incarnation()) {
             return;
         }
         if (id.equals(own.id())
@@ -53,18 +52,19 @@ final class MemberRumours {
             return;
         }
         if (table.hasLeft(identity, nowMonoMs)) {
-            queue.tell(from, new Rumour.Left(id, identity.startedAtMs()));
+            queue.tell(from, Rumours.left(id, identity.startedAtMs()));
             return;
         }
         long removedAt = members.former().incarnation(id);
-        if (alive.incarnation() <= removedAt) {
+        if (alive.getIncarnation() <= removedAt) {
             // The sender has missed the end of the member, or the member has to refute it.
-            queue.tell(from, new Rumour.Dead(id, removedAt));
+            queue.tell(from, Rumours.dead(id, removedAt));
             return;
         }
         boolean isMoved = member != null && !member.identity().equals(identity);
         boolean isDescribed = member != null && member.incarnation() > 0;
-        KnownMember description = new KnownMember(id, identity.name(), identity.mesh(), alive.observed());
+        KnownMember description =
+                new KnownMember(id, identity.name(), identity.mesh(), MemberCodec.observed(alive.getObservedList()));
         if (member == null || isMoved) {
             events.add(new Located(description));
         }
@@ -74,7 +74,7 @@ final class MemberRumours {
         }
         members.former().forget(id);
         if (member.vouched(alive)) {
-            events.add(new ConfigStated(id, alive.configHash()));
+            events.add(new ConfigStated(id, alive.getConfigHash()));
         }
         members.changed(member);
         if (detector.onIncarnation(member, nowMonoMs, events) && isDescribed && !isMoved) {
@@ -84,14 +84,13 @@ final class MemberRumours {
         }
     }
 
-    private void onLeft(Rumour.Left left, long nowMonoMs, List<MembershipEvent> events) {
-        boolean isMember = members.contains(left.id());
+    private void onLeft(Left left, long nowMonoMs, List<MembershipEvent> events) {
+        NodeId id = new NodeId(left.getInstanceUuid());
+        boolean isMember = members.contains(id);
         // The departure of a member is relayed with its removal, however this node has heard of it.
-        if (!left.id().equals(own.id())
-                && table.onLeft(left.id(), left.startedAtMs(), nowMonoMs, events)
-                && !isMember) {
-            members.former().found(left.id());
-            queue.spread(left);
+        if (!id.equals(own.id()) && table.onLeft(id, left.getStartedAtMs(), nowMonoMs, events) && !isMember) {
+            members.former().found(id);
+            queue.spread(Rumour.newBuilder().setLeft(left).build());
         }
     }
 }

@@ -5,7 +5,7 @@ import io.nexusd.bus.Links.KnownMember;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.RemovalReason;
-import io.nexusd.model.Rumour;
+import io.nexusd.proto.mesh.GossipFrame.Rumour;
 import io.nexusd.telemetry.Meters.Sync;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.nexusd.mesh.gossip;
 import io.nexusd.bus.Links.NodeInterest;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
-import io.nexusd.model.Rumour;
+import io.nexusd.proto.mesh.GossipFrame.Rumour;
 import java.util.List;
 
 /** What this node tells the mesh about itself. Not thread-safe. */
@@ -73,9 +73,9 @@ final class OwnState {
     /** The rumours that make this node and its interest known. */
     List<Rumour> introduction() {
         return leaving
-                ? List.of(new Rumour.Left(id(), identity.startedAtMs()))
+                ? List.of(Rumours.left(id(), identity.startedAtMs()))
                 : List.of(
-                        new Rumour.Alive(identity, incarnation, configHash, List.of()),
-                        new Rumour.InterestOffer(id(), interest.revision()));
+                        Rumours.alive(identity, incarnation, configHash, List.of()),
+                        Rumours.interestOffer(id(), interest.revision()));
     }
 }

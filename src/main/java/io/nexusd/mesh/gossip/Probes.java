@@ -1,7 +1,8 @@
 package io.nexusd.mesh.gossip;
 
 import io.nexusd.model.NodeId;
-import io.nexusd.model.Rumour;
+import io.nexusd.proto.mesh.GossipFrame.ProbeResult;
+import io.nexusd.proto.mesh.GossipFrame.Rumour;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -82,7 +83,9 @@ final class Probes {
         candidates.removeIf(member -> member.id().equals(target) || member.isSuspected() || !member.isLinked());
         int helpers = Math.min(HELPERS, candidates.size());
         for (int i = 0; i < helpers; i++) {
-            queue.tell(candidates.remove(random.nextInt(candidates.size())).id(), new Rumour.Probe(target));
+            queue.tell(
+                    candidates.remove(random.nextInt(candidates.size())).id(),
+                    Rumour.newBuilder().setProbe(target.value()).build());
         }
         return new Asked(lag.awakeMs(), helpers);
     }
@@ -92,11 +95,11 @@ final class Probes {
         asked.remove(target);
     }
 
-    void onResult(Rumour.ProbeResult result) {
-        Asked probe = asked.get(result.target());
+    void onResult(ProbeResult result) {
+        Asked probe = asked.get(new NodeId(result.getInstanceUuid()));
         if (probe != null) {
-            probe.heard |= result.heard();
-            probe.denials += result.heard() ? 0 : 1;
+            probe.heard |= result.getHeard();
+            probe.denials += result.getHeard() ? 0 : 1;
         }
     }
 
@@ -104,10 +107,10 @@ final class Probes {
     void onProbe(NodeId asker, NodeId target, int intervalMs, long nowMonoMs) {
         RemoteMember member = members.gossiper(target);
         if (member == null || member.wasHeardWithin(intervalMs, nowMonoMs)) {
-            queue.tell(asker, new Rumour.ProbeResult(target, member != null));
+            queue.tell(asker, Rumours.probeResult(target, member != null));
             return;
         }
-        queue.tell(target, new Rumour.Ping());
+        queue.tell(target, Rumour.newBuilder().setPing(true).build());
         helping.computeIfAbsent(target, id -> new Helping(lag.awakeMs(), new LinkedHashSet<>()))
                 .askers()
                 .add(asker);
@@ -117,7 +120,7 @@ final class Probes {
     void onHeard(NodeId id) {
         Helping help = helping.isEmpty() ? null : helping.remove(id);
         if (help != null) {
-            help.askers().forEach(asker -> queue.tell(asker, new Rumour.ProbeResult(id, true)));
+            help.askers().forEach(asker -> queue.tell(asker, Rumours.probeResult(id, true)));
         }
     }
 
@@ -127,7 +130,7 @@ final class Probes {
             Helping help = entry.getValue();
             boolean isOver = lag.awakeMs() - help.atMs() >= 2L * intervalMs;
             if (!isOver) {
-                help.askers().forEach(asker -> queue.tell(asker, new Rumour.ProbeResult(entry.getKey(), false)));
+                help.askers().forEach(asker -> queue.tell(asker, Rumours.probeResult(entry.getKey(), false)));
             }
             return isOver;
         });

@@ -3,12 +3,14 @@ package io.nexusd.mesh.gossip;
 import io.nexusd.bus.Links.KnownMember;
 import io.nexusd.bus.Membership.PeerView;
 import io.nexusd.bus.Membership.State;
+import io.nexusd.codec.MemberCodec;
 import io.nexusd.model.Capability;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.FetchAttempts;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
-import io.nexusd.model.Rumour;
+import io.nexusd.proto.mesh.GossipFrame.Alive;
+import io.nexusd.proto.mesh.GossipFrame.Rumour;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -111,11 +113,11 @@ final class RemoteMember {
     }
 
     /** Takes a later incarnation from a rumour. Returns whether the hash of its configuration is new. */
-    boolean vouched(Rumour.Alive alive) {
-        boolean isNewConfig = alive.configHash() != 0 && alive.configHash() != configHash;
-        incarnation = alive.incarnation();
-        configHash = alive.configHash();
-        vouchedEndpoints = alive.observed();
+    boolean vouched(Alive alive) {
+        boolean isNewConfig = alive.getConfigHash() != 0 && alive.getConfigHash() != configHash;
+        incarnation = alive.getIncarnation();
+        configHash = alive.getConfigHash();
+        vouchedEndpoints = MemberCodec.observed(alive.getObservedList());
         return isNewConfig;
     }
 
@@ -128,10 +130,8 @@ final class RemoteMember {
                     .filter(endpoint -> !endpoint.equals(identity.mesh()))
                     .toList();
         }
-        Rumour alive = new Rumour.Alive(identity, incarnation, configHash, observed);
-        return interest.isKnown()
-                ? List.of(alive, new Rumour.InterestOffer(id(), interest.revision()))
-                : List.of(alive);
+        Rumour alive = Rumours.alive(identity, incarnation, configHash, observed);
+        return interest.isKnown() ? List.of(alive, Rumours.interestOffer(id(), interest.revision())) : List.of(alive);
     }
 
     /** The revision of its stored interest, or {@link Fingerprint#NO_REVISION}. */

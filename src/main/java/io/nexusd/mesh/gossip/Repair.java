@@ -1,8 +1,13 @@
 package io.nexusd.mesh.gossip;
 
+import io.nexusd.bus.Gossip;
 import io.nexusd.bus.Links.KnownMember;
+import io.nexusd.codec.MemberCodec;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.Rumour;
+import io.nexusd.proto.mesh.GossipFrame.Buckets;
+import io.nexusd.proto.mesh.GossipFrame.Digest;
+import io.nexusd.proto.mesh.GossipFrame.Fingerprints;
+import io.nexusd.proto.mesh.GossipFrame.Rumour;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,64 +29,67 @@ final class Repair {
     }
 
     void begin(NodeId with) {
-        queue.tell(with, digest());
+        queue.tell(with, Rumour.newBuilder().setDigest(digest()).build());
     }
 
-    Rumour.Digest digest() {
+    Digest digest() {
         long hash = 0;
-        for (int bucket = 0; bucket < Rumour.Buckets.COUNT; bucket++) {
+        for (int bucket = 0; bucket < Gossip.BUCKETS; bucket++) {
             hash += sum(bucket);
         }
         long othersHash = 0;
         for (RemoteMember other : members.others()) {
             othersHash += other.key();
         }
-        return new Rumour.Digest(hash, othersHash);
+        return Digest.newBuilder().setHash(hash).setOthersHash(othersHash).build();
     }
 
-    void on(NodeId from, Rumour.OfRepair rumour) {
-        if (rumour instanceof Rumour.Digest digest) {
-            onDigest(from, digest);
-        } else if (rumour instanceof Rumour.Buckets buckets) {
-            for (int bucket = 0; bucket < Rumour.Buckets.COUNT; bucket++) {
-                if (buckets.hashes().get(bucket) != sum(bucket)) {
-                    queue.tell(from, new Rumour.Fingerprints(bucket, fingerprints(bucket), false));
+    void on(NodeId from, Rumour rumour) {
+        if (rumour.hasDigest()) {
+            onDigest(from, rumour.getDigest());
+        } else if (rumour.hasBuckets()) {
+            for (int bucket = 0; bucket < Gossip.BUCKETS; bucket++) {
+                if (rumour.getBuckets().getHashesList().get(bucket) != sum(bucket)) {
+                    queue.tell(from, Rumours.fingerprints(bucket, fingerprints(bucket), false));
                 }
             }
-        } else if (rumour instanceof Rumour.Fingerprints fingerprints) {
-            onFingerprints(from, fingerprints);
+        } else if (rumour.hasFingerprints()) {
+            onFingerprints(from, rumour.getFingerprints());
         }
     }
 
-    private void onDigest(NodeId from, Rumour.Digest theirs) {
-        Rumour.Digest ours = digest();
-        if (theirs.hash() != ours.hash()) {
-            List<Long> sums = new ArrayList<>(Rumour.Buckets.COUNT);
-            for (int bucket = 0; bucket < Rumour.Buckets.COUNT; bucket++) {
+    private void onDigest(NodeId from, Digest theirs) {
+        Digest ours = digest();
+        if (theirs.getHash() != ours.getHash()) {
+            List<Long> sums = new ArrayList<>(Gossip.BUCKETS);
+            for (int bucket = 0; bucket < Gossip.BUCKETS; bucket++) {
                 sums.add(sum(bucket));
             }
-            queue.tell(from, new Rumour.Buckets(sums));
+            Buckets.Builder buckets = Buckets.newBuilder().addAllHashes(sums);
+            queue.tell(from, Rumour.newBuilder().setBuckets(buckets).build());
         }
-        if (theirs.othersHash() != ours.othersHash()) {
+        if (theirs.getOthersHash() != ours.getOthersHash()) {
             for (RemoteMember other : members.others()) {
                 KnownMember known = other.description();
-                queue.tell(from, new Rumour.Named(known.id(), known.name(), known.mesh(), known.observed()));
+                queue.tell(
+                        from,
+                        Rumour.newBuilder().setNamed(MemberCodec.toProto(known)).build());
             }
         }
     }
 
-    private void onFingerprints(NodeId from, Rumour.Fingerprints theirs) {
-        Set<Long> unmatched = new HashSet<>(theirs.hashes());
-        if (isOwn(theirs.bucket()) && !unmatched.remove(own.fingerprint())) {
+    private void onFingerprints(NodeId from, Fingerprints theirs) {
+        Set<Long> unmatched = new HashSet<>(theirs.getHashesList());
+        if (isOwn(theirs.getBucket()) && !unmatched.remove(own.fingerprint())) {
             own.introduction().forEach(rumour -> queue.tell(from, rumour));
         }
-        for (RemoteMember member : members.buckets().members(theirs.bucket())) {
+        for (RemoteMember member : members.buckets().members(theirs.getBucket())) {
             if (!unmatched.remove(member.fingerprint())) {
                 member.introduction().forEach(rumour -> queue.tell(from, rumour));
             }
         }
-        if (!unmatched.isEmpty() && !theirs.isAnswer()) {
-            queue.tell(from, new Rumour.Fingerprints(theirs.bucket(), fingerprints(theirs.bucket()), true));
+        if (!unmatched.isEmpty() && !theirs.getIsAnswer()) {
+            queue.tell(from, Rumours.fingerprints(theirs.getBucket(), fingerprints(theirs.getBucket()), true));
         }
     }
 

@@ -3,7 +3,7 @@ package io.nexusd.mesh.gossip;
 import io.nexusd.mesh.gossip.MembershipEvent.FlushDue;
 import io.nexusd.mesh.gossip.MembershipEvent.Send;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.Rumour;
+import io.nexusd.proto.mesh.GossipFrame.Rumour;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -7,10 +7,9 @@ import io.nexusd.model.Capability;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
-import io.nexusd.model.note.JobNote.Confused;
-import io.nexusd.model.note.JobNote.Groups;
-import io.nexusd.model.note.JobNote.Roster;
-import io.nexusd.model.note.Note;
+import io.nexusd.proto.notes.Wire.Groups;
+import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Roster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,8 +44,16 @@ class ClusterOperationsTest {
         peers.setNeighbours(new Gossip.Neighbours(true, Set.of(NEAR)));
     }
 
-    private static Groups news(long revision, boolean isSparse) {
-        return new Groups(List.of(new Roster(FAR, revision, true, List.of())), List.of(), false, isSparse);
+    private static Note news(long revision, boolean isSparse) {
+        Groups groups = Groups.newBuilder()
+                .addAllRosters(List.of(Roster.newBuilder()
+                        .setNode(FAR.value())
+                        .setRevision(revision)
+                        .setWhole(true)
+                        .build()))
+                .setSparse(isSparse)
+                .build();
+        return Note.newBuilder().setGroups(groups).build();
     }
 
     @Test
@@ -103,7 +110,7 @@ class ClusterOperationsTest {
                 List.of(NEAR, FAR),
                 id -> {
                     polls.onAnswer(SELF, id, 1);
-                    return new Confused();
+                    return Note.newBuilder().setConfused(true).build();
                 },
                 Integer::sum,
                 (sum, silent) -> replies.add(sum + " without " + silent));
@@ -120,14 +127,14 @@ class ClusterOperationsTest {
     @Test
     void shouldCanvassAFullMeshAgainWhenAMemberLeaves() {
         Canvass canvass = new Canvass(peers);
-        canvass.ask(List.of(NEAR, FAR), new Confused(), id -> true);
+        canvass.ask(List.of(NEAR, FAR), Note.newBuilder().setConfused(true).build(), id -> true);
         canvass.onAnswer(NEAR);
-        canvass.ask(List.of(NEAR, FAR), new Confused(), id -> true);
+        canvass.ask(List.of(NEAR, FAR), Note.newBuilder().setConfused(true).build(), id -> true);
         assertThat(sent).hasSize(2);
 
         canvass.onDown(FAR);
         canvass.giveUp(FAR::equals);
-        canvass.ask(List.of(NEAR), new Confused(), id -> true);
+        canvass.ask(List.of(NEAR), Note.newBuilder().setConfused(true).build(), id -> true);
 
         assertThat(sent).extracting(Sent::to).containsExactly(NEAR, FAR, NEAR);
         assertThat(canvass.isAnswered()).isFalse();

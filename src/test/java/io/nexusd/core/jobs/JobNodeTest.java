@@ -4,8 +4,8 @@ import static java.time.Duration.ofDays;
 import static java.time.Duration.ofMinutes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.Sender;
-import io.nexusd.model.note.JobNote.Result;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +24,7 @@ class JobNodeTest {
         assertThat(node.removed).isEqualTo(Map.of(Removal.GROUP_EXPIRED, 1L));
         assertThat(node.publish(Sender.UNKNOWN).takers()).isEmpty();
         node.pass(ofDays(10).minusMinutes(1));
-        assertThat(node.groups().get(0).failed()).isOne();
+        assertThat(node.groups().get(0).getFailed()).isOne();
         node.pass(ofMinutes(1));
 
         assertThat(node.removed).containsEntry(Removal.FAILED_EXPIRED, 1L);

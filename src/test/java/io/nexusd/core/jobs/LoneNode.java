@@ -7,14 +7,15 @@ import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobOptions;
+import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Sender;
 import io.nexusd.model.Settings;
-import io.nexusd.model.note.JobNote;
-import io.nexusd.model.note.JobNote.JobCopy;
+import io.nexusd.proto.notes.Wire.Figures;
 import io.nexusd.testkit.TestSettings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,11 +49,11 @@ final class LoneNode implements JobEffects, JobDisk {
                 Map.of(),
                 new JobRules.Keys(0, 0, 0));
         node = new JobNode(new NotePeers(new NodeId("n"), clock, (to, note) -> {}), rules, this, this);
-        work(JobNote.Result.DONE);
+        work(Result.DONE);
     }
 
     /** A worker ends all waiting jobs with a result, and leaves. */
-    void work(JobNote.Result result) {
+    void work(Result result) {
         node.members().addWorker(1, List.of(GROUP), Optional.empty());
         node.onReported(new Jobs.Reported(Map.of(1L, 1000), List.of()));
         node.advance();
@@ -82,7 +83,7 @@ final class LoneNode implements JobEffects, JobDisk {
         node.tick();
     }
 
-    List<JobNote.Figures> groups() {
+    List<Figures> groups() {
         return node.census().here();
     }
 

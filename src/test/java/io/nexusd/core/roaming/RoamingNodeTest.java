@@ -2,7 +2,9 @@ package io.nexusd.core.roaming;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.nexusd.bus.Roaming;
+import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.TestPeers;
@@ -10,12 +12,12 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.Capability;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.Note;
-import io.nexusd.model.note.RoamingNote.Parcel;
-import io.nexusd.model.note.RoamingNote.Piece;
-import io.nexusd.model.note.RoamingNote.Testament;
-import io.nexusd.model.note.RoamingNote.Testaments;
-import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.model.SessionEpochs;
+import io.nexusd.proto.notes.Wire.Epoch;
+import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Piece;
+import io.nexusd.proto.notes.Wire.Replica;
+import io.nexusd.proto.notes.Wire.Replicas;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +28,8 @@ import org.junit.jupiter.api.Test;
 class RoamingNodeTest {
     private static final long NAMES_FLAG = 4096;
     private static final NodeId SELF = new NodeId("self");
-    private static final Title CLIENT = new Title("a", "owner", 1);
-    private static final Title NAME = new Title(Title.NAME_PREFIX + "a", "owner", 2);
+    private static final Epoch CLIENT = SessionEpochs.of("a", "owner", 1);
+    private static final Epoch NAME = SessionEpochs.of(SessionEpochs.NAME_PREFIX + "a", "owner", 2);
 
     private record Sent(NodeId to, Note note) {}
 
@@ -61,8 +63,8 @@ class RoamingNodeTest {
         }
 
         @Override
-        public void onWillSpent(Title title) {
-            throw new AssertionError(title);
+        public void onWillSpent(Epoch epoch) {
+            throw new AssertionError(epoch);
         }
     }
 
@@ -87,7 +89,7 @@ class RoamingNodeTest {
     private <T> List<T> sentTo(NodeId member, Class<T> type) {
         return sent.stream()
                 .filter(one -> one.to().equals(member))
-                .map(Sent::note)
+                .flatMap(one -> one.note().getAllFields().values().stream())
                 .filter(type::isInstance)
                 .map(type::cast)
                 .toList();
@@ -97,38 +99,40 @@ class RoamingNodeTest {
     void shouldGiveNamesAndTheirCopiesOnlyToNodesThatKnowThem() {
         NodeId released = TestPeers.add(peers, "released", Capability.ALL & ~NAMES_FLAG);
         List.of(CLIENT, NAME).forEach(node::onRestored);
-        node.onNameChanged(new Testament(NAME, Bytes.utf8("state"), 0));
+        node.onNameChanged(Replica.newBuilder()
+                .setEpoch(NAME)
+                .setState(ByteString.copyFromUtf8("state"))
+                .build());
         pass(1);
         peers.onDraining(SELF);
-        for (Title title : List.of(CLIENT, NAME)) {
+        for (Epoch epoch : List.of(CLIENT, NAME)) {
             node.onReleased(new Roaming.Released(
-                    title, Optional.of(new Parcel(title, Bytes.EMPTY, List.of())), Optional.empty()));
+                    epoch, Optional.of(new Parcel(epoch, Bytes.EMPTY, List.of())), Optional.empty()));
         }
         pass(1);
 
-        assertThat(sentTo(released, Piece.class))
-                .extracting(piece -> piece.content().title())
-                .containsExactly(CLIENT);
-        assertThat(sentTo(released, Testaments.class)).isEmpty();
+        assertThat(sentTo(released, Piece.class)).extracting(Piece::getEpoch).containsExactly(CLIENT);
+        assertThat(sentTo(released, Replicas.class)).isEmpty();
 
         NodeId current = TestPeers.add(peers, "current", Capability.ALL);
         pass(1);
-        assertThat(sentTo(current, Piece.class))
-                .extracting(piece -> piece.content().title())
-                .containsExactly(NAME);
+        assertThat(sentTo(current, Piece.class)).extracting(Piece::getEpoch).containsExactly(NAME);
     }
 
     @Test
     void shouldCountAWillAtItsNodeAndAtOneStandby() {
         List.of("one", "other").forEach(name -> TestPeers.add(peers, name, Capability.ALL));
-        node.onWillChanged(new Testament(CLIENT, Bytes.utf8("offline"), 0));
+        node.onWillChanged(Replica.newBuilder()
+                .setEpoch(CLIENT)
+                .setState(ByteString.copyFromUtf8("offline"))
+                .build());
         pass(2);
 
         assertThat(sent).hasSize(1);
         NotePeers ofStandby = peers(sent.get(0).to());
         TestPeers.add(ofStandby, SELF.value(), Capability.ALL);
         RoamingNode standby = new RoamingNode(ofStandby, new Frontend());
-        standby.onNote(SELF, (Testaments) sent.get(0).note());
+        standby.onNote(SELF, sent.get(0).note());
         assertThat(standby.willBytes()).isPositive().isEqualTo(node.willBytes());
     }
 
@@ -150,13 +154,9 @@ class RoamingNodeTest {
         int serial = frontend.arrived.size();
         Envelope message =
                 new Envelope(messageId, "t", Bytes.EMPTY, "", 0, "n", false, "", 0, Map.of(), Envelope.NEVER);
+        Parcel parcel = new Parcel(SessionEpochs.of("a" + serial, "owner", 1), Bytes.EMPTY, List.of(message));
         node.onNote(
-                from,
-                new Piece(
-                        serial,
-                        0,
-                        true,
-                        new Parcel(new Title("a" + serial, "owner", 1), Bytes.EMPTY, List.of(message))));
+                from, Parcels.cut(parcel, serial, peers.clock()).next().notes().get(0));
         return frontend.arrived.get(serial).messages().get(0);
     }
 }

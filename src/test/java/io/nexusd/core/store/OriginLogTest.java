@@ -2,11 +2,11 @@ package io.nexusd.core.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.core.store.OriginLog.Page;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Packed;
-import io.nexusd.model.note.ReplayNote.Fetch;
-import io.nexusd.model.note.ReplayNote.Page;
+import io.nexusd.proto.notes.Wire.Fetch;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -136,6 +136,14 @@ class OriginLogTest {
     }
 
     private Page read(String filter, long after) {
-        return log.read(new Fetch(0, "n", List.of(filter), after, Integer.MAX_VALUE), number, true);
+        return log.read(
+                Fetch.newBuilder()
+                        .setOrigin("n")
+                        .addAllFilters(List.of(filter))
+                        .setAfter(after)
+                        .setMaxBytes(Integer.MAX_VALUE)
+                        .build(),
+                number,
+                true);
     }
 }

@@ -3,13 +3,14 @@ package io.nexusd.core.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Interests.Numbered;
+import io.nexusd.codec.PackedCodec;
+import io.nexusd.core.store.OriginLog.Page;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Topic;
-import io.nexusd.model.note.ReplayNote.Estate;
-import io.nexusd.model.note.ReplayNote.Fetch;
-import io.nexusd.model.note.ReplayNote.Page;
+import io.nexusd.proto.notes.Wire.Fetch;
+import io.nexusd.proto.notes.Wire.LogPart;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -182,17 +183,23 @@ class StoreTest {
             publish("t/" + i % 200, 100, MIB / 2);
         }
         List<Envelope> all = readAll(log, "#", 10_000);
-        List<Estate> parts = new ArrayList<>();
-        log.estates(10_000).forEachRemaining(parts::add);
+        List<LogPart> parts = new ArrayList<>();
+        log.parts(10_000, () -> 0).forEachRemaining(parts::add);
         List<Packed> byTopic = parts.stream()
-                .flatMap(part -> part.blocks().stream())
+                .flatMap(part -> PackedCodec.decode(part.getBlocksList(), 0).stream())
                 .sorted(Comparator.comparing(Packed::topic))
                 .toList();
 
         OriginLog heir = new OriginLog(new Store("n"));
-        parts.forEach(part -> heir.inherit(part, MIB));
+        parts.forEach(part -> heir.inherit(part, MIB, 0));
         OriginLog heirOfOlder = new OriginLog(new Store("n"));
-        heirOfOlder.inherit(new Estate("n", byTopic, Map.of(), List.of(), List.of()), MIB);
+        heirOfOlder.inherit(
+                LogPart.newBuilder()
+                        .setOrigin("n")
+                        .addAllBlocks(PackedCodec.encode(byTopic, 0))
+                        .build(),
+                MIB,
+                0);
 
         assertThat(readAll(heir, "#", 10_000)).isEqualTo(all);
         assertThat(readAll(heirOfOlder, "#", 10_000)).isEqualTo(all);
@@ -229,6 +236,14 @@ class StoreTest {
     }
 
     private Page read(OriginLog from, String filter, long after, int pageBytes) {
-        return from.read(new Fetch(0, "n", List.of(filter), after, pageBytes), number, true);
+        return from.read(
+                Fetch.newBuilder()
+                        .setOrigin("n")
+                        .addAllFilters(List.of(filter))
+                        .setAfter(after)
+                        .setMaxBytes(pageBytes)
+                        .build(),
+                number,
+                true);
     }
 }

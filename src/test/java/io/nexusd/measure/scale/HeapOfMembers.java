@@ -9,12 +9,14 @@ import io.nexusd.launch.Node;
 import io.nexusd.measure.Table;
 import io.nexusd.measure.Usage;
 import io.nexusd.measure.Waiting;
+import io.nexusd.mesh.gossip.Rumours;
 import io.nexusd.model.Capability;
 import io.nexusd.model.Crc64;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
-import io.nexusd.model.Rumour;
+import io.nexusd.proto.mesh.GossipFrame.InterestPage;
+import io.nexusd.proto.mesh.GossipFrame.Rumour;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,8 +68,8 @@ final class HeapOfMembers {
         bus.on(Gossip.SEND, frame -> {
             List<Rumour> pages = new ArrayList<>();
             for (Rumour rumour : RumourCodec.decode(frame.bytes())) {
-                if (rumour instanceof Rumour.InterestRequest request) {
-                    pages.add(page(request.id()));
+                if (rumour.hasInterestRequest()) {
+                    pages.add(page(new NodeId(rumour.getInterestRequest().getInstanceUuid())));
                 }
             }
             receive(bus, first.id(), pages);
@@ -77,10 +79,10 @@ final class HeapOfMembers {
                 new Links.PeerConnected(first, first.mesh().host(), 0));
         List<Rumour> rumours = new ArrayList<>();
         for (int i = 0; i < members; i++) {
-            rumours.add(new Rumour.Alive(member(i), 1, 0, List.of()));
+            rumours.add(Rumours.alive(member(i), 1, 0, List.of()));
         }
         for (int i = 0; i < members; i++) {
-            rumours.add(new Rumour.InterestOffer(member(i).id(), 1));
+            rumours.add(Rumours.interestOffer(member(i).id(), 1));
         }
         receive(bus, first.id(), rumours);
     }
@@ -102,7 +104,13 @@ final class HeapOfMembers {
                 .mapToObj(i -> topic(number, i) + "/#")
                 .sorted()
                 .toList();
-        return new Rumour.InterestPage(id, 1, Crc64.ofLines(filters), 0, 0, filters);
+        return Rumour.newBuilder()
+                .setInterestPage(InterestPage.newBuilder()
+                        .setInstanceUuid(id.value())
+                        .setRevision(1)
+                        .setHash(Crc64.ofLines(filters))
+                        .addAllFilters(filters))
+                .build();
     }
 
     private static String topic(int member, int filter) {

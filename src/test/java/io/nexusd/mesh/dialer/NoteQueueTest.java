@@ -3,11 +3,11 @@ package io.nexusd.mesh.dialer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.codec.EncodedEnvelope;
-import io.nexusd.codec.NoteCodec;
+import io.nexusd.codec.NoteRules;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelopes;
 import io.nexusd.model.Settings;
-import io.nexusd.model.note.ReplayNote;
+import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -40,7 +40,8 @@ class NoteQueueTest {
                         .takeWhile(i -> outbox.notes().add(note))
                         .count())
                 .isEqualTo(64);
-        assertThat(NoteCodec.decode(outbox.nextNote(0).note(), 0)).contains(new ReplayNote.Hole());
+        assertThat(NoteRules.parse(outbox.nextNote(0).note()))
+                .contains(Note.newBuilder().setHole(true).build());
         assertThat(sent()).isEmpty();
     }
 

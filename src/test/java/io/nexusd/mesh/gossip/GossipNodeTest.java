@@ -18,7 +18,10 @@ import io.nexusd.model.Crc64;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
-import io.nexusd.model.Rumour;
+import io.nexusd.proto.mesh.GossipFrame.InterestChange;
+import io.nexusd.proto.mesh.GossipFrame.InterestPage;
+import io.nexusd.proto.mesh.GossipFrame.InterestRequest;
+import io.nexusd.proto.mesh.GossipFrame.Rumour;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -46,7 +49,7 @@ class GossipNodeTest {
     }
 
     private static Rumour alive(NodeIdentity identity, long incarnation) {
-        return new Rumour.Alive(identity, incarnation, 0, List.of());
+        return Rumours.alive(identity, incarnation, 0, List.of());
     }
 
     private List<MembershipEvent> hear(Rumour... rumours) {
@@ -129,7 +132,7 @@ class GossipNodeTest {
 
     @Test
     void shouldDialAndAwaitAMemberThatComesWhileAnotherLeaves() {
-        assertThat(hear(alive(C, 1), new Rumour.Left(B.id(), 1)))
+        assertThat(hear(alive(C, 1), Rumours.left(B.id(), 1)))
                 .contains(new Learned(new KnownMember(C.id(), "c", C.mesh())));
         pass(2_000);
         assertThat(node.members().contains(C.id())).isTrue();
@@ -137,37 +140,61 @@ class GossipNodeTest {
 
     @Test
     void shouldBelieveOnlyMembersAndOnlyOfItsCluster() {
-        node.onRumours(new NodeId("stranger"), List.of(alive(C, 1), new Rumour.Left(B.id(), 1)), nowMs, 0);
+        node.onRumours(new NodeId("stranger"), List.of(alive(C, 1), Rumours.left(B.id(), 1)), nowMs, 0);
         hear(alive(identity("foreign", "other"), 1));
         assertThat(node.members().all()).extracting(RemoteMember::identity).containsExactly(A, B);
     }
 
     @Test
     void shouldFollowAVerdictOnlyAfterTheMemberHadTimeToRefuteIt() {
-        hear(alive(C, 1), alive(identity("d", "c"), 1), new Rumour.Dead(C.id(), 1));
+        hear(alive(C, 1), alive(identity("d", "c"), 1), Rumours.dead(C.id(), 1));
         pass(2_000);
         hear(alive(C, 2));
         pass(2_000);
         assertThat(node.members().contains(C.id())).isTrue();
 
-        hear(new Rumour.Suspect(C.id(), 2, A.id()), new Rumour.Dead(C.id(), 2));
+        hear(Rumours.suspect(C.id(), 2, A.id()), Rumours.dead(C.id(), 2));
         assertThat(node.members().contains(C.id())).isTrue();
         pass(3_000);
         assertThat(node.members().contains(C.id())).isFalse();
-        assertThat(sent(hear(alive(C, 2)))).contains(new Rumour.Dead(C.id(), 2));
+        assertThat(sent(hear(alive(C, 2)))).contains(Rumours.dead(C.id(), 2));
         assertThat(hear(alive(C, 3))).contains(new Joined(C));
     }
 
     @Test
     void shouldPullAnInterestWhoseDifferenceGivesAnotherHash() {
         NodeId id = C.id();
-        hear(alive(C, 1), new Rumour.InterestOffer(id, 1));
-        hear(new Rumour.InterestPage(id, 1, Crc64.ofLines(List.of("x")), 0, 0, List.of("x")));
-        assertThat(hear(new Rumour.InterestChange(id, 1, 2, Crc64.ofLines(List.of("y")), List.of("y"), List.of("x"))))
+        hear(alive(C, 1), Rumours.interestOffer(id, 1));
+        hear(Rumour.newBuilder()
+                .setInterestPage(InterestPage.newBuilder()
+                        .setInstanceUuid(id.value())
+                        .setRevision(1)
+                        .setHash(Crc64.ofLines(List.of("x")))
+                        .addAllFilters(List.of("x")))
+                .build());
+        assertThat(hear(Rumour.newBuilder()
+                        .setInterestChange(InterestChange.newBuilder()
+                                .setInstanceUuid(id.value())
+                                .setFromRevision(1)
+                                .setRevision(2)
+                                .setHash(Crc64.ofLines(List.of("y")))
+                                .addAllAdded(List.of("y"))
+                                .addAllRemoved(List.of("x")))
+                        .build()))
                 .contains(new InterestChanged(id, List.of("y")));
 
-        List<MembershipEvent> events = hear(new Rumour.InterestChange(id, 2, 3, 42, List.of("z"), List.of()));
+        List<MembershipEvent> events = hear(Rumour.newBuilder()
+                .setInterestChange(InterestChange.newBuilder()
+                        .setInstanceUuid(id.value())
+                        .setFromRevision(2)
+                        .setRevision(3)
+                        .setHash(42)
+                        .addAllAdded(List.of("z")))
+                .build());
         assertThat(events).noneMatch(InterestChanged.class::isInstance);
-        assertThat(sent(events)).containsExactly(new Rumour.InterestRequest(id, 0));
+        assertThat(sent(events))
+                .containsExactly(Rumour.newBuilder()
+                        .setInterestRequest(InterestRequest.newBuilder().setInstanceUuid(id.value()))
+                        .build());
     }
 }

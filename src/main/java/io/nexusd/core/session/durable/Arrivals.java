@@ -1,7 +1,7 @@
 package io.nexusd.core.session.durable;
 
+import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.model.Envelope;
-import io.nexusd.model.note.RoamingNote.Parcel;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,7 @@ final class Arrivals {
             return false;
         }
         bytes += bytes(parcel);
-        byKey.put(parcel.title().key(), new Arrival(parcel, nowNs));
+        byKey.put(parcel.epoch().getKey(), new Arrival(parcel, nowNs));
         return true;
     }
 
@@ -60,7 +60,7 @@ final class Arrivals {
         return byKey.values().stream()
                 .limit(BATCH)
                 .filter(one -> nowNs - lastNs >= PAUSE_NS || nowNs - one.atNs() >= MAX_WAIT_NS)
-                .map(one -> one.parcel().title().key())
+                .map(one -> one.parcel().epoch().getKey())
                 .toList();
     }
 

@@ -2,13 +2,14 @@ package io.nexusd.core.session.durable;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Roaming;
+import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.session.storage.Journal;
 import io.nexusd.core.session.storage.SessionStore;
-import io.nexusd.model.note.RoamingNote.Parcel;
-import io.nexusd.model.note.RoamingNote.Testament;
-import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.model.SessionEpochs;
+import io.nexusd.proto.notes.Wire.Epoch;
+import io.nexusd.proto.notes.Wire.Replica;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Vertx;
 import java.util.HashMap;
@@ -27,8 +28,8 @@ import java.util.function.LongFunction;
 public final class HeldSessions<S> {
     /** What differs between the kinds. */
     public interface Kind<S> {
-        /** Whether a title is of this kind. */
-        boolean has(Title title);
+        /** Whether an epoch is of this kind. */
+        boolean has(Epoch epoch);
 
         /** The most sessions that this node takes over from others. */
         long capacity();
@@ -58,7 +59,7 @@ public final class HeldSessions<S> {
          */
         void absorb(S session, Parcel earlier);
 
-        Title title(S session);
+        Epoch epoch(S session);
 
         /** Reports that a session and its messages are lost. */
         void onLost(Parcel parcel, String reason);
@@ -92,39 +93,39 @@ public final class HeldSessions<S> {
     }
 
     public void listen() {
-        store.register(kind::has, (parcel, baseNs, journal) -> add(parcel.title(), kind.open(parcel, baseNs, journal)));
+        store.register(kind::has, (parcel, baseNs, journal) -> add(parcel.epoch(), kind.open(parcel, baseNs, journal)));
         bus.on(Roaming.DECIDED, decided -> {
-            if (kind.has(decided.title())) {
+            if (kind.has(decided.epoch())) {
                 claims.remove(decided.id()).accept(decided);
             }
         });
         bus.on(Roaming.RELEASE, release -> {
-            if (kind.has(release.title())) {
+            if (kind.has(release.epoch())) {
                 onRelease(release);
             }
         });
         bus.on(Roaming.ARRIVED, parcel -> {
-            if (kind.has(parcel.title())) {
+            if (kind.has(parcel.epoch())) {
                 onArrived(parcel);
             }
         });
         bus.on(Roaming.OUTDATED, parcel -> {
-            if (kind.has(parcel.title())) {
+            if (kind.has(parcel.epoch())) {
                 onOutdated(parcel);
             }
         });
     }
 
     private void onOutdated(Parcel earlier) {
-        String key = earlier.title().key();
+        String key = earlier.epoch().getKey();
         S later = get(key);
         if (later == null && earlier.isStored()) {
             // The later one has just left. The router finds another place.
             bus.publish(
-                    Roaming.RELEASED, new Roaming.Released(earlier.title(), Optional.of(earlier), Optional.empty()));
+                    Roaming.RELEASED, new Roaming.Released(earlier.epoch(), Optional.of(earlier), Optional.empty()));
         } else if (later == null
-                || !kind.title(later).owner().equals(earlier.title().owner())
-                || !(earlier.isStored() || (store.isOn() && earlier.title().isName()))) {
+                || !kind.epoch(later).getOwner().equals(earlier.epoch().getOwner())
+                || !(earlier.isStored() || (store.isOn() && SessionEpochs.isName(earlier.epoch())))) {
             countLost(earlier, "its node was out of reach when the client connected");
         } else {
             try {
@@ -138,19 +139,19 @@ public final class HeldSessions<S> {
     }
 
     /** Removes a session that was ended on purpose, and has its copies on other disks ended too. */
-    public void delete(Title title, Optional<Testament> will) {
-        boolean isStored = store.journal(title.key()).isOn();
-        remove(title, Optional.empty(), will);
+    public void delete(Epoch epoch, Optional<Replica> will) {
+        boolean isStored = store.journal(epoch.getKey()).isOn();
+        remove(epoch, Optional.empty(), will);
         if (isStored) {
-            bus.publish(Roaming.ENDED, title);
+            bus.publish(Roaming.ENDED, epoch);
         }
     }
 
     private Parcel withPassed(Parcel parcel) {
-        Journal journal = store.journal(parcel.title().key());
-        return journal.isOn() && journal.isFrozenAs(parcel.title())
+        Journal journal = store.journal(parcel.epoch().getKey());
+        return journal.isOn() && journal.isFrozenAs(parcel.epoch())
                 ? new Parcel(
-                        parcel.title(),
+                        parcel.epoch(),
                         parcel.state(),
                         parcel.messages(),
                         journal.passed().encode())
@@ -194,44 +195,44 @@ public final class HeldSessions<S> {
         return byKey.size();
     }
 
-    public void add(Title title, S session) {
-        byKey.put(title.key(), session);
+    public void add(Epoch epoch, S session) {
+        byKey.put(epoch.getKey(), session);
         kind.onChanged();
     }
 
     /**
-     * Gives up a title, and the session if there is one.
+     * Gives up an epoch, and the session if there is one.
      *
      * @param parcel empty unless the session continues on another node
-     * @param will for the node that takes the title
+     * @param will for the node that takes the epoch
      */
-    public void remove(Title title, Optional<Parcel> parcel, Optional<Testament> will) {
-        byKey.remove(title.key());
+    public void remove(Epoch epoch, Optional<Parcel> parcel, Optional<Replica> will) {
+        byKey.remove(epoch.getKey());
         if (parcel.isEmpty()) {
-            store.delete(title.key());
+            store.delete(epoch.getKey());
         }
         kind.onChanged();
-        bus.publish(Roaming.RELEASED, new Roaming.Released(title, parcel.map(this::withPassed), will));
+        bus.publish(Roaming.RELEASED, new Roaming.Released(epoch, parcel.map(this::withPassed), will));
     }
 
     private void onRelease(Roaming.Release release) {
-        S session = get(release.title().key());
+        S session = get(release.epoch().getKey());
         if (session != null) {
             kind.onWanted(session, release);
         } else if (!isSealed) {
             // Otherwise a drain has given the session up already, and the router takes that as the answer.
-            remove(release.title(), Optional.empty(), Optional.empty());
+            remove(release.epoch(), Optional.empty(), Optional.empty());
         }
     }
 
     private void onArrived(Parcel parcel) {
-        S present = get(parcel.title().key());
+        S present = get(parcel.epoch().getKey());
         Optional<Parcel> earlier = Optional.empty();
         if (present != null
-                && store.journal(parcel.title().key()).isOn()
-                && kind.title(present).owner().equals(parcel.title().owner())) {
+                && store.journal(parcel.epoch().getKey()).isOn()
+                && kind.epoch(present).getOwner().equals(parcel.epoch().getOwner())) {
             earlier = kind.vacate(present).map(this::withPassed);
-            byKey.remove(parcel.title().key());
+            byKey.remove(parcel.epoch().getKey());
         } else if (present != null) {
             kind.onReplaced(present);
         }
@@ -240,13 +241,13 @@ public final class HeldSessions<S> {
             // The router has checked the room. A draining node stores it too, since its sender deletes it.
             open(parcel, nowNs);
             earlier.ifPresent(this::onOutdated);
-            if (isSealed && byKey.containsKey(parcel.title().key())) {
+            if (isSealed && byKey.containsKey(parcel.epoch().getKey())) {
                 kind.onWanted(
-                        byKey.get(parcel.title().key()),
-                        new Roaming.Release(parcel.title(), true, Roaming.Cause.TAKEOVER));
+                        byKey.get(parcel.epoch().getKey()),
+                        new Roaming.Release(parcel.epoch(), true, Roaming.Cause.TAKEOVER));
             }
         } else if (isSealed) {
-            remove(parcel.title(), Optional.of(parcel), Optional.empty());
+            remove(parcel.epoch(), Optional.of(parcel), Optional.empty());
         } else if (size() >= kind.capacity()) {
             refuse(parcel, "it has " + kind.capacity() + " sessions, twice its limit");
         } else if (!store.isOn() && arrivals.defer(parcel, nowNs)) {
@@ -262,9 +263,9 @@ public final class HeldSessions<S> {
 
     private void open(Parcel parcel, long arrivedNs) {
         try {
-            Journal journal = store.open(parcel.title().key());
+            Journal journal = store.open(parcel.epoch().getKey());
             journal.addPassed(parcel.passed());
-            add(parcel.title(), kind.open(parcel, arrivedNs, journal));
+            add(parcel.epoch(), kind.open(parcel, arrivedNs, journal));
         } catch (IllegalArgumentException e) {
             refuse(parcel, e.getMessage());
         }
@@ -283,7 +284,7 @@ public final class HeldSessions<S> {
 
     private void refuse(Parcel parcel, String reason) {
         countLost(parcel, "this node cannot take it over: " + reason);
-        remove(parcel.title(), Optional.empty(), Optional.empty());
+        remove(parcel.epoch(), Optional.empty(), Optional.empty());
     }
 
     private void countLost(Parcel parcel, String reason) {

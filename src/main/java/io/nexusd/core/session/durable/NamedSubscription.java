@@ -2,6 +2,8 @@ package io.nexusd.core.session.durable;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Roaming;
+import io.nexusd.bus.Roaming.Parcel;
+import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.codec.NameState;
 import io.nexusd.core.session.AcknowledgementRules;
 import io.nexusd.core.session.EndReason;
@@ -18,10 +20,9 @@ import io.nexusd.model.NameTexts;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Position;
 import io.nexusd.model.Topic;
-import io.nexusd.model.note.RoamingNote.Parcel;
-import io.nexusd.model.note.RoamingNote.Testament;
-import io.nexusd.model.note.RoamingNote.Title;
 import io.nexusd.proto.admin.MqttClient;
+import io.nexusd.proto.notes.Wire.Epoch;
+import io.nexusd.proto.notes.Wire.Replica;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
@@ -62,7 +63,7 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
     private final Consumer<NamedSubscription> onEnded;
     private final NameSink sink = new NameSink(this);
     private final Journal journal;
-    private Title title;
+    private Epoch epoch;
     private HeldSubscription subscription;
     /** Null while there is none. Its stream begins when the subscription has started. */
     private NameHolder holder;
@@ -80,9 +81,9 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
     private int broughtGaps;
 
     private NamedSubscription(
-            Services services, Title title, String name, Journal journal, Consumer<NamedSubscription> onEnded) {
+            Services services, Epoch epoch, String name, Journal journal, Consumer<NamedSubscription> onEnded) {
         this.services = services;
-        this.title = title;
+        this.epoch = epoch;
         this.name = name;
         this.onEnded = onEnded;
         this.journal = journal;
@@ -96,12 +97,12 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
      */
     static NamedSubscription begin(
             Services services,
-            Title title,
+            Epoch epoch,
             NameHolder first,
             Optional<Remainder> earlier,
             Consumer<NamedSubscription> onEnded) {
         NamedSubscription named = new NamedSubscription(
-                services, title, first.options().durable(), services.store().open(title.key()), onEnded);
+                services, epoch, first.options().durable(), services.store().open(epoch.getKey()), onEnded);
         if (earlier.isEmpty() && first.position().isEmpty()) {
             named.addUnknownGap();
         }
@@ -114,7 +115,7 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
     static NamedSubscription unpack(
             Services services, Parcel parcel, long arrivedNs, Journal journal, Consumer<NamedSubscription> onEnded) {
         NameState state = NameState.decode(parcel.state());
-        NamedSubscription named = new NamedSubscription(services, parcel.title(), state.name(), journal, onEnded);
+        NamedSubscription named = new NamedSubscription(services, parcel.epoch(), state.name(), journal, onEnded);
         named.sinceNs = arrivedNs + (journal.downtimeMs() - state.awayMs()) * NS_PER_MS;
         named.sink.addDropped(state.dropped());
         named.sink.setWritten(state.written());
@@ -154,7 +155,7 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
                 .stream()
                 .filter(message -> message.kind() != QueuedMessage.Kind.RETAINED && !journal.knows(message.envelope()))
                 .toList();
-        if (parcel.title().stamp() == title.stamp() - 1
+        if (parcel.epoch().getStamp() == epoch.getStamp() - 1
                 && holder == null
                 && subscription.brought().isPresent()
                 && earlier.position().isPresent()) {
@@ -217,12 +218,12 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
     }
 
     /** Gives the name to an application, and ends the stream that has it. */
-    void take(Title granted, NameHolder next) {
+    void take(Epoch granted, NameHolder next) {
         boolean isSame = holder != null && holder.id().equals(next.id());
         dismiss(isSame ? EndReason.RESUMED_ELSEWHERE : EndReason.TAKEN_OVER);
-        title = granted;
+        epoch = granted;
         if (next.isClosed()) {
-            services.bus().publish(Roaming.PROTECTION, new Roaming.Protection(title, false));
+            services.bus().publish(Roaming.PROTECTION, new Roaming.Protection(epoch, false));
             copy();
             return;
         }
@@ -341,7 +342,7 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
         sinceNs = System.nanoTime();
         sink.detach();
         journal.onHeadChanged();
-        services.bus().publish(Roaming.PROTECTION, new Roaming.Protection(title, false));
+        services.bus().publish(Roaming.PROTECTION, new Roaming.Protection(epoch, false));
     }
 
     @Override
@@ -381,7 +382,7 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
                 .boxed()
                 .toList();
         return new Parcel(
-                title,
+                epoch,
                 state(rest.position(), retained),
                 messages.stream().map(QueuedMessage::envelope).toList());
     }
@@ -428,7 +429,13 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
         Optional<Position> position = subscription.processed();
         if (position.isPresent()) {
             copiedProgress = progress();
-            services.bus().publish(Roaming.NAME_CHANGED, new Testament(title, state(position, List.of()), 0));
+            services.bus()
+                    .publish(
+                            Roaming.NAME_CHANGED,
+                            Replica.newBuilder()
+                                    .setEpoch(epoch)
+                                    .setState(EnvelopeEncoder.toProto(state(position, List.of())))
+                                    .build());
         }
     }
 
@@ -469,8 +476,8 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
     }
 
     @Override
-    public Title title() {
-        return title;
+    public Epoch epoch() {
+        return epoch;
     }
 
     @Override

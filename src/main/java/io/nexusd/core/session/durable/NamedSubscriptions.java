@@ -1,16 +1,17 @@
 package io.nexusd.core.session.durable;
 
 import io.nexusd.bus.Roaming;
+import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.core.session.EndReason;
 import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.core.session.SessionException;
 import io.nexusd.core.session.registry.SessionRegistry;
 import io.nexusd.core.session.storage.Journal;
 import io.nexusd.model.ClientIdPattern;
+import io.nexusd.model.SessionEpochs;
 import io.nexusd.model.Settings;
-import io.nexusd.model.note.RoamingNote.Parcel;
-import io.nexusd.model.note.RoamingNote.Title;
 import io.nexusd.proto.admin.MqttClient;
+import io.nexusd.proto.notes.Wire.Epoch;
 import io.nexusd.proto.notes.Wire.Roll;
 import io.nexusd.proto.notes.Wire.RollCall;
 import io.nexusd.security.Sha256;
@@ -84,12 +85,12 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
         }
         holder.stream().open(holder.options(), holder);
         String principal = holder.caller().principal();
-        String key = Title.NAME_PREFIX + digest(holder.options().durable() + "\n" + principal);
+        String key = SessionEpochs.NAME_PREFIX + digest(holder.options().durable() + "\n" + principal);
         held.claim(
                 id -> new Roaming.Claim(id, key, digest(principal), false, false, digest(holder.id()), isResumed),
                 decided -> {
                     switch (decided.outcome()) {
-                        case GRANTED -> grant(holder, decided.title());
+                        case GRANTED -> grant(holder, decided.epoch());
                         case FOREIGN, SUPERSEDED ->
                             holder.stream()
                                     .end(
@@ -105,28 +106,28 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
         return Sha256.hex(text).substring(0, DIGEST_LENGTH);
     }
 
-    private void grant(NameHolder holder, Title title) {
-        NamedSubscription known = held.get(title.key());
+    private void grant(NameHolder holder, Epoch epoch) {
+        NamedSubscription known = held.get(epoch.getKey());
         if (known != null) {
-            known.take(title, holder);
+            known.take(epoch, holder);
         } else if (held.isSealed() || holder.isClosed()) {
-            refuse(holder, title, EndReason.DRAINING, "");
+            refuse(holder, epoch, EndReason.DRAINING, "");
         } else {
             try {
-                begin(holder, title);
+                begin(holder, epoch);
             } catch (SessionException e) {
-                refuse(holder, title, EndReason.LIMIT, e.getMessage());
+                refuse(holder, epoch, EndReason.LIMIT, e.getMessage());
             }
         }
     }
 
-    private void refuse(NameHolder holder, Title title, EndReason reason, String detail) {
-        held.remove(title, Optional.empty(), Optional.empty());
+    private void refuse(NameHolder holder, Epoch epoch, EndReason reason, String detail) {
+        held.remove(epoch, Optional.empty(), Optional.empty());
         holder.stream().end(reason, detail);
     }
 
     /** Only a new name is subject to the limits, so that a full node still serves the successors. */
-    private void begin(NameHolder holder, Title title) {
+    private void begin(NameHolder holder, Epoch epoch) {
         if (registry.limited() + held.size() >= settings.get().app().maxSubscriptions()) {
             throw limit(registry.limited() + held.size() + " subscriptions");
         }
@@ -135,8 +136,8 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
         });
         registry.quotas().admit(holder.caller(), registry::remove);
         registry.subscriptionMemory().admitName(holder.options().filters());
-        NamedSubscription named = NamedSubscription.begin(services, title, holder, takeEarlier(holder), this::onEnded);
-        held.add(title, named);
+        NamedSubscription named = NamedSubscription.begin(services, epoch, holder, takeEarlier(holder), this::onEnded);
+        held.add(epoch, named);
         named.connect(holder);
     }
 
@@ -165,15 +166,15 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
 
     private void onEnded(NamedSubscription named) {
         if (named.isDeleted()) {
-            held.delete(named.title(), Optional.empty());
+            held.delete(named.epoch(), Optional.empty());
         } else {
-            held.remove(named.title(), Optional.empty(), Optional.empty());
+            held.remove(named.epoch(), Optional.empty(), Optional.empty());
         }
     }
 
     @Override
-    public boolean has(Title title) {
-        return title.isName();
+    public boolean has(Epoch epoch) {
+        return SessionEpochs.isName(epoch);
     }
 
     @Override
@@ -198,8 +199,8 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
     }
 
     @Override
-    public Title title(NamedSubscription named) {
-        return named.title();
+    public Epoch epoch(NamedSubscription named) {
+        return named.epoch();
     }
 
     @Override
@@ -221,7 +222,7 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
 
     private Future<Void> send(NamedSubscription named, EndReason reason) {
         Future<Void> sent = named.dismiss(reason);
-        held.remove(named.title(), Optional.of(named.leave()), Optional.empty());
+        held.remove(named.epoch(), Optional.of(named.leave()), Optional.empty());
         return sent;
     }
 

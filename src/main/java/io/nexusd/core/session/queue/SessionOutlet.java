@@ -7,7 +7,7 @@ import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.core.session.Subscriber;
-import io.nexusd.model.note.JobNote.Result;
+import io.nexusd.model.JobOutcome.Result;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;

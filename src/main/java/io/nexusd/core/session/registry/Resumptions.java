@@ -17,7 +17,6 @@ import io.nexusd.core.session.SubscriberSink;
 import io.nexusd.core.session.SubscriptionIds;
 import io.nexusd.model.Loss;
 import io.nexusd.model.Position;
-import io.nexusd.model.note.ReplayNote;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
@@ -140,7 +139,7 @@ public final class Resumptions {
     private Future<Optional<Position>> position(Caller caller, ResumeOptions request) {
         return request.position().isPresent()
                 ? Future.succeededFuture(request.replayedFrom())
-                : bookmarks.find(caller, request).map(found -> found.map(ReplayNote.Bookmark::position));
+                : bookmarks.find(caller, request).map(found -> found.map(one -> Position.parse(one.getPosition())));
     }
 
     private void start(

@@ -6,7 +6,7 @@ import io.nexusd.core.session.ResumeOptions;
 import io.nexusd.core.session.SubscriberSink;
 import io.nexusd.core.session.SubscriptionIds;
 import io.nexusd.model.BoundedMap;
-import io.nexusd.model.note.CallNote.Presence;
+import io.nexusd.proto.notes.Wire.CallOutcome.Presence;
 import io.nexusd.security.Caller;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

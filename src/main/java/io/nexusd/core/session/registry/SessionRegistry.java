@@ -23,8 +23,8 @@ import io.nexusd.core.session.queue.Settlements;
 import io.nexusd.core.session.queue.UnsentWrites;
 import io.nexusd.core.session.storage.Journal;
 import io.nexusd.model.BoundedMap;
+import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.Settings;
-import io.nexusd.model.note.JobNote;
 import io.nexusd.proto.admin.GetClientsResponse;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.Meters;
@@ -410,7 +410,7 @@ public final class SessionRegistry {
         for (Jobs.Lease lease : leased.leases()) {
             Session session = byHandle.get(lease.handle());
             if (session == null) {
-                outlet.leaseEnded(new Jobs.LeaseEnd(lease.id(), JobNote.Result.RETURNED, lease.deliveries(), 0, ""));
+                outlet.leaseEnded(new Jobs.LeaseEnd(lease.id(), Result.RETURNED, lease.deliveries(), 0, ""));
             } else {
                 session.mailbox().addJob(QueuedMessage.of(lease, nowNs), lease.lastError());
                 addUnflushed(session);

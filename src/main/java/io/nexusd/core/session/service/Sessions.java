@@ -36,7 +36,7 @@ import io.nexusd.core.session.storage.Journal;
 import io.nexusd.core.session.storage.SessionStore;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
-import io.nexusd.model.note.ReplayNote;
+import io.nexusd.proto.notes.Wire.Bookmark;
 import io.nexusd.security.Access;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Refusal;
@@ -307,8 +307,7 @@ public final class Sessions {
         }
     }
 
-    private void resumeAt(
-            Optional<ReplayNote.Bookmark> bookmark, Caller caller, ResumeOptions request, SubscriberSink stream) {
+    private void resumeAt(Optional<Bookmark> bookmark, Caller caller, ResumeOptions request, SubscriberSink stream) {
         try {
             if (isDraining) {
                 stream.end(EndReason.DRAINING);

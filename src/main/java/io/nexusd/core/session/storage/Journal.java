@@ -11,7 +11,7 @@ import io.nexusd.core.session.storage.StoredMessages.Stored;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Position;
-import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.proto.notes.Wire.Epoch;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,7 +40,7 @@ public final class Journal {
 
     /** The session as its frontend has it. It is asked when the rows are written. */
     public interface Source {
-        Title title();
+        Epoch epoch();
 
         boolean isConnected();
 
@@ -275,9 +275,9 @@ public final class Journal {
         }
     }
 
-    /** Whether the session with this title has left, and is not known to have arrived. */
-    public boolean isFrozenAs(Title title) {
-        return !isFollowing && source.title().equals(title);
+    /** Whether the session with this epoch has left, and is not known to have arrived. */
+    public boolean isFrozenAs(Epoch epoch) {
+        return !isFollowing && source.epoch().equals(epoch);
     }
 
     /** Ends the journal. The caller deletes its rows. */
@@ -292,7 +292,7 @@ public final class Journal {
     void write(long uptimeMs) {
         if (source.isHeadOutdated() || isHeadChanged) {
             Head head =
-                    new Head(source.title(), System.currentTimeMillis(), uptimeMs, source.isConnected(), source.head());
+                    new Head(source.epoch(), System.currentTimeMillis(), uptimeMs, source.isConnected(), source.head());
             put(HEAD, SessionRowCodec.encode(head));
         }
         if (hasMoved) {

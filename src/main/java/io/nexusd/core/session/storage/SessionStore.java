@@ -3,6 +3,7 @@ package io.nexusd.core.session.storage;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Recovery;
 import io.nexusd.bus.Roaming;
+import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.codec.EnvelopeEncoder;
@@ -14,8 +15,7 @@ import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.session.storage.StoredMessages.Stored;
 import io.nexusd.model.Position;
-import io.nexusd.model.note.RoamingNote.Parcel;
-import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.proto.notes.Wire.Epoch;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.HashMap;
@@ -55,7 +55,7 @@ public final class SessionStore {
     private WriteBehind writes;
     private StoredMessages messages;
     private Account memory;
-    private final Map<Predicate<Title>, Opener> openers = new LinkedHashMap<>();
+    private final Map<Predicate<Epoch>, Opener> openers = new LinkedHashMap<>();
     private final Map<String, Journal> journals = new HashMap<>();
     private Set<Journal> changed = new LinkedHashSet<>();
     private final Set<String> deleted = new HashSet<>();
@@ -84,7 +84,7 @@ public final class SessionStore {
         return journals.isEmpty();
     }
 
-    public void register(Predicate<Title> kind, Opener opener) {
+    public void register(Predicate<Epoch> kind, Opener opener) {
         openers.put(kind, opener);
     }
 
@@ -99,7 +99,7 @@ public final class SessionStore {
         memory = bus.memory().open(Holder.SUBSCRIPTIONS);
         bus.answer(Roaming.STORED, this::committed);
         bus.on(Roaming.PLACED, this::onGone);
-        bus.on(Roaming.OUTDATED, parcel -> onGone(parcel.title()));
+        bus.on(Roaming.OUTDATED, parcel -> onGone(parcel.epoch()));
         bus.on(Roaming.MEMBERS, members -> change(node.floor(), members));
         return disk.found()
                 .compose(found -> {
@@ -175,10 +175,10 @@ public final class SessionStore {
     }
 
     /** A session that has left stays on disk until another node has it. */
-    private void onGone(Title title) {
-        Journal journal = journals.get(title.key());
-        if (journal != null && journal.isFrozenAs(title)) {
-            delete(title.key());
+    private void onGone(Epoch epoch) {
+        Journal journal = journals.get(epoch.getKey());
+        if (journal != null && journal.isFrozenAs(epoch)) {
+            delete(epoch.getKey());
         }
     }
 
@@ -286,11 +286,11 @@ public final class SessionStore {
             long baseNs = System.nanoTime() - elapsedMs * 1_000_000;
             session.journal.setLoaded(session.loaded(node, elapsedMs));
             // Before it is opened, because a session that has expired is given up at once.
-            bus.publish(Roaming.RESTORED, parcel.title());
+            bus.publish(Roaming.RESTORED, parcel.epoch());
             sessions++;
             try {
                 openers.forEach((kind, opener) -> {
-                    if (kind.test(parcel.title())) {
+                    if (kind.test(parcel.epoch())) {
                         opener.open(parcel, baseNs, session.journal);
                     }
                 });

@@ -1,5 +1,6 @@
 package io.nexusd.core.session.storage;
 
+import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.codec.SessionRowCodec;
 import io.nexusd.codec.SessionRowCodec.Head;
 import io.nexusd.codec.SessionRowCodec.Progress;
@@ -8,7 +9,6 @@ import io.nexusd.core.session.QueuedMessage.Kind;
 import io.nexusd.core.session.storage.StoredMessages.Stored;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Position;
-import io.nexusd.model.note.RoamingNote.Parcel;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,7 +36,7 @@ final class StoredSession {
     }
 
     String key() {
-        return head.title().key();
+        return head.epoch().getKey();
     }
 
     /** Takes a further row, given the stored messages by their numbers. */
@@ -65,7 +65,7 @@ final class StoredSession {
 
     /** The session without its messages. */
     Parcel parcel() {
-        return new Parcel(head.title(), Bytes.wrap(state.toByteArray()), List.of());
+        return new Parcel(head.epoch(), Bytes.wrap(state.toByteArray()), List.of());
     }
 
     /** The time that has passed since the moment from which those in the state count, given that since the last process was alive. */

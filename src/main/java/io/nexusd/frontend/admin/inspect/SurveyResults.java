@@ -3,7 +3,6 @@ package io.nexusd.frontend.admin.inspect;
 import io.nexusd.bus.Jobs.GroupTotals;
 import io.nexusd.bus.Membership.PeerView;
 import io.nexusd.bus.Surveys.Result;
-import io.nexusd.codec.SurveyRules;
 import io.nexusd.model.Endpoint;
 import io.nexusd.proto.admin.Peer;
 import io.nexusd.proto.admin.View;
@@ -97,8 +96,7 @@ public final class SurveyResults {
     }
 
     public static GroupTotals groups(Result survey) {
-        return new GroupTotals(
-                SurveyRules.figures(survey.answer().getGroupsList()), names(survey, survey.answer()::containsFailures));
+        return new GroupTotals(survey.answer().getGroupsList(), names(survey, survey.answer()::containsFailures));
     }
 
     /** The names of the nodes without a report, older ones included. */

@@ -2,11 +2,11 @@ package io.nexusd.frontend.admin.inspect;
 
 import io.nexusd.bus.Jobs.GroupTotals;
 import io.nexusd.model.SharedFilter;
-import io.nexusd.model.note.JobNote.Figures;
 import io.nexusd.proto.admin.Client;
 import io.nexusd.proto.admin.GetTrafficResponse;
 import io.nexusd.proto.admin.Sample;
 import io.nexusd.proto.admin.TopicTraffic;
+import io.nexusd.proto.notes.Wire.Figures;
 import io.nexusd.proto.views.DroppedTopic;
 import io.nexusd.proto.views.Ledger;
 import io.nexusd.security.Access;
@@ -78,7 +78,7 @@ public final class VisibleTopics {
     }
 
     public GroupTotals ofGroups(GroupTotals all) {
-        return new GroupTotals(among(all.groups(), Figures::group), all.silent());
+        return new GroupTotals(among(all.groups(), Figures::getGroup), all.silent());
     }
 
     /** The meters without those of hidden groups. */

@@ -8,13 +8,12 @@ import io.nexusd.bus.Jobs;
 import io.nexusd.bus.Jobs.CountGroups;
 import io.nexusd.bus.Jobs.GroupTotals;
 import io.nexusd.bus.Membership;
+import io.nexusd.codec.GroupFigures;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.frontend.admin.inspect.SurveyResults;
 import io.nexusd.frontend.admin.inspect.VisibleTopics;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
-import io.nexusd.model.note.JobNote.Action;
-import io.nexusd.model.note.JobNote.Figures;
 import io.nexusd.proto.admin.DeleteGroupRequest;
 import io.nexusd.proto.admin.DeleteGroupResponse;
 import io.nexusd.proto.admin.GetGroupsRequest;
@@ -22,6 +21,8 @@ import io.nexusd.proto.admin.GetGroupsResponse;
 import io.nexusd.proto.admin.JobGroup;
 import io.nexusd.proto.admin.PurgeGroupRequest;
 import io.nexusd.proto.admin.PurgeGroupResponse;
+import io.nexusd.proto.notes.Wire.Action;
+import io.nexusd.proto.notes.Wire.Figures;
 import io.nexusd.proto.survey.SurveyWire.Subject;
 import io.nexusd.security.Audit;
 import io.nexusd.security.Caller;
@@ -104,7 +105,7 @@ record GroupCalls(Bus bus, Audit audit) {
                             .map(group -> apply(
                                     caller,
                                     new CountGroups(
-                                            order.name(), SharedFilter.filterOf(group.group()), order.action())))
+                                            order.name(), SharedFilter.filterOf(group.getGroup()), order.action())))
                             .toList();
                     return Future.all(each)
                             .map(all -> new GroupTotals(
@@ -123,12 +124,13 @@ record GroupCalls(Bus bus, Audit audit) {
     private Future<GroupTotals> apply(Caller caller, CountGroups order) {
         return bus.request(Jobs.CENSUS, order).onSuccess(totals -> {
             for (Figures group : totals.groups()) {
-                long jobs = group.backlog() + (order.action() == Action.DELETE ? group.running() + group.failed() : 0);
+                long jobs = group.getBacklog()
+                        + (order.action() == Action.DELETE ? group.getRunning() + group.getFailed() : 0);
                 audit.droppedJobs(
                         caller,
                         order.action().name().toLowerCase(Locale.ROOT),
                         order.name(),
-                        SharedFilter.filterOf(group.group()),
+                        SharedFilter.filterOf(group.getGroup()),
                         jobs);
             }
         });
@@ -150,25 +152,25 @@ record GroupCalls(Bus bus, Audit audit) {
     }
 
     private static JobGroup render(Figures figures, List<String> warnings) {
-        SharedFilter shared = SharedFilter.of(figures.group()).orElseThrow();
+        SharedFilter shared = SharedFilter.of(figures.getGroup()).orElseThrow();
         return JobGroup.newBuilder()
                 .setName(shared.group())
                 .setFilter(shared.filter())
-                .setBacklog(figures.backlog())
-                .setWaiting(figures.waiting())
-                .setDelayed(figures.delayed())
-                .setFailed(figures.failed())
-                .setDone(figures.done())
+                .setBacklog(figures.getBacklog())
+                .setWaiting(GroupFigures.waiting(figures))
+                .setDelayed(figures.getDelayed())
+                .setFailed(figures.getFailed())
+                .setDone(figures.getDone())
                 .addAllWarnings(warnings)
-                .setPausedMs(figures.pausedMs())
-                .setOldestAgeMs(figures.oldestAgeMs())
-                .setRunning(figures.running())
-                .setRedelivered(figures.redelivered())
-                .setDeadLetters(figures.deadLetters())
-                .setWorkers(figures.workers())
-                .setBytes(figures.bytes())
-                .setSingleCopy(figures.singleCopy())
-                .setDeclared(figures.isDeclared())
+                .setPausedMs(figures.getPausedMs())
+                .setOldestAgeMs(figures.getOldestAgeMs())
+                .setRunning(figures.getRunning())
+                .setRedelivered(figures.getRedelivered())
+                .setDeadLetters(figures.getDeadLetters())
+                .setWorkers(figures.getWorkers())
+                .setBytes(figures.getBytes())
+                .setSingleCopy(figures.getSingleCopy())
+                .setDeclared(figures.getDeclared())
                 .build();
     }
 }

@@ -6,9 +6,9 @@ import static io.nexusd.security.Requirement.VIEW;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Jobs;
+import io.nexusd.codec.GroupFigures;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.model.SharedFilter;
-import io.nexusd.model.note.JobNote;
 import io.nexusd.proto.jobs.ActionResult;
 import io.nexusd.proto.jobs.ChangeJobsRequest;
 import io.nexusd.proto.jobs.GetGroupLoadRequest;
@@ -24,6 +24,8 @@ import io.nexusd.proto.jobs.ListJobsRequest;
 import io.nexusd.proto.jobs.ListedJob;
 import io.nexusd.proto.jobs.PauseGroupRequest;
 import io.nexusd.proto.jobs.ResumeGroupRequest;
+import io.nexusd.proto.notes.Wire.Action;
+import io.nexusd.proto.notes.Wire.Figures;
 import io.nexusd.security.Audit;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
@@ -41,7 +43,7 @@ final class JobCalls {
     /** The groups of a request that a caller sees, and whether those are all of them. */
     private record Seen(Jobs.GroupTotals totals, boolean isAll) {
         List<String> keys() {
-            return totals.groups().stream().map(JobNote.Figures::group).toList();
+            return totals.groups().stream().map(Figures::getGroup).toList();
         }
     }
 
@@ -87,11 +89,11 @@ final class JobCalls {
         return find(call, request.getGroup())
                 .map(Seen::totals)
                 .compose(totals -> bus.request(Jobs.MAY_MISS_NODES).map(mayMiss -> {
-                    JobNote.Figures sum = totals.groups().stream()
-                            .reduce(JobNote.Figures::plus)
-                            .orElseThrow();
+                    Figures sum =
+                            totals.groups().stream().reduce(GroupFigures::sum).orElseThrow();
                     long work = totals.groups().stream()
-                            .mapToLong(one -> one.running() + (one.pausedMs() > 0 ? 0 : one.waiting()))
+                            .mapToLong(
+                                    one -> one.getRunning() + (one.getPausedMs() > 0 ? 0 : GroupFigures.waiting(one)))
                             .sum();
                     boolean isPartial = mayMiss || !totals.silent().isEmpty();
                     if (isPartial && work == 0) {
@@ -102,12 +104,12 @@ final class JobCalls {
                     }
                     return GroupLoad.newBuilder()
                             .setWork(work)
-                            .setWaiting(sum.waiting())
-                            .setDelayed(sum.delayed())
-                            .setRunning(sum.running())
-                            .setFailed(sum.failed())
-                            .setWorkers(sum.workers())
-                            .setPaused(sum.pausedMs() > 0)
+                            .setWaiting(GroupFigures.waiting(sum))
+                            .setDelayed(sum.getDelayed())
+                            .setRunning(sum.getRunning())
+                            .setFailed(sum.getFailed())
+                            .setWorkers(sum.getWorkers())
+                            .setPaused(sum.getPausedMs() > 0)
                             .setPartial(isPartial)
                             .build();
                 }));
@@ -257,7 +259,7 @@ final class JobCalls {
 
     private Future<Seen> find(Call call, String stated) {
         SharedFilter group = JobRequests.group(stated);
-        return bus.request(Jobs.CENSUS, new Jobs.CountGroups(group.group(), group.filter(), JobNote.Action.NONE))
+        return bus.request(Jobs.CENSUS, new Jobs.CountGroups(group.group(), group.filter(), Action.NONE))
                 .map(all -> {
                     Seen seen = visible(call, all);
                     if (seen.keys().isEmpty()) {

@@ -7,7 +7,6 @@ import io.nexusd.bus.Membership;
 import io.nexusd.bus.Membership.Peers;
 import io.nexusd.bus.Surveys;
 import io.nexusd.bus.Surveys.Result;
-import io.nexusd.codec.SurveyRules;
 import io.nexusd.frontend.admin.inspect.OwnSummary;
 import io.nexusd.frontend.admin.operation.Operations;
 import io.nexusd.model.MonotonicClock;
@@ -90,8 +89,7 @@ public final class SurveyService {
                             bus.request(Configuration.SHARED)
                                     .map(answer::addConfigs)
                                     .map(added -> report.setConfig(0));
-                        case SUBJECT_GROUPS ->
-                            bus.request(Jobs.FIGURES).map(own -> answer.addAllGroups(SurveyRules.toWire(own.groups())));
+                        case SUBJECT_GROUPS -> bus.request(Jobs.FIGURES).map(own -> answer.addAllGroups(own.groups()));
                         default ->
                             Future.succeededFuture(question)
                                     .compose(operations::part)

@@ -5,12 +5,12 @@ import io.nexusd.bus.Membership.Peers;
 import io.nexusd.bus.Membership.State;
 import io.nexusd.bus.Surveys.Lost;
 import io.nexusd.bus.Surveys.Result;
-import io.nexusd.codec.SurveyRules;
+import io.nexusd.codec.GroupFigures;
 import io.nexusd.core.cluster.echo.Echo;
 import io.nexusd.frontend.admin.inspect.SurveyResults;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.JobNote.Figures;
+import io.nexusd.proto.notes.Wire.Figures;
 import io.nexusd.proto.survey.SurveyWire.Answer;
 import io.nexusd.proto.survey.SurveyWire.Config;
 import io.nexusd.proto.survey.SurveyWire.Question;
@@ -191,9 +191,9 @@ final class Surveyor {
             }
             sum.putAllFailures(part.getFailuresMap())
                     .setResponse(sum.getResponse().concat(part.getResponse()));
-            SurveyRules.figures(part.getGroupsList()).forEach(one -> groups.merge(one.group(), one, Figures::plus));
+            part.getGroupsList().forEach(one -> groups.merge(one.getGroup(), one, GroupFigures::sum));
         }
-        return sum.addAllGroups(SurveyRules.toWire(groups.values())).build();
+        return sum.addAllGroups(groups.values()).build();
     }
 
     /** Gives a reason for each member that should have answered and has not, and for no other node. */

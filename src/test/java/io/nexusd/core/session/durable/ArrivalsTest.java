@@ -2,9 +2,9 @@ package io.nexusd.core.session.durable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.model.Bytes;
-import io.nexusd.model.note.RoamingNote.Parcel;
-import io.nexusd.model.note.RoamingNote.Title;
+import io.nexusd.model.SessionEpochs;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,8 @@ class ArrivalsTest {
     private final Arrivals arrivals = new Arrivals();
 
     private boolean defer(String key, int bytes, long nowNs) {
-        return arrivals.defer(new Parcel(new Title(key, "owner", 1), Bytes.wrap(new byte[bytes]), List.of()), nowNs);
+        return arrivals.defer(
+                new Parcel(SessionEpochs.of(key, "owner", 1), Bytes.wrap(new byte[bytes]), List.of()), nowNs);
     }
 
     @BeforeEach

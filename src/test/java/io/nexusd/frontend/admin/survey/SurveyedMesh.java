@@ -154,7 +154,7 @@ final class SurveyedMesh {
                 case SUBJECT_GROUPS ->
                     answer.addGroupsBuilder()
                             .setGroup("$share/resize/images/#")
-                            .setWaiting(1)
+                            .setBacklog(1)
                             .setOldestAgeMs(index)
                             .setWorkers(2);
                 case SUBJECT_CONFIG -> {

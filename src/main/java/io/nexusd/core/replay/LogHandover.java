@@ -5,9 +5,8 @@ import io.nexusd.core.cluster.Transfer;
 import io.nexusd.core.store.OriginLog;
 import io.nexusd.core.store.Store;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.ReplayNote.Bequest;
-import io.nexusd.model.note.ReplayNote.Estate;
-import io.nexusd.model.note.ReplayNote.Inherited;
+import io.nexusd.proto.notes.Wire.LogPart;
+import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -18,15 +17,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Logs and their {@link Annex} as the cargo of a draining node, and their arrival at an heir. A node that drains itself inherits nothing more; the
+ * Logs and their {@link Attachment} as the cargo of a draining node, and their arrival at an heir. A node that drains itself inherits nothing more; the
  * sender learns of its drain and starts again with another one. Does no I/O. Not thread-safe.
  */
-final class Estates implements Transfer.Cargo<Estates.Parcel> {
+final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
 
     private static final int PART_BYTES = 512 * 1024;
 
     /** What goes to one heir. */
-    record Parcel(List<Estate> annex, List<OriginLog> logs) {}
+    record Parcel(List<LogPart> attachment, List<OriginLog> logs) {}
 
     /** The logs of a parcel that is not complete. */
     private static final class Arriving {
@@ -38,25 +37,25 @@ final class Estates implements Transfer.Cargo<Estates.Parcel> {
     private final NotePeers peers;
     private final Origins origins;
     private final LogStore logs;
-    private final Annex annex;
+    private final Attachment attachment;
     private final Transfer<Parcel> transfer;
     private final Map<NodeId, Arriving> arriving = new HashMap<>();
     private final Deque<Parcel> unsent = new ArrayDeque<>();
     private final List<Parcel> unplaced = new ArrayList<>();
 
-    Estates(NotePeers peers, Origins origins, LogStore logs, Annex annex) {
+    LogHandover(NotePeers peers, Origins origins, LogStore logs, Attachment attachment) {
         this.peers = peers;
         this.origins = origins;
         this.logs = logs;
-        this.annex = annex;
+        this.attachment = attachment;
         transfer = new Transfer<>(peers, this);
     }
 
     void handOver() {
         Parcel own = new Parcel(
-                annex.estates(peers.self().value(), PART_BYTES),
+                attachment.parts(peers.self().value(), PART_BYTES),
                 origins.own().topics.isEmpty() ? List.of() : List.of(logs.own()));
-        if (!own.annex().isEmpty() || !own.logs().isEmpty()) {
+        if (!own.attachment().isEmpty() || !own.logs().isEmpty()) {
             unsent.add(own);
         }
         logs.inherited().values().forEach(log -> unsent.add(new Parcel(List.of(), List.of(log))));
@@ -96,12 +95,12 @@ final class Estates implements Transfer.Cargo<Estates.Parcel> {
 
     @Override
     public Iterator<Transfer.Piece> pieces(Parcel parcel, NodeId receiver, long id) {
-        Deque<Iterator<Estate>> sources = new ArrayDeque<>();
-        if (!parcel.annex().isEmpty()) {
-            sources.add(parcel.annex().iterator());
+        Deque<Iterator<LogPart>> sources = new ArrayDeque<>();
+        if (!parcel.attachment().isEmpty()) {
+            sources.add(parcel.attachment().iterator());
         }
         // On the wire, each message repeats its topic.
-        parcel.logs().forEach(log -> sources.add(log.estates(PART_BYTES / 2)));
+        parcel.logs().forEach(log -> sources.add(log.parts(PART_BYTES / 2, peers.clock()::nowNs)));
         return new Iterator<>() {
             private int index;
 
@@ -112,16 +111,18 @@ final class Estates implements Transfer.Cargo<Estates.Parcel> {
 
             @Override
             public Transfer.Piece next() {
-                Estate part = sources.element().next();
+                LogPart part = sources.element().next();
                 if (!sources.element().hasNext()) {
                     sources.remove();
                 }
-                int bytes = part.blocks().stream()
-                        .mapToInt(block -> block.records().size())
+                int bytes = part.getBlocksList().stream()
+                        .mapToInt(block -> block.getRecords().size())
                         .sum();
-                return new Transfer.Piece(
-                        List.of(new Bequest(id, index++, sources.isEmpty(), part)),
-                        part.blocks().isEmpty() ? PART_BYTES / 8 : bytes);
+                LogPart.Builder numbered = part.toBuilder().setAttempt(id).setIndex(index++);
+                Note note = Note.newBuilder()
+                        .setLogPart(numbered.setLast(sources.isEmpty()))
+                        .build();
+                return new Transfer.Piece(List.of(note), bytes == 0 ? PART_BYTES / 8 : bytes);
             }
         };
     }
@@ -136,8 +137,8 @@ final class Estates implements Transfer.Cargo<Estates.Parcel> {
         unsent.add(parcel);
     }
 
-    void onInherited(NodeId from, Inherited note) {
-        transfer.onConfirmed(from, note.attempt());
+    void onTaken(NodeId from, long attempt) {
+        transfer.onConfirmed(from, attempt);
     }
 
     /** Notes to or from a node were lost. */
@@ -152,8 +153,8 @@ final class Estates implements Transfer.Cargo<Estates.Parcel> {
     /** The size of the logs of parcels that are not complete. */
     long arrivingBytes() {
         long bytes = 0;
-        for (Arriving bequest : arriving.values()) {
-            bytes += LogStore.bytes(bequest.logs.values());
+        for (Arriving parcel : arriving.values()) {
+            bytes += LogStore.bytes(parcel.logs.values());
         }
         return bytes;
     }
@@ -167,33 +168,33 @@ final class Estates implements Transfer.Cargo<Estates.Parcel> {
         }
     }
 
-    void onBequest(NodeId from, Bequest part, ReplayLimits limits) {
-        if (part.index() == 0) {
+    void onPart(NodeId from, LogPart part, ReplayLimits limits) {
+        if (part.getIndex() == 0) {
             arriving.put(from, new Arriving());
-            arriving.get(from).attempt = part.attempt();
+            arriving.get(from).attempt = part.getAttempt();
         }
-        Arriving bequest = arriving.get(from);
-        if (bequest == null
-                || bequest.attempt != part.attempt()
-                || bequest.parts != part.index()
+        Arriving parcel = arriving.get(from);
+        if (parcel == null
+                || parcel.attempt != part.getAttempt()
+                || parcel.parts != part.getIndex()
                 || peers.isDraining(peers.self())
                 || !peers.isMember(from)) {
             arriving.remove(from);
             return;
         }
-        bequest.parts++;
-        Estate estate = part.estate();
-        if (!annex.inherit(estate)) {
-            bequest.logs
-                    .computeIfAbsent(estate.origin(), origin -> new OriginLog(new Store(origin)))
-                    .inherit(estate, limits.inheritedBytes());
+
+        if (!attachment.inherit(part)) {
+            parcel.logs
+                    .computeIfAbsent(part.getOrigin().intern(), origin -> new OriginLog(new Store(origin)))
+                    .inherit(part, limits.inheritedBytes(), peers.clock().nowNs());
             shrink(limits);
         }
-        if (part.isLast()) {
+        parcel.parts++;
+        if (part.getLast()) {
             arriving.remove(from);
-            logs.inherited().putAll(bequest.logs);
-            origins.onInherited(bequest.logs.keySet());
+            logs.inherited().putAll(parcel.logs);
+            origins.onInherited(parcel.logs.keySet());
         }
-        peers.send(from, new Inherited(part.attempt()));
+        peers.send(from, Note.newBuilder().setLogPartTaken(part.getAttempt()));
     }
 }

@@ -4,8 +4,9 @@ import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.note.RoamingNote.Testament;
-import io.nexusd.model.note.RoamingNote.Testaments;
+import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Replica;
+import io.nexusd.proto.notes.Wire.Replicas;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -15,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Keeps a standby informed of the wills of this node's clients, or of its names. Does no I/O. Not thread-safe. */
-final class TestamentCopies {
+final class SessionReplication {
     /** Some 30,000 copies of the usual size. Further ones have no copy. */
     static final long MAX_BYTES = 16L * 1024 * 1024;
 
@@ -28,8 +29,8 @@ final class TestamentCopies {
 
     private final NotePeers peers;
     private final boolean isOfNames;
-    private final Map<String, Testament> own = new HashMap<>();
-    private final Map<String, Testament> unsent = new LinkedHashMap<>();
+    private final Map<String, Replica> own = new HashMap<>();
+    private final Map<String, Replica> unsent = new LinkedHashMap<>();
     /** They may have outdated copies. */
     private final Set<NodeId> formerStandbys = BoundedMap.newSet(REMEMBERED_STANDBYS);
     /** Null while there is none. */
@@ -40,29 +41,33 @@ final class TestamentCopies {
     private long sentNs;
     private long uncopied;
 
-    TestamentCopies(NotePeers peers, boolean isOfNames) {
+    SessionReplication(NotePeers peers, boolean isOfNames) {
         this.isOfNames = isOfNames;
         this.peers = peers;
         sentNs = peers.clock().nowNs() - INTERVAL_NS;
     }
 
-    static int bytes(Testament will) {
-        return will == null ? 0 : OVERHEAD_BYTES + will.will().size();
+    static int bytes(Replica will) {
+        return will == null ? 0 : OVERHEAD_BYTES + will.getState().size();
     }
 
-    void onChanged(Testament changed) {
-        String key = changed.title().key();
-        Testament before = own.remove(key);
+    void onChanged(Replica changed) {
+        String key = changed.getEpoch().getKey();
+        Replica before = own.remove(key);
         bytes -= bytes(before);
-        boolean isKept = !changed.will().isEmpty() && bytes + bytes(changed) <= MAX_BYTES;
+        boolean isKept = !changed.getState().isEmpty() && bytes + bytes(changed) <= MAX_BYTES;
         if (isKept) {
             own.put(key, changed);
             bytes += bytes(changed);
-        } else if (!changed.will().isEmpty()) {
+        } else if (!changed.getState().isEmpty()) {
             uncopied++;
         }
         if (standby != null && (isKept || before != null)) {
-            unsent.put(key, isKept ? changed : Testament.withdrawn(changed.title()));
+            unsent.put(
+                    key,
+                    isKept
+                            ? changed
+                            : Replica.newBuilder().setEpoch(changed.getEpoch()).build());
         }
     }
 
@@ -76,7 +81,9 @@ final class TestamentCopies {
         if (peer.equals(standby)) {
             begin(peer);
         } else if (formerStandbys.contains(peer)) {
-            peers.send(peer, new Testaments(isOfNames, true, List.of()));
+            Replicas.Builder replicas =
+                    Replicas.newBuilder().setOfNames(isOfNames).setFirst(true);
+            peers.send(peer, Note.newBuilder().setReplicas(replicas));
         }
     }
 
@@ -93,7 +100,9 @@ final class TestamentCopies {
     boolean advance() {
         if (standby != null && (!peers.isMember(standby) || peers.isDraining(standby))) {
             formerStandbys.add(standby);
-            peers.send(standby, new Testaments(isOfNames, true, List.of()));
+            Replicas.Builder replicas =
+                    Replicas.newBuilder().setOfNames(isOfNames).setFirst(true);
+            peers.send(standby, Note.newBuilder().setReplicas(replicas));
             begin(null);
         }
         if (standby == null && !own.isEmpty()) {
@@ -102,14 +111,18 @@ final class TestamentCopies {
         }
         long nowNs = peers.clock().nowNs();
         if (standby != null && (isFirst || !unsent.isEmpty()) && nowNs - sentNs >= INTERVAL_NS) {
-            List<Testament> changes = new ArrayList<>();
+            List<Replica> changes = new ArrayList<>();
             int room = NOTE_BYTES;
-            for (Iterator<Testament> all = unsent.values().iterator(); all.hasNext() && room > 0; all.remove()) {
-                Testament next = all.next();
+            for (Iterator<Replica> all = unsent.values().iterator(); all.hasNext() && room > 0; all.remove()) {
+                Replica next = all.next();
                 changes.add(next);
                 room -= bytes(next);
             }
-            peers.send(standby, new Testaments(isOfNames, isFirst, changes));
+            Replicas.Builder replicas = Replicas.newBuilder()
+                    .setOfNames(isOfNames)
+                    .setFirst(isFirst)
+                    .addAllChanges(changes);
+            peers.send(standby, Note.newBuilder().setReplicas(replicas));
             isFirst = false;
             sentNs = nowNs;
         }

@@ -1,18 +1,18 @@
 package io.nexusd.core.replay;
 
-import io.nexusd.model.note.ReplayNote.Estate;
+import io.nexusd.proto.notes.Wire.LogPart;
 import java.util.List;
 
 /** What a draining node passes to an heir along with its own log, for subscribers that resume there. */
-public interface Annex {
+public interface Attachment {
     /** Whether the drain of this node has added to it. */
     boolean hasOwn();
 
     /** Everything in parts of about the given size. */
-    List<Estate> estates(String self, int partBytes);
+    List<LogPart> parts(String self, int partBytes);
 
     /** Takes its share of a part from another node; returns false if the part is one of a log. */
-    boolean inherit(Estate estate);
+    boolean inherit(LogPart part);
 
     /** Forgets what was made before a reading of the clock of the mesh. */
     void removeBefore(long reading);

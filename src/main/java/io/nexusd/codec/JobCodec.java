@@ -1,0 +1,107 @@
+package io.nexusd.codec;
+
+import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobId;
+import io.nexusd.model.JobOutcome;
+import io.nexusd.model.JobOutcome.Result;
+import io.nexusd.model.JobStatus;
+import io.nexusd.model.Packed;
+import io.nexusd.proto.notes.Wire;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Jobs and their outcomes in notes, with times as in {@link PackedCodec}. */
+public final class JobCodec {
+    private JobCodec() {}
+
+    public static Wire.Jobs encode(List<JobCopy> jobs, long nowNs) {
+        Wire.Jobs.Builder out = Wire.Jobs.newBuilder()
+                .addAllMessages(
+                        PackedCodec.encode(jobs.stream().map(JobCopy::message).toList(), nowNs));
+        String group = "";
+        for (JobCopy job : jobs) {
+            JobStatus status = job.status();
+            if (status.phase() != JobStatus.Phase.READY || !status.error().isEmpty()) {
+                Wire.JobStatus.Builder stated = Wire.JobStatus.newBuilder()
+                        .setDelayMs(status.delayMs(nowNs))
+                        .setError(status.error());
+                if (status.isFailed()) {
+                    stated.setFailedMs(status.failedMs(nowNs));
+                }
+                out.putStatuses(out.getGroupsCount(), stated.build());
+            }
+            out.addGroups(job.group().equals(group) ? "" : job.group()).addDeliveries(job.deliveries());
+            group = job.group();
+        }
+        return out.build();
+    }
+
+    public static Wire.Outcomes.Builder encodeOutcomes(List<JobOutcome> outcomes, long nowNs) {
+        Wire.Outcomes.Builder out = Wire.Outcomes.newBuilder();
+        JobId last = new JobId("", "", 0);
+        for (JobOutcome outcome : outcomes) {
+            JobId job = outcome.job();
+            JobStatus status = outcome.status();
+            Wire.Outcome.Builder stated = Wire.Outcome.newBuilder()
+                    .setGroup(job.group().equals(last.group()) ? "" : job.group())
+                    .setSource(job.source().equals(last.source()) ? "" : job.source())
+                    .setNumber(job.number())
+                    .setResult(
+                            outcome.result() == Result.FAILED
+                                    ? Wire.Result.GIVEN_UP
+                                    : Wire.Result.valueOf(outcome.result().name()))
+                    .setEnded(outcome.result() == Result.GIVEN_UP)
+                    .setDeliveries(status.deliveries())
+                    .setDelayMs(status.delayMs(nowNs))
+                    .setError(status.error());
+            if (status.isFailed()) {
+                stated.setFailedMs(status.failedMs(nowNs));
+            }
+            out.addOutcomes(stated);
+            last = job;
+        }
+        return out;
+    }
+
+    /** Interns the groups, because jobs that arrive one by one would each keep a copy. */
+    public static List<JobCopy> decode(Wire.Jobs in, long nowNs) {
+        List<Packed> messages = PackedCodec.decode(in.getMessagesList(), nowNs);
+        if (in.getGroupsCount() != messages.size() || in.getDeliveriesCount() != messages.size()) {
+            throw new NoteRules.Invalid("the lists of jobs differ in length");
+        }
+        List<JobCopy> jobs = new ArrayList<>(messages.size());
+        for (int i = 0; i < messages.size(); i++) {
+            Wire.JobStatus stated = in.getStatusesOrDefault(i, Wire.JobStatus.getDefaultInstance());
+            String error = JobStatus.cut(stated.getError());
+            jobs.add(new JobCopy(
+                    i > 0 && in.getGroups(i).isEmpty()
+                            ? jobs.get(i - 1).group()
+                            : NoteRules.group(in.getGroups(i)).intern(),
+                    messages.get(i),
+                    stated.hasFailedMs()
+                            ? JobStatus.failed(in.getDeliveries(i), stated.getFailedMs(), error, nowNs)
+                            : JobStatus.due(in.getDeliveries(i), stated.getDelayMs(), error, nowNs)));
+        }
+        return jobs;
+    }
+
+    public static List<JobOutcome> decodeOutcomes(List<Wire.Outcome> outcomes, long nowNs) {
+        List<JobOutcome> out = new ArrayList<>(outcomes.size());
+        JobId job = new JobId("", "", 0);
+        for (Wire.Outcome in : outcomes) {
+            job = new JobId(
+                    in.getGroup().isEmpty() ? job.group() : in.getGroup(),
+                    in.getSource().isEmpty() ? job.source() : in.getSource(),
+                    in.getNumber());
+            boolean isKept = in.getResult() == Wire.Result.GIVEN_UP && !in.getEnded();
+            String error = JobStatus.cut(in.getError());
+            out.add(new JobOutcome(
+                    job,
+                    isKept ? Result.FAILED : Result.valueOf(in.getResult().name()),
+                    isKept || in.hasFailedMs()
+                            ? JobStatus.failed(in.getDeliveries(), in.getFailedMs(), error, nowNs)
+                            : JobStatus.due(in.getDeliveries(), in.getDelayMs(), error, nowNs)));
+        }
+        return out;
+    }
+}

@@ -1,0 +1,173 @@
+package io.nexusd.codec;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.nexusd.bus.Roaming;
+import io.nexusd.model.Bytes;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.Position;
+import io.nexusd.model.SharedFilter;
+import io.nexusd.model.Topic;
+import io.nexusd.proto.jobs.KeyNote;
+import io.nexusd.proto.notes.Wire;
+import io.nexusd.proto.notes.Wire.Note;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/** Validates notes on their arrival. The messages and jobs in them are validated when they are decoded, before they have any effect. */
+public final class NoteRules {
+    /** A note has what no valid node sends. */
+    public static final class Invalid extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        Invalid(String problem) {
+            super(problem);
+        }
+    }
+
+    private NoteRules() {}
+
+    /** Returns a valid note; empty for one of a later version. */
+    public static Optional<Note> parse(Bytes bytes) {
+        try {
+            Note note = Note.parser().parseFrom(bytes.array(), bytes.offset(), bytes.size());
+            check(note);
+            return isKnown(note) ? Optional.of(note) : Optional.empty();
+        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            throw new Invalid(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static boolean isKnown(Note note) {
+        return switch (note.getKindCase()) {
+            case KIND_NOT_SET -> false;
+            case WAVE -> isKnown(note.getWave().getContent());
+            case CALL -> note.getCall().getMethod() != Wire.Call.Method.UNRECOGNIZED;
+            case CALL_OUTCOME -> note.getCallOutcome().getPresence() != Wire.CallOutcome.Presence.UNRECOGNIZED;
+            default -> true;
+        };
+    }
+
+    private static void check(Note note) {
+        switch (note.getKindCase()) {
+            case WAVE ->
+                relayed(note.getWave().getContent(), List.of(note.getWave().getAuthor()));
+            case ECHO -> {
+                node(note.getEcho().getAuthor());
+                note.getEcho().getAnswersList().forEach(one -> relayed(one.getContent(), one.getMembersList()));
+            }
+            case RETAINED -> note.getRetained().getChangesList().forEach(change -> topic(change.getTopic()));
+            case STATUS -> note.getStatus().getFactsList().forEach(NoteRules::fact);
+            case FETCH -> filters(note.getFetch().getFiltersList());
+            case LOG_PART -> logPart(note.getLogPart());
+            case CLAIMED -> {
+                if (note.getClaimed().hasBookmark()) {
+                    bookmark(note.getClaimed().getBookmark());
+                }
+            }
+            case GROUPS -> groups(note.getGroups());
+            case REPORT -> outcomes(note.getReport().getOutcomesList());
+            case HOLDING -> outcomes(note.getHolding().getOutcomesList());
+            case COPY -> outcomes(note.getCopy().getOutcomesList());
+            case KEYS -> keys(note.getKeys().getNote(), note.getKeys().getJobs());
+            case RETURNED -> nodes(note.getReturned().getOwnersList());
+            case TAKEOVERS -> nodes(note.getTakeovers().getThroughByOwnerMap().keySet());
+            case CENSUS -> require(note.getCensus().getAction() != Wire.Action.UNRECOGNIZED, "the action is unknown");
+            case COUNTED -> note.getCounted().getGroupsList().forEach(figures -> group(figures.getGroup()));
+            case SOUGHT -> sought(note.getSought());
+            case ROLL_CALL -> {
+                int limit = note.getRollCall().getLimit();
+                require(limit >= 0 && limit <= Roaming.MAX_LISTED, "the limit of a roll call is out of range");
+            }
+            default -> {}
+        }
+    }
+
+    private static void relayed(Note content, List<String> senders) {
+        require(!content.hasWave() && !content.hasEcho() && !content.hasHello(), "a wave has a wave, echo or hello");
+        nodes(senders);
+        check(content);
+    }
+
+    private static void fact(Wire.Fact fact) {
+        node(fact.getOrigin());
+        nodes(fact.getHeirsList());
+        filters(fact.getTopicsList());
+    }
+
+    private static void logPart(Wire.LogPart part) {
+        node(part.getOrigin());
+        filters(part.getEvictedMap().keySet());
+        part.getBookmarksList().forEach(NoteRules::bookmark);
+        for (Wire.Step step : part.getTrailList()) {
+            topic(step.getTopic());
+            node(step.getOrigin());
+        }
+    }
+
+    private static void bookmark(Wire.Bookmark bookmark) {
+        filters(bookmark.getFiltersList());
+        Position.parse(bookmark.getPosition());
+    }
+
+    private static void groups(Wire.Groups groups) {
+        groups.getKnownList().forEach(state -> group(state.getGroup()));
+        for (Wire.Roster roster : groups.getRostersList()) {
+            node(roster.getNode());
+            roster.getGroupsList().forEach(state -> group(state.getGroup()));
+        }
+    }
+
+    private static void outcomes(List<Wire.Outcome> outcomes) {
+        outcomes.forEach(one -> require(one.getResult() != Wire.Result.UNRECOGNIZED, "a result is unknown"));
+    }
+
+    private static void keys(KeyNote note, Wire.Jobs jobs) {
+        if (note.getHolder().getEpoch() != 0 || !note.getHolder().getNode().isEmpty()) {
+            node(note.getHolder().getNode());
+        }
+        nodes(note.getHolder().getDirectoriesMap().keySet());
+        nodes(note.getState().getSourcesList());
+        require(
+                !note.hasSubmissions() || note.getSubmissions().getJobsCount() == jobs.getMessagesCount(),
+                "submissions and jobs differ in number");
+    }
+
+    private static void sought(Wire.Sought sought) {
+        if (!sought.getMovedTo().isEmpty()) {
+            node(sought.getMovedTo());
+        }
+        if (sought.hasSpare()) {
+            node(sought.getSpareHolder());
+        }
+    }
+
+    static String node(String id) {
+        require(!id.isEmpty() && id.length() <= NodeId.MAX_LENGTH, "an instance UUID is empty or too long");
+        return id;
+    }
+
+    static void nodes(Collection<String> ids) {
+        ids.forEach(NoteRules::node);
+    }
+
+    static String group(String text) {
+        require(SharedFilter.of(text).isPresent(), "a group is not a shared filter");
+        return text;
+    }
+
+    static String topic(String topic) {
+        Topic.problemWithTopic(topic).ifPresent(problem -> require(false, problem));
+        return topic;
+    }
+
+    private static void filters(Collection<String> filters) {
+        filters.forEach(filter -> Topic.problemWithFilter(filter).ifPresent(problem -> require(false, problem)));
+    }
+
+    static void require(boolean condition, String problem) {
+        if (!condition) {
+            throw new Invalid(problem);
+        }
+    }
+}

@@ -1,0 +1,20 @@
+package io.nexusd.model;
+
+/**
+ * A job, as nodes and disks exchange it.
+ *
+ * @param principal its publisher, on the node where that one has a limit for jobs; otherwise empty
+ */
+public record JobCopy(String group, Packed message, JobStatus status, String principal) {
+    public JobCopy(String group, Packed message, JobStatus status) {
+        this(group, message, status, "");
+    }
+
+    public int deliveries() {
+        return status.deliveries();
+    }
+
+    public JobId id() {
+        return new JobId(group, message.source(), message.number());
+    }
+}

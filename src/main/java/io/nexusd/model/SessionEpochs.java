@@ -1,0 +1,25 @@
+package io.nexusd.model;
+
+import io.nexusd.proto.notes.Wire.Epoch;
+
+/** Makes and reads the epochs of sessions. */
+public final class SessionEpochs {
+    /** Begins the key of a subscription with a name. The digests of client ids are hexadecimal. */
+    public static final String NAME_PREFIX = "n";
+
+    private SessionEpochs() {}
+
+    public static Epoch of(String key, String owner, long stamp) {
+        return Epoch.newBuilder().setKey(key).setOwner(owner).setStamp(stamp).build();
+    }
+
+    /** Whether it is that of the name of a subscription, and not of an MQTT client id. */
+    public static boolean isName(Epoch epoch) {
+        return epoch.getKey().startsWith(NAME_PREFIX);
+    }
+
+    /** What a node needs to hold such a session. */
+    public static Capability capability(Epoch epoch) {
+        return isName(epoch) ? Capability.NAMES : Capability.ROAMING;
+    }
+}
