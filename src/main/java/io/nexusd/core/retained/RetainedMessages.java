@@ -1,6 +1,7 @@
 package io.nexusd.core.retained;
 
 import io.nexusd.bus.Bus;
+import io.nexusd.bus.Inspection;
 import io.nexusd.bus.Retention;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Storage;
@@ -16,7 +17,7 @@ import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Topic;
-import io.nexusd.proto.notes.Wire.Retained;
+import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.security.Audit;
 import io.nexusd.telemetry.FetchLog;
 import io.nexusd.telemetry.LogValue;
@@ -147,6 +148,7 @@ public final class RetainedMessages implements RetainedPublishes {
                 Retention.DIGEST,
                 wanted -> Future.succeededFuture(
                         store.digest(wanted.bucketHashes(), wanted.fromBucket(), wanted.maxVersions())));
+        bus.answer(Inspection.RETAINED, wanted -> Future.succeededFuture(new RetainedView(store).find(wanted)));
         bus.answer(Retention.ALL, wanted -> Future.succeededFuture(fitting(wanted.maxBytes())));
         bus.answer(Retention.RESTORE, stored -> Future.succeededFuture(restore(stored.envelopes())));
         bus.answer(
@@ -311,8 +313,10 @@ public final class RetainedMessages implements RetainedPublishes {
     }
 
     /** A neighbour has new retained messages. */
-    public void onNote(NodeId from, Retained note) {
-        relay.onNote(from, note);
+    public void onNote(NodeId from, Note note) {
+        if (note.hasRetained()) {
+            relay.onNote(from, note.getRetained());
+        }
     }
 
     /** Adds a subscription that gets retained messages; returns the present ones. */

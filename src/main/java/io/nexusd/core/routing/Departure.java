@@ -4,6 +4,7 @@ import io.nexusd.bus.Retirement;
 import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.disk.Disk;
+import io.nexusd.core.jobs.service.JobService;
 import io.nexusd.core.replay.ReplayService;
 import io.nexusd.core.roaming.RoamingService;
 import io.nexusd.model.Capability;

@@ -24,12 +24,12 @@ import java.util.function.IntFunction;
  * The routing decisions: which local subscriptions and which peers get a message, and its number on its topic. Does no I/O; the router
  * carries out the decisions. Not thread-safe.
  */
-final class Dispatch {
+public final class Dispatch {
     /** The header of a request. */
     private static final String REPLY_TO = "reply-to";
 
     /** Receives each message after it was routed. */
-    interface Listener {
+    public interface Listener {
         /**
          * A message was routed.
          *
@@ -46,7 +46,7 @@ final class Dispatch {
     }
 
     /** The backlogs of the groups whose workers pull jobs. */
-    interface Backlogs {
+    public interface Backlogs {
         /** What becomes of a message in the groups of workers, if it is published. */
         JobPlan plan(Envelope envelope, JobOptions options);
 

@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The decisions of {@link Dispatch} for a burst of messages: deliveries to local subscriptions and forwardings to peers, in order. */
-final class DispatchBatch {
+public final class DispatchBatch {
     private final List<Delivery> deliveries;
     private final List<Forwarding> forwardings;
     /** By delivery, the index of its message in the burst. */
@@ -95,7 +95,7 @@ final class DispatchBatch {
     }
 
     /** Adds a job, which its backlog counts as a target. */
-    void addJob(int index, JobId job, Admission admission) {
+    public void addJob(int index, JobId job, Admission admission) {
         jobs.add(job);
         boolean hasDropped = admission == Admission.DROPPED || admission == Admission.DISPLACING;
         boolean isUnattended = admission == Admission.UNATTENDED;
@@ -112,7 +112,7 @@ final class DispatchBatch {
     }
 
     /** Adds the groups that had no room for a message, of which some are named. */
-    void addMissed(int index, List<String> named, int groups) {
+    public void addMissed(int index, List<String> named, int groups) {
         named.forEach(group -> missed.add(new Routing.Missed(index, group)));
         missedJobs += groups;
         ofDispatch.add(new OverflowCount(index, groups, 0, 0));
@@ -124,7 +124,7 @@ final class DispatchBatch {
     }
 
     /** Notes that the jobs of a publish are decided later, and returns what takes the outcome. */
-    Consumer<Acceptance> defer(int index) {
+    public Consumer<Acceptance> defer(int index) {
         Promise<Acceptance> outcome = Promise.promise();
         deferred = deferred == null ? new LinkedHashMap<>() : deferred;
         deferred.put(index, outcome.future());
@@ -132,7 +132,7 @@ final class DispatchBatch {
     }
 
     /** Completes when the other jobs are confirmed, and the outcomes of the deferred ones are added. */
-    Future<?> withDeferred(Future<?> others) {
+    public Future<?> withDeferred(Future<?> others) {
         if (deferred == null) {
             return others;
         }
@@ -158,7 +158,7 @@ final class DispatchBatch {
         }
     }
 
-    int missedJobs() {
+    public int missedJobs() {
         return missedJobs;
     }
 
@@ -169,7 +169,7 @@ final class DispatchBatch {
     }
 
     /** Refuses the publishes whose jobs were taken back. */
-    void withdrawJobs(String reason) {
+    public void withdrawJobs(String reason) {
         jobIndexes.forEach(index -> refused.add(new Routing.Refused(index, reason, Routing.Refused.Cause.UNAVAILABLE)));
         jobIndexes.clear();
     }
@@ -202,11 +202,11 @@ final class DispatchBatch {
                 .forEach(index -> refused.add(new Routing.Refused(index, reason, Routing.Refused.Cause.NO_ROOM)));
     }
 
-    void setCopies(int nodes) {
+    public void setCopies(int nodes) {
         copies = nodes;
     }
 
-    List<JobId> jobs() {
+    public List<JobId> jobs() {
         return jobs;
     }
 
@@ -214,7 +214,7 @@ final class DispatchBatch {
         return refused;
     }
 
-    long receipt() {
+    public long receipt() {
         return receipt;
     }
 

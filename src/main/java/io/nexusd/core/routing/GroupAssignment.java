@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * The assignment of messages to group members, round-robin for each shared filter. A member on this node is preferred to one on another
  * node, unless one spreads. Shared filters are in the form {@link SharedFilter#interest()}. Not thread-safe.
  */
-final class GroupAssignment {
+public final class GroupAssignment {
     private final TopicTrie<String> sharedFilters = new TopicTrie<>();
     private final Map<String, Holders> holdersBySharedFilter = new HashMap<>();
 
@@ -114,7 +114,7 @@ final class GroupAssignment {
     }
 
     /** Whether a node with members meets a condition. */
-    boolean hasNode(String sharedFilter, Predicate<NodeId> condition) {
+    public boolean hasNode(String sharedFilter, Predicate<NodeId> condition) {
         Holders holders = holdersBySharedFilter.get(sharedFilter);
         return holders != null && holders.nodes.stream().anyMatch(condition);
     }

@@ -11,7 +11,7 @@ import java.util.Map;
  * would miss a number, and a resume would replay a message that they have. One instance serves one burst, whose messages on a topic share
  * one look-up in the history. Not thread-safe.
  */
-final class GroupNumbers {
+public final class GroupNumbers {
     private final History history;
     private final RouteTable routes;
     private final Map<String, KnownNumbers> numbersByTopic = new HashMap<>();
@@ -22,7 +22,7 @@ final class GroupNumbers {
         long readUpTo;
     }
 
-    GroupNumbers(History history, RouteTable routes) {
+    public GroupNumbers(History history, RouteTable routes) {
         this.history = history;
         this.routes = routes;
     }
@@ -32,7 +32,7 @@ final class GroupNumbers {
      *
      * @param redelivered whether the message was assigned to another member before, so that it may already have a number here
      */
-    long of(Envelope envelope, boolean redelivered) {
+    public long of(Envelope envelope, boolean redelivered) {
         Long known = redelivered ? known(envelope) : null;
         if (known != null) {
             return known;

@@ -4,6 +4,7 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Interests;
 import io.nexusd.bus.Interests.Subscribe;
 import io.nexusd.bus.Interests.Subscribed;
+import io.nexusd.core.jobs.service.JobService;
 import io.nexusd.core.retained.RetainedMessages;
 import io.nexusd.model.Position;
 import io.nexusd.model.SharedFilter;

@@ -9,6 +9,7 @@ import io.nexusd.core.cluster.Joining;
 import io.nexusd.core.cluster.Latecomers;
 import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.jobs.service.JobService;
 import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.replay.ReplayNode;

@@ -131,7 +131,7 @@ public final class RouteTable {
         return interest;
     }
 
-    GroupAssignment groups() {
+    public GroupAssignment groups() {
         return groups;
     }
 

@@ -26,6 +26,8 @@ import io.nexusd.core.compat.ReplayQuery;
 import io.nexusd.core.compat.V1Messages;
 import io.nexusd.core.disk.Disk;
 import io.nexusd.core.flow.DrainWait;
+import io.nexusd.core.jobs.service.JobOutlet;
+import io.nexusd.core.jobs.service.JobService;
 import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.memory.MemoryBudget;
@@ -40,7 +42,6 @@ import io.nexusd.core.store.Store;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
-import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -132,7 +133,7 @@ public final class RouterVerticle extends VerticleBase {
                 bus, meters, notes.peers(), routes, history, replay.node(), confirmations, this::onRouted);
         jobs = new JobService(bus.memory(), notes, disk, routes, outlet, meters, settings, this::redeliver);
         RoamingService roaming = new RoamingService(bus, notes, disk);
-        notes.listen(List.of(jobs, replay, bookmarking, roaming, new CallService(bus, notes), this::onRetainedNote));
+        notes.listen(List.of(jobs, replay, bookmarking, roaming, new CallService(bus, notes), retained::onNote));
         roaming.listen();
         jobs.listen(bus);
         replay.listen(vertx);
@@ -240,12 +241,6 @@ public final class RouterVerticle extends VerticleBase {
                 retained.onPeerDiffers(peer);
             }
         });
-    }
-
-    private void onRetainedNote(NodeId from, Note note) {
-        if (note.hasRetained()) {
-            retained.onNote(from, note.getRetained());
-        }
     }
 
     private void apply(Settings changed) {

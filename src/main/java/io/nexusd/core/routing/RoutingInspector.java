@@ -3,6 +3,7 @@ package io.nexusd.core.routing;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Inspection;
 import io.nexusd.bus.Inspection.TopicHoldings;
+import io.nexusd.core.jobs.service.JobService;
 import io.nexusd.core.retained.RetainedStore;
 import io.nexusd.core.retained.RetainedView;
 import io.nexusd.core.store.History;
@@ -52,7 +53,7 @@ final class RoutingInspector {
         bus.answer(Inspection.EXPLANATION, wanted -> Future.succeededFuture(explain(wanted.getTopic())));
         bus.answer(Inspection.HOLDINGS, () -> Future.succeededFuture(holdings()));
         bus.answer(Inspection.TOPIC, wanted -> Future.succeededFuture(topic(wanted.topic())));
-        bus.answer(Inspection.RETAINED, wanted -> Future.succeededFuture(new RetainedView(retained).find(wanted)));
+
         bus.answer(Inspection.FILTER_COUNTS, wanted -> {
             Map<String, Long> numbered = history.lastSequences();
             List<Envelope> held = retained.all(System.nanoTime());

@@ -1,4 +1,4 @@
-package io.nexusd.core.routing;
+package io.nexusd.core.jobs.service;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;

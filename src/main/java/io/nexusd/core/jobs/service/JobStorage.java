@@ -1,4 +1,4 @@
-package io.nexusd.core.routing;
+package io.nexusd.core.jobs.service;
 
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;

@@ -1,4 +1,4 @@
-package io.nexusd.core.routing;
+package io.nexusd.core.jobs.service;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Interests;
@@ -19,6 +19,9 @@ import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.core.memory.Shares;
+import io.nexusd.core.routing.Dispatch;
+import io.nexusd.core.routing.DispatchBatch;
+import io.nexusd.core.routing.RouteTable;
 import io.nexusd.model.Capability;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobCopy;
@@ -41,7 +44,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Connects the {@link JobNode} to publishers, sessions and the drain. Lives on the event loop of the router. */
-final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
+public final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
 
     /** Well within the queue of a subscription. */
     private static final int STRANDED_PER_TICK = 2000;
@@ -69,7 +72,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     private List<String> kept = List.of();
 
     /** Creates the service. Jobs that no worker can pull, but other members could take, go to {@code push}. */
-    JobService(
+    public JobService(
             MemoryBudget budget,
             NoteExchange notes,
             Disk disk,
@@ -127,12 +130,12 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
                         jobs.holderWaitMs() * 1_000_000));
     }
 
-    JobNode node() {
+    public JobNode node() {
         return node;
     }
 
     /** Reads the groups and jobs of the data directory, if there is one. */
-    Future<Void> restore() {
+    public Future<Void> restore() {
         return disk.isOn()
                 ? disk.load(Storage.Table.PAUSES, node.pauses()::restore)
                         .compose(v -> storage.restore(node.restoration()))
@@ -142,14 +145,14 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
                 : Future.succeededFuture();
     }
 
-    void apply(Settings settings) {
+    public void apply(Settings settings) {
         applied = settings;
         rules = rules(settings);
         node.setRules(rules);
         notes.wake();
     }
 
-    void listen(Bus bus) {
+    public void listen(Bus bus) {
         bus.answer(
                 Jobs.CENSUS,
                 asked -> notes.ask(reply -> node.census().take(asked.name(), asked.filter(), asked.action(), reply)));
@@ -181,7 +184,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     }
 
     /** Adds a member of the groups with these shared filters. */
-    void onJoined(Interests.Subscribe member, List<String> groups) {
+    public void onJoined(Interests.Subscribe member, List<String> groups) {
         if (member.acknowledges()) {
             node.members().addWorker(member.handle(), groups, member.whenFull().map(BacklogPolicy::of));
             if (member.spreads()) {
@@ -193,7 +196,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
         }
     }
 
-    void onLeft(long handle) {
+    public void onLeft(long handle) {
         node.members().remove(handle);
         node.warnings().onLeft(handle);
     }
@@ -203,17 +206,17 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     }
 
     /** Whether the messages for an element of an interest are jobs. */
-    boolean isPulled(String group) {
+    public boolean isPulled(String group) {
         return node.members().hasOnlyWorkers(group) && !hasOlderMembers(group);
     }
 
     /** Whether a member is about to state which of its groups have workers. */
-    boolean isAwaited(NodeId peer) {
+    public boolean isAwaited(NodeId peer) {
         return node.members().isAwaited(peer);
     }
 
     /** Whether a member that is no neighbour has a new group in its interest that its roster, which takes another way, lacks so far. */
-    boolean isAwaited(NodeId peer, List<String> interest) {
+    public boolean isAwaited(NodeId peer, List<String> interest) {
         return peers.isOnDemand(peer)
                 && peers.has(peer, Capability.JOBS)
                 && interest.stream()
@@ -223,7 +226,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     }
 
     /** The shared filters for which a message on this topic is a job. */
-    List<String> groupsOf(String topic) {
+    public List<String> groupsOf(String topic) {
         return node.admissions().groupsOf(topic, hasOlderMembers);
     }
 
@@ -297,12 +300,12 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     }
 
     /** Those of these groups that get a job of their own. */
-    List<String> distinct(List<String> groups) {
+    public List<String> distinct(List<String> groups) {
         return node.admissions().distinct(groups);
     }
 
     /** Reports the outcomes of the jobs of a batch under its receipt. */
-    void track(DispatchBatch batch) {
+    public void track(DispatchBatch batch) {
         for (int i = 0; i < batch.missedJobs(); i++) {
             outlet.settled(batch.receipt(), peers.self(), false);
         }
@@ -314,7 +317,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     }
 
     /** Completes when the jobs of a batch are safe, and its outcome says how safe. To be called in the turn in which it was routed. */
-    Future<?> confirmed(DispatchBatch batch) {
+    public Future<?> confirmed(DispatchBatch batch) {
         Future<?> copied = publishes.confirmed(batch);
         if (!peers.joining().isSettled(true) && awaitsGroups()) {
             // A node that its peers have only just found may still learn that these messages are jobs.
@@ -326,13 +329,13 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     }
 
     /** Whether members are about to state their groups. */
-    boolean awaitsGroups() {
+    public boolean awaitsGroups() {
         return peers.joining().awaitsGreeting()
                 || peers.members(Capability.JOBS).stream().anyMatch(this::isAwaited);
     }
 
     /** The number of jobs that a draining node should let its workers do, because neither a member nor its disk keeps them. */
-    long unhandable() {
+    public long unhandable() {
         return peers.isDraining(peers.self())
                         && !disk.isOn()
                         && peers.standby(id -> peers.has(id, Capability.JOBS)).isEmpty()
@@ -341,7 +344,7 @@ final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
     }
 
     /** Hands over the running jobs too, and pushes those that no worker can pull. */
-    void handOver() {
+    public void handOver() {
         pushStranded(Integer.MAX_VALUE);
         node.handOver();
         notes.wake();

@@ -1,4 +1,4 @@
-package io.nexusd.core.routing;
+package io.nexusd.core.jobs.service;
 
 import io.micrometer.core.instrument.Counter;
 import io.nexusd.bus.Bus;
@@ -8,6 +8,10 @@ import io.nexusd.core.jobs.JobEffects;
 import io.nexusd.core.jobs.Removal;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.replay.ReplayNode;
+import io.nexusd.core.routing.Confirmations;
+import io.nexusd.core.routing.Dispatch;
+import io.nexusd.core.routing.GroupNumbers;
+import io.nexusd.core.routing.RouteTable;
 import io.nexusd.core.store.History;
 import io.nexusd.core.store.OriginLog.Page;
 import io.nexusd.model.Envelope;
@@ -33,7 +37,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Carries out the effects of the {@code JobNode}: leases to the sessions, receipts, and the ledger. Lives on the event loop of the router. */
-final class JobOutlet implements JobEffects {
+public final class JobOutlet implements JobEffects {
     private static final Logger LOG = LoggerFactory.getLogger(JobOutlet.class);
     private static final int MAX_LINES = 20;
 
@@ -65,7 +69,7 @@ final class JobOutlet implements JobEffects {
     /** Null while no lease waits to be sent. */
     private GroupNumbers numbers;
 
-    JobOutlet(
+    public JobOutlet(
             Bus bus,
             Meters meters,
             NotePeers peers,

@@ -1,4 +1,4 @@
-package io.nexusd.core.routing;
+package io.nexusd.core.jobs.service;
 
 import io.nexusd.bus.Routing.Refused.Cause;
 import io.nexusd.core.cluster.NoteExchange;
@@ -6,6 +6,7 @@ import io.nexusd.core.jobs.Acceptance;
 import io.nexusd.core.jobs.Intake;
 import io.nexusd.core.jobs.Intake.Admission;
 import io.nexusd.core.jobs.JobNode;
+import io.nexusd.core.routing.DispatchBatch;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobOptions;
