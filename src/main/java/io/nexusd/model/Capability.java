@@ -23,6 +23,8 @@ public enum Capability {
     JOB_STATUS(1 << 15),
     /** The node merges two copies of a session, and states which sessions were ended on purpose. */
     MERGE(1 << 20),
+    /** The node acknowledges the replicas of names and wills. */
+    REPLICA_ACKS(1 << 21),
     /** The node knows {@code ack_may_wait} in batches. */
     DELAYED_ACKS(1 << 24),
     /** The node answers surveys, and passes them on to its neighbours. */
@@ -36,6 +38,7 @@ public enum Capability {
             | JOB_STATUS.flag
             | NAMES.flag
             | MERGE.flag
+            | REPLICA_ACKS.flag
             | CALLS.flag
             | DELAYED_ACKS.flag
             | SURVEY.flag

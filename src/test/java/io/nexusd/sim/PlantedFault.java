@@ -10,11 +10,9 @@ import javax.tools.ToolProvider;
 enum PlantedFault {
     STANDBY_NEVER_TAKES_OVER("core/jobs/Adoption", "adoptCopies(owner);", "copies.take(owner);"),
     NEW_STANDBY_GETS_NO_OLD_JOBS("core/jobs/Replication", "unsent.addAll(jobs);", ""),
-    JOB_IS_CONFIRMED_BEFORE_ITS_COPY("core/jobs/Replication", " && waiters.peek().through() <= confirmed", ""),
-    STANDBY_IS_NEVER_REPLACED(
-            "core/jobs/Replication",
-            "standby == null && isEnabled && isUsed &&",
-            "serial == 0 && isEnabled && isUsed &&"),
+    JOB_IS_CONFIRMED_BEFORE_ITS_COPY(
+            "core/jobs/Replication", "hasAcknowledged(waiters.peek().through())", "hasAcknowledged(0)"),
+    STANDBY_IS_NEVER_REPLACED("core/cluster/Standby", "!exists() && isWanted", "serial == 0 && isWanted"),
     HEIR_DROPS_HANDED_JOBS("core/jobs/Adoption", "copies.take(owner, job))", "copies.take(owner, job)).skip(1)"),
     LEASES_OF_A_DEAD_NODE_STAY("core/jobs/JobNode", "grants.onDown(peer);", ""),
 

@@ -225,7 +225,7 @@ public final class JobNode {
                 parcels.onReport(from, outcomes);
             }
             case COPY -> adoption.onCopy(from, note.getCopy(), jobs, rules.backlogBytes(), roomBytes);
-            case COPIED -> backlog.replication().onCopied(from, note.getCopied());
+            case COPIED -> backlog.replication().standby().onVerdict(from, note.getCopied());
             case KEYS -> keyed.onNote(from, note, jobs, roomBytes);
             case GROUPS -> members.onGroups(from, note);
             case CONFUSED -> members.greet(from, true);
@@ -272,7 +272,7 @@ public final class JobNode {
         members.onReset(peer);
         workers.onReset(peer);
         grants.onReset(peer);
-        backlog.replication().onReset(peer);
+        backlog.replication().standby().onReset(peer);
         parcels.onReset(peer);
         keyed.onReset(peer);
         restoration.onMet();
@@ -310,7 +310,7 @@ public final class JobNode {
                 && backlog.spill().hasOnlyDelayed()
                 && dueJobs.isIdle()
                 && keyed.isEmpty()
-                && !backlog.replication().isBehind()
+                && !backlog.replication().standby().isBehind()
                 && copyBytes() == 0;
     }
 
@@ -369,7 +369,7 @@ public final class JobNode {
         members.tick();
         backlog.removeExpired();
         backlog.spill().tick();
-        backlog.replication().reconsider();
+        backlog.replication().standby().reconsider();
         pauses.tick();
         retention.tick(rules);
         room.tick();

@@ -180,8 +180,8 @@ final class KeyHolders {
             return false;
         }
         if (peers.isDraining(peers.self())
-                || !standby.equals(backlog.replication().standby())) {
-            standby = backlog.replication().standby();
+                || !standby.equals(backlog.replication().standby().node())) {
+            standby = backlog.replication().standby().node();
             attendAll();
         }
         boolean isAsking = polls.advance();

@@ -2,7 +2,7 @@ package io.nexusd.core.jobs;
 
 import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
-import io.nexusd.model.BoundedMap;
+import io.nexusd.core.cluster.Standby;
 import io.nexusd.model.Capability;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobOutcome;
@@ -12,7 +12,6 @@ import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.RememberedIds;
 import io.nexusd.proto.notes.Wire.Copy;
 import io.nexusd.proto.notes.Wire.Note;
-import io.nexusd.proto.notes.Wire.Verdict;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,29 +20,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 
 /**
- * The owner's side of the second copy. Chooses the standby, sends it every open job and then the changes, and tells publishers when their
+ * The owner's side of the second copy. Gives the {@link Standby} every open job and then the changes, and tells publishers when their
  * jobs are safe. Without a suitable member, one copy has to do. Does no I/O. Not thread-safe.
  */
-final class Replication {
-    private static final int NOTE_BYTES = 256 * 1024;
-    /** The number of unconfirmed notes. */
-    private static final int WINDOW = 8;
-
-    private static final long DECLINED_NS = 10_000_000_000L;
-    private static final int MAX_FORMER = 64;
+final class Replication implements Standby.Source {
 
     /** Most leases end sooner, and cost the standby nothing. */
     private static final long LEASE_NS = 20_000_000L;
-
-    /** A note that is not confirmed, and the number of jobs that were queued up to its last one. */
-    private record Sent(long serial, long through, boolean isComplete) {}
 
     private record Waiter(long through, IntConsumer proceed) {}
 
@@ -53,37 +41,26 @@ final class Replication {
     private record Mark(long queued, long row) {}
 
     private final NotePeers peers;
+    private final Standby standby;
     private final Collection<Job> jobs;
     private final IdTable ids;
     private final JobRows rows;
     private final LongSupplier lastRow;
     private final Deque<Replica> unsent = new ArrayDeque<>();
-    private final Deque<Sent> sent = new ArrayDeque<>();
     private final Deque<Waiter> waiters = new ArrayDeque<>();
     private final Deque<Lease> leases = new ArrayDeque<>();
-    private final Map<NodeId, Long> declinedUntilNs = new BoundedMap<>(MAX_FORMER);
-    /** The nodes that may still have copies. They keep them until the present standby has all. */
-    private final Set<NodeId> former = BoundedMap.newSet(MAX_FORMER);
 
     private final Deque<JobOutcome> changes = new ArrayDeque<>();
-    /** Null while there is none. */
-    private NodeId standby;
 
     /** Null while the standby knows of the last one. */
     private Mark mark;
 
-    private long serial;
     private long queued;
-    private long confirmed;
     /** The value of {@link #queued} after the jobs that were open when the standby was chosen. */
     private long initial;
 
-    private long progressNs;
     private boolean isEnabled;
     private boolean isUsed;
-    private boolean isFirst;
-    private boolean isSynced;
-    private boolean areFormerReleased;
 
     /** Whether this node has had an id, or a job that a standby before 0.4 would run too early. Such a standby gets neither. */
     private boolean hasOptions;
@@ -98,33 +75,27 @@ final class Replication {
         this.rows = rows;
         this.peers = peers;
         this.jobs = jobs;
+        standby = new Standby(peers, this);
     }
 
     void setEnabled(boolean enabled) {
         if (isEnabled && !enabled) {
-            abandon();
-            releaseFormer();
+            standby.abandon();
+            standby.releaseFormer();
         }
         isEnabled = enabled;
     }
 
-    private void releaseFormer() {
-        if (!areFormerReleased) {
-            areFormerReleased = true;
-            former.forEach(node -> peers.send(node, Note.newBuilder().setDiscard(true)));
-        }
-    }
-
     /** Stops sending copies to a member. */
     void leave(NodeId node) {
-        if (node.equals(standby)) {
-            abandon();
+        if (standby.node().equals(Optional.of(node))) {
+            standby.abandon();
         }
     }
 
     /** A worker of this node has got a job. The standby and the disk count that as a delivery, since a job may take down both worker and owner. */
     void onLeasedHere(Job job) {
-        if (standby == null && !rows.isOn()) {
+        if (!standby.exists() && !rows.isOn()) {
             job.isLeaseCopied = true;
         } else if (job.status.deliveries() > 0
                 || !job.id.source().equals(peers.self().value())) {
@@ -157,7 +128,7 @@ final class Replication {
         enqueue(added);
         if (!hasOptions && hasOptions(added)) {
             hasOptions = true;
-            reconsider();
+            standby.reconsider();
         }
     }
 
@@ -166,7 +137,7 @@ final class Replication {
     }
 
     private void enqueue(Replica replica) {
-        if (standby != null) {
+        if (standby.exists()) {
             unsent.add(replica);
             queued++;
         }
@@ -174,12 +145,14 @@ final class Replication {
 
     /** Whether there is a standby that keeps delays, ids and order. */
     boolean keepsOptions() {
-        return standby != null && peers.has(standby, Capability.JOB_STATUS);
+        return standby.node()
+                .filter(node -> peers.has(node, Capability.JOB_STATUS))
+                .isPresent();
     }
 
     void onChanged(Job job, JobStatus status) {
         rows.update(job, status);
-        if (standby != null && job.isCopied) {
+        if (standby.exists() && job.isCopied) {
             changes.add(new JobOutcome(job.id, Result.RETURNED, status));
         }
     }
@@ -187,7 +160,7 @@ final class Replication {
     /** The standby no longer needs its copy of a closed job. */
     void discard(Job job) {
         copiedJobs -= job.wasCopied ? 1 : 0;
-        if (standby != null && job.isCopied) {
+        if (standby.exists() && job.isCopied) {
             changes.add(new JobOutcome(job.id, Result.DONE));
         }
     }
@@ -209,68 +182,16 @@ final class Replication {
         whenCopied(proceed);
     }
 
-    void onCopied(NodeId from, Verdict copied) {
-        if (from.equals(standby) && copied.equals(Verdict.getDefaultInstance())) {
-            decline();
-        }
-        if (!from.equals(standby) || sent.isEmpty() || sent.peek().serial() != copied.getSerial()) {
-            return;
-        }
-        if (!copied.getAccepted()) {
-            decline();
-            return;
-        }
-        Sent note = sent.remove();
-        confirmed = note.through();
-        progressNs = peers.clock().nowNs();
-        if (note.isComplete() && !isSynced) {
-            isSynced = true;
-            former.remove(standby);
-            releaseFormer();
-        }
-    }
-
-    /** The standby cannot serve, and is not asked again for some time. */
-    private void decline() {
-        declinedUntilNs.put(standby, peers.clock().nowNs() + DECLINED_NS);
-        abandon();
-    }
-
-    /** Notes to or from a member were lost. */
-    void onReset(NodeId node) {
-        if (node.equals(standby)) {
-            begin(node);
-        } else if (former.contains(node) && areFormerReleased) {
-            peers.send(node, Note.newBuilder().setDiscard(true));
-        }
-    }
-
-    /** Changes to a standby in another failure domain, or of a newer release, if one has appeared. */
-    void reconsider() {
-        if (standby != null && !peers.isDraining(peers.self())) {
-            choose().filter(node -> rank(node) > rank(standby)).ifPresent(this::begin);
-        }
-    }
-
     /** Sends what the window allows, and releases publishers; returns whether some still wait. */
     boolean advance() {
-        if (standby != null && !peers.canStandBy(standby)) {
-            abandon();
-        }
-        if (!sent.isEmpty() && peers.clock().nowNs() - progressNs > 2 * NotePeers.PATIENCE_NS) {
-            decline();
-        }
         // The jobs of a draining node go to new owners instead.
-        if (standby == null && isEnabled && isUsed && !(peers.isDraining(peers.self()) && waiters.isEmpty())) {
-            choose().ifPresent(this::begin);
-        }
-        if (standby == null && copiedJobs == 0) {
-            releaseFormer();
+        boolean isWanted = isEnabled && isUsed && !(peers.isDraining(peers.self()) && waiters.isEmpty());
+        standby.choose(node -> !peers.canStandBy(node), isWanted);
+        if (!standby.exists() && copiedJobs == 0) {
+            standby.releaseFormer();
         }
         copyLeases();
-        while (standby != null && sent.size() < WINDOW && (isFirst || !unsent.isEmpty() || !changes.isEmpty())) {
-            sendNext();
-        }
+        standby.flush();
         release();
         while (!waiters.isEmpty() && isAlone()) {
             waiters.remove().proceed().accept(1);
@@ -280,57 +201,55 @@ final class Replication {
 
     /** Releases the publishers whose jobs the standby has confirmed. */
     void release() {
-        while (!waiters.isEmpty() && isSynced && waiters.peek().through() <= confirmed) {
+        while (!waiters.isEmpty() && standby.hasAcknowledged(waiters.peek().through())) {
             waiters.remove().proceed().accept(2);
         }
     }
 
-    private Optional<NodeId> choose() {
-        long nowNs = peers.clock().nowNs();
-        Predicate<NodeId> isWilling =
-                node -> peers.has(node, Capability.JOBS) && declinedUntilNs.getOrDefault(node, nowNs) - nowNs <= 0;
-        return peers.standby(isWilling)
-                .map(any -> peers.standby(isWilling.and(node -> rank(node) > rank(any)))
-                        .orElse(any));
-    }
-
     /** A standby before 0.4 keeps a job, but not its status. The failure domain counts first, unless jobs have options. */
-    private int rank(NodeId node) {
-        return 2 * peers.distance(node) + (peers.has(node, Capability.JOB_STATUS) ? (hasOptions ? 8 : 1) : 0);
+    @Override
+    public int preference(NodeId node) {
+        return peers.has(node, Capability.JOB_STATUS) ? (hasOptions ? 8 : 1) : 0;
     }
 
-    private void begin(NodeId node) {
-        abandon();
-        standby = node;
-        isFirst = true;
-        jobs.forEach(job -> job.isCopied = false);
-        unsent.addAll(jobs);
-        ids.all().forEach(unsent::add);
-        queued += unsent.size();
-        initial = queued;
+    @Override
+    public Capability capability() {
+        return Capability.JOBS;
     }
 
-    private void abandon() {
-        if (standby != null) {
-            former.add(standby);
-            areFormerReleased = false;
-        }
-        standby = null;
-        isSynced = false;
+    @Override
+    public Note releaseNote() {
+        return Note.newBuilder().setDiscard(true).build();
+    }
+
+    @Override
+    public void restart() {
         mark = null;
         unsent.clear();
-        sent.clear();
         changes.clear();
+        if (standby.exists()) {
+            jobs.forEach(job -> job.isCopied = false);
+            unsent.addAll(jobs);
+            ids.all().forEach(unsent::add);
+            queued += unsent.size();
+            initial = queued;
+        }
     }
 
-    private void sendNext() {
+    @Override
+    public boolean hasUnsent() {
+        return !unsent.isEmpty() || !changes.isEmpty();
+    }
+
+    @Override
+    public Standby.Sent send(NodeId to, long serial, boolean isFirst) {
         List<JobOutcome> outcomes = Job.takeForNote(changes);
         List<JobCopy> copies = new ArrayList<>();
         Map<String, Map<UUID, IdTable.Entry>> entries = new LinkedHashMap<>();
         boolean isPartial = hasOptions && !keepsOptions();
         boolean followsJob = false;
         // A job that has returned from the disk must not overtake the removal of its earlier copy.
-        for (int room = NOTE_BYTES; changes.isEmpty() && !unsent.isEmpty(); unsent.remove()) {
+        for (int room = Standby.NOTE_BYTES; changes.isEmpty() && !unsent.isEmpty(); unsent.remove()) {
             if (isPartial && hasOptions(unsent.peek())) {
                 continue;
             }
@@ -344,7 +263,7 @@ final class Replication {
                 entries.computeIfAbsent(entry.group(), group -> new LinkedHashMap<>())
                         .put(entry.digest(), entry);
             } else if (unsent.peek() instanceof Job job && job.state != Job.State.CLOSED) {
-                if (room < job.noteBytes() && room < NOTE_BYTES) {
+                if (room < job.noteBytes() && room < Standby.NOTE_BYTES) {
                     break;
                 }
                 room -= job.noteBytes();
@@ -357,8 +276,7 @@ final class Replication {
             }
         }
         long through = queued - unsent.size();
-        progressNs = sent.isEmpty() ? peers.clock().nowNs() : progressNs;
-        sent.add(new Sent(++serial, through, through >= initial));
+
         List<RememberedIds> encoded = new ArrayList<>(entries.size());
         entries.forEach((group, latest) -> encoded.add(
                 IdTable.encode(group, latest.values(), 0, peers.clock().nowNs())));
@@ -371,8 +289,8 @@ final class Replication {
                         JobCodec.encodeOutcomes(outcomes, peers.clock().nowNs()).getOutcomesList())
                 .setStoredThrough(isPartial ? 0 : storedThrough(through))
                 .addAllIds(encoded);
-        peers.send(standby, Note.newBuilder().setCopy(copy));
-        isFirst = false;
+        peers.send(to, Note.newBuilder().setCopy(copy));
+        return new Standby.Sent(through, through >= initial, true);
     }
 
     /** The row to state in a note that ends with this many of the queued jobs; 0 for none. */
@@ -388,27 +306,30 @@ final class Replication {
         return reached == null ? 0 : reached.row();
     }
 
-    Optional<NodeId> standby() {
-        return Optional.ofNullable(standby);
+    Standby standby() {
+        return standby;
     }
 
     /** Whether no member is the standby, or is about to become it. */
     private boolean isAlone() {
-        return standby == null && !(isEnabled && isUsed && peers.isAnyArriving());
-    }
-
-    /** Whether a standby has yet to confirm a change. */
-    boolean isBehind() {
-        return standby != null && !(isSynced && sent.isEmpty() && unsent.isEmpty() && changes.isEmpty());
+        return !standby.exists() && !(isEnabled && isUsed && peers.isAnyArriving());
     }
 
     /** Whether a new job can be expected to get a second copy. */
     boolean canCopy() {
-        return isEnabled && (standby != null || peers.isAnyArriving() || choose().isPresent());
+        return isEnabled
+                && (standby.exists()
+                        || peers.isAnyArriving()
+                        || standby.candidate().isPresent());
     }
 
     /** The number of nodes that have a job once it is confirmed. */
     int copies() {
-        return isEnabled && (isUsed ? isSynced : choose().isPresent()) ? 2 : 1;
+        return isEnabled
+                        && (isUsed
+                                ? standby.hasAcknowledged(0)
+                                : standby.candidate().isPresent())
+                ? 2
+                : 1;
     }
 }

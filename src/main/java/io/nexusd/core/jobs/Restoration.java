@@ -131,7 +131,9 @@ public final class Restoration {
 
     /** Returns whether something waits for a timeout. */
     boolean advance() {
-        if (!isRegistered && disk.isOn() && backlog.replication().standby().isPresent()) {
+        if (!isRegistered
+                && disk.isOn()
+                && backlog.replication().standby().node().isPresent()) {
             isRegistered = true;
             disk.put(Table.PROCESSES, "", generation, Bytes.utf8(peers.self().value()), null);
         }

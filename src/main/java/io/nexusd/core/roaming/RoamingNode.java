@@ -26,6 +26,7 @@ import io.nexusd.proto.notes.Wire.Replica;
 import io.nexusd.proto.notes.Wire.Replicas;
 import io.nexusd.proto.notes.Wire.Seek;
 import io.nexusd.proto.notes.Wire.Sought;
+import io.nexusd.proto.notes.Wire.Verdict;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -282,6 +283,8 @@ public final class RoamingNode {
                 }
             }
             case REPLICAS -> onReplicas(from, note.getReplicas());
+            case WILLS_COPIED -> copies.standby().onVerdict(from, note.getWillsCopied());
+            case NAMES_COPIED -> nameCopies.standby().onVerdict(from, note.getNamesCopied());
             case WILLS_PUBLISHED -> wills.onExecuted(note.getWillsPublished());
             default -> {}
         }
@@ -324,6 +327,14 @@ public final class RoamingNode {
             wills.onCopies(from, changed);
         } else if (peers.isMember(from)) {
             names.onCopies(from, changed);
+        }
+        if (changed.getSerial() != 0) {
+            Note.Builder answer = Note.newBuilder();
+            Verdict.Builder verdict =
+                    changed.getOfNames() ? answer.getNamesCopiedBuilder() : answer.getWillsCopiedBuilder();
+            // A full standby keeps those that fit, and warns.
+            verdict.setSerial(changed.getSerial()).setAccepted(true);
+            peers.send(from, answer);
         }
     }
 
@@ -390,6 +401,8 @@ public final class RoamingNode {
     /** To be called about once a second. */
     public void tick() {
         wills.tick();
+        copies.standby().reconsider();
+        nameCopies.standby().reconsider();
         rivals.tick();
         endings.trim(key -> holdings.get(key) != null || holdings.isLeaving(key));
         if (former != null) {
@@ -414,8 +427,8 @@ public final class RoamingNode {
     /** A member is a new neighbour, or notes to or from it may have been lost. */
     public void onReset(NodeId peer) {
         holdings.transfers().onReset(peer);
-        copies.onReset(peer);
-        nameCopies.onReset(peer);
+        copies.standby().onReset(peer);
+        nameCopies.standby().onReset(peer);
         searches.values().forEach(search -> search.canvass.repeat(peer));
         if (peers.has(peer, Capability.ROAMING)) {
             RivalEpochs.notes(holdings.epochs()).forEach(note -> peers.send(peer, note));

@@ -1,42 +1,35 @@
 package io.nexusd.core.roaming;
 
 import io.nexusd.core.cluster.NotePeers;
-import io.nexusd.model.BoundedMap;
+import io.nexusd.core.cluster.Standby;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Replica;
 import io.nexusd.proto.notes.Wire.Replicas;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
-/** Keeps a standby informed of the wills of this node's clients, or of its names. Does no I/O. Not thread-safe. */
-final class SessionReplication {
+/** Keeps a {@link Standby} informed of the wills of this node's clients, or of its names. Does no I/O. Not thread-safe. */
+final class SessionReplication implements Standby.Source {
     /** Some 30,000 copies of the usual size. Further ones have no copy. */
     static final long MAX_BYTES = 16L * 1024 * 1024;
 
     private static final int OVERHEAD_BYTES = 350;
-    /** One note of this size in each interval, so that a new standby does not overflow the queue of its link. */
-    private static final int NOTE_BYTES = 256 * 1024;
-
+    /** The changes of this time share a note. That also paces a standby which acknowledges nothing. */
     private static final long INTERVAL_NS = 20_000_000L;
-    private static final int REMEMBERED_STANDBYS = 64;
 
     private final NotePeers peers;
     private final boolean isOfNames;
     private final Map<String, Replica> own = new HashMap<>();
     private final Map<String, Replica> unsent = new LinkedHashMap<>();
-    /** They may have outdated copies. */
-    private final Set<NodeId> formerStandbys = BoundedMap.newSet(REMEMBERED_STANDBYS);
-    /** Null while there is none. */
-    private NodeId standby;
+    private final Standby standby;
 
-    private boolean isFirst;
+    /** The entries of the snapshot that are not sent yet. They are the first unsent ones. */
+    private int snapshotLeft;
+
     private long bytes;
     private long sentNs;
     private long uncopied;
@@ -44,6 +37,7 @@ final class SessionReplication {
     SessionReplication(NotePeers peers, boolean isOfNames) {
         this.isOfNames = isOfNames;
         this.peers = peers;
+        standby = new Standby(peers, this);
         sentNs = peers.clock().nowNs() - INTERVAL_NS;
     }
 
@@ -62,7 +56,7 @@ final class SessionReplication {
         } else if (!changed.getState().isEmpty()) {
             uncopied++;
         }
-        if (standby != null && (isKept || before != null)) {
+        if (standby.exists() && (isKept || before != null)) {
             unsent.put(
                     key,
                     isKept
@@ -76,57 +70,67 @@ final class SessionReplication {
         return uncopied;
     }
 
-    /** Notes to a member may have been lost. */
-    void onReset(NodeId peer) {
-        if (peer.equals(standby)) {
-            begin(peer);
-        } else if (formerStandbys.contains(peer)) {
-            Replicas.Builder replicas =
-                    Replicas.newBuilder().setOfNames(isOfNames).setFirst(true);
-            peers.send(peer, Note.newBuilder().setReplicas(replicas));
-        }
-    }
-
-    private void begin(NodeId chosen) {
-        standby = chosen;
-        isFirst = true;
-        unsent.clear();
-        if (chosen != null) {
-            unsent.putAll(own);
-        }
+    Standby standby() {
+        return standby;
     }
 
     /** Sends what is due; returns whether more remains. */
     boolean advance() {
-        if (standby != null && (!peers.isMember(standby) || peers.isDraining(standby))) {
-            formerStandbys.add(standby);
-            Replicas.Builder replicas =
-                    Replicas.newBuilder().setOfNames(isOfNames).setFirst(true);
-            peers.send(standby, Note.newBuilder().setReplicas(replicas));
-            begin(null);
+        standby.choose(this::isLost, !own.isEmpty());
+        if (!standby.exists() || peers.isDraining(peers.self())) {
+            // A replica that nobody withdraws would publish the will of a client that has left, or revive a name.
+            standby.releaseFormer();
         }
-        if (standby == null && !own.isEmpty()) {
-            peers.standby(node -> peers.has(node, isOfNames ? Capability.NAMES : Capability.FLEET))
-                    .ifPresent(this::begin);
+        standby.flush();
+        return !unsent.isEmpty();
+    }
+
+    /** A standby that is out of reach gets its notes later, which is better than having none. */
+    private boolean isLost(NodeId node) {
+        return !peers.isMember(node)
+                || peers.isDraining(node)
+                || (!peers.isReachable(node) && standby.candidate().isPresent());
+    }
+
+    @Override
+    public Capability capability() {
+        return isOfNames ? Capability.NAMES : Capability.FLEET;
+    }
+
+    @Override
+    public void restart() {
+        unsent.clear();
+        if (standby.exists()) {
+            unsent.putAll(own);
         }
-        long nowNs = peers.clock().nowNs();
-        if (standby != null && (isFirst || !unsent.isEmpty()) && nowNs - sentNs >= INTERVAL_NS) {
-            List<Replica> changes = new ArrayList<>();
-            int room = NOTE_BYTES;
-            for (Iterator<Replica> all = unsent.values().iterator(); all.hasNext() && room > 0; all.remove()) {
-                Replica next = all.next();
-                changes.add(next);
-                room -= bytes(next);
-            }
-            Replicas.Builder replicas = Replicas.newBuilder()
-                    .setOfNames(isOfNames)
-                    .setFirst(isFirst)
-                    .addAllChanges(changes);
-            peers.send(standby, Note.newBuilder().setReplicas(replicas));
-            isFirst = false;
-            sentNs = nowNs;
+        snapshotLeft = unsent.size();
+    }
+
+    @Override
+    public boolean hasUnsent() {
+        return !unsent.isEmpty() && peers.clock().nowNs() - sentNs >= INTERVAL_NS;
+    }
+
+    @Override
+    public Standby.Sent send(NodeId to, long serial, boolean isFirst) {
+        Replicas.Builder note = Replicas.newBuilder().setOfNames(isOfNames).setFirst(isFirst);
+        int room = Standby.NOTE_BYTES;
+        for (Iterator<Replica> all = unsent.values().iterator(); all.hasNext() && room > 0; all.remove()) {
+            Replica next = all.next();
+            note.addChanges(next);
+            room -= bytes(next);
         }
-        return standby != null && (isFirst || !unsent.isEmpty());
+        boolean isAnswered = peers.has(to, Capability.REPLICA_ACKS);
+        peers.send(to, Note.newBuilder().setReplicas(note.setSerial(isAnswered ? serial : 0)));
+        sentNs = peers.clock().nowNs();
+        snapshotLeft = Math.max(0, snapshotLeft - note.getChangesCount());
+        return new Standby.Sent(0, snapshotLeft == 0, isAnswered);
+    }
+
+    @Override
+    public Note releaseNote() {
+        Replicas.Builder none = Replicas.newBuilder().setOfNames(isOfNames).setFirst(true);
+        return Note.newBuilder().setReplicas(none).build();
     }
 
     long heldBytes() {

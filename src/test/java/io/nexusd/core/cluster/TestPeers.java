@@ -16,4 +16,19 @@ public final class TestPeers {
         peers.onGreeted(id);
         return id;
     }
+
+    /** Puts the node of the table, or a member, into a zone. */
+    public static NodeId place(NotePeers peers, String name, String zone, long capabilities) {
+        NodeId id = new NodeId(name);
+        NodeIdentity node =
+                new NodeIdentity(id, "c", name, new Endpoint(name, 5671), 0, 2, "", 1, capabilities, "", zone);
+        if (id.equals(peers.self())) {
+            peers.locate(node);
+        } else {
+            peers.onUp(node);
+            peers.setLinked(id, true);
+            peers.onGreeted(id);
+        }
+        return id;
+    }
 }

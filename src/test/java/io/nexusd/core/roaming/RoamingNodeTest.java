@@ -23,10 +23,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What one node sends and keeps. The simulations of whole nodes have neither older versions nor a view of memory that is shared. */
 class RoamingNodeTest {
     private static final long NAMES_FLAG = 4096;
+    private static final long REPLICA_ACKS_FLAG = 1 << 21;
     private static final NodeId SELF = new NodeId("self");
     private static final Epoch CLIENT = SessionEpochs.of("a", "owner", 1);
     private static final Epoch NAME = SessionEpochs.of(SessionEpochs.NAME_PREFIX + "a", "owner", 2);
@@ -147,6 +150,65 @@ class RoamingNodeTest {
         }
 
         assertThat(arrive(from, "shared")).isNotSameAs(first);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldMoveReplicasToAnotherZoneAndReleaseTheOldStandbyAfterTheAcknowledgement(boolean isName) {
+        TestPeers.place(peers, SELF.value(), "a", Capability.ALL);
+        NodeId near = TestPeers.place(peers, "near", "a", Capability.ALL);
+        replicate(isName);
+        NodeId far = TestPeers.place(peers, "far", "b", Capability.ALL);
+        node.tick();
+        pass(1);
+        assertThat(sentTo(far, Replicas.class))
+                .extracting(Replicas::getChangesCount)
+                .containsExactly(1);
+        assertThat(sentTo(near, Replicas.class)).hasSize(1);
+
+        NotePeers ofStandby = peers(far);
+        TestPeers.add(ofStandby, SELF.value(), Capability.ALL);
+        new RoamingNode(ofStandby, new Frontend())
+                .onNote(SELF, sent.get(sent.size() - 1).note());
+        node.onNote(far, sent.get(sent.size() - 1).note());
+        pass(30);
+
+        assertThat(sentTo(near, Replicas.class))
+                .extracting(Replicas::getChangesCount)
+                .containsExactly(1, 0);
+        assertThat(sentTo(far, Replicas.class)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldReplaceAStandbyThatDoesNotAcknowledge(boolean isName) {
+        List.of("one", "other").forEach(name -> TestPeers.add(peers, name, Capability.ALL));
+        replicate(isName);
+        pass(11);
+
+        assertThat(sent).extracting(Sent::to).hasSize(2).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void shouldExpectNoAcknowledgementOfAReleasedNode() {
+        NodeId released = TestPeers.add(peers, "released", Capability.ALL & ~REPLICA_ACKS_FLAG);
+        for (int i = 0; i < 20; i++) {
+            replicate(true);
+        }
+
+        assertThat(sentTo(released, Replicas.class))
+                .hasSize(20)
+                .allMatch(note -> note.getSerial() == 0 && note.getChangesCount() == 1);
+    }
+
+    private void replicate(boolean isName) {
+        Replica.Builder replica = Replica.newBuilder().setState(ByteString.copyFromUtf8("state"));
+        if (isName) {
+            node.onNameChanged(replica.setEpoch(NAME).build());
+        } else {
+            node.onWillChanged(replica.setEpoch(CLIENT).build());
+        }
+        pass(1);
     }
 
     /** Returns the message of a new session as the frontend gets it. */

@@ -1,0 +1,205 @@
+package io.nexusd.core.cluster;
+
+import io.nexusd.model.BoundedMap;
+import io.nexusd.model.Capability;
+import io.nexusd.model.NodeId;
+import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Verdict;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * The owner's side of the standby protocol, for jobs, names and wills. It chooses a member in the most distant failure domain, and sends it a
+ * snapshot and then the changes, within a window of unacknowledged notes. A member that declines or stays silent is replaced. Former standbys
+ * keep their replicas until the present one has acknowledged the snapshot. Does no I/O. Not thread-safe.
+ */
+public final class Standby {
+    /** The size of the content of a note. */
+    public static final int NOTE_BYTES = 256 * 1024;
+
+    private static final int WINDOW = 8;
+    private static final long DECLINED_NS = 10_000_000_000L;
+    private static final int MAX_FORMER = 64;
+
+    /** The state that is replicated. */
+    public interface Source {
+        /** What a member needs to be the standby. */
+        Capability capability();
+
+        /** What is added to twice the {@link NotePeers#distance} of a member, to compare it with others. */
+        default int preference(NodeId member) {
+            return 0;
+        }
+
+        /** Forgets what is unsent, and queues a snapshot if there is a standby. */
+        void restart();
+
+        boolean hasUnsent();
+
+        /** Sends the next note. */
+        Sent send(NodeId to, long serial, boolean isFirst);
+
+        /** The note on which a member forgets its replicas. */
+        Note releaseNote();
+    }
+
+    /**
+     * A note that was sent.
+     *
+     * @param through a position of the source, for {@link #hasAcknowledged}
+     * @param isComplete whether the snapshot has ended with it or before it
+     * @param isAnswered false if its receiver is too old to acknowledge it
+     */
+    public record Sent(long through, boolean isComplete, boolean isAnswered) {}
+
+    private final NotePeers peers;
+    private final Source source;
+    private final Deque<Sent> unacknowledged = new ArrayDeque<>();
+    private final Map<NodeId, Long> declinedUntilNs = new BoundedMap<>(MAX_FORMER);
+    private final Set<NodeId> former = BoundedMap.newSet(MAX_FORMER);
+
+    /** Null while there is none. */
+    private NodeId node;
+
+    private long serial;
+    private long acknowledged;
+    private long progressNs;
+    private boolean isFirst;
+    private boolean isSynced;
+    private boolean areFormerReleased;
+
+    public Standby(NotePeers peers, Source source) {
+        this.peers = peers;
+        this.source = source;
+    }
+
+    public boolean exists() {
+        return node != null;
+    }
+
+    public Optional<NodeId> node() {
+        return Optional.ofNullable(node);
+    }
+
+    /** The best member that could be the standby now. */
+    public Optional<NodeId> candidate() {
+        long nowNs = peers.clock().nowNs();
+        Predicate<NodeId> isWilling = member ->
+                peers.has(member, source.capability()) && declinedUntilNs.getOrDefault(member, nowNs) - nowNs <= 0;
+        return peers.standby(isWilling)
+                .map(any -> peers.standby(isWilling.and(member -> rank(member) > rank(any)))
+                        .orElse(any));
+    }
+
+    private int rank(NodeId member) {
+        return 2 * peers.distance(member) + source.preference(member);
+    }
+
+    /** Gives up a standby that is lost or does not answer, and chooses one if one is wanted. */
+    public void choose(Predicate<NodeId> isLost, boolean isWanted) {
+        if (exists() && isLost.test(node)) {
+            abandon();
+        }
+        if (!unacknowledged.isEmpty() && peers.clock().nowNs() - progressNs > 2 * NotePeers.PATIENCE_NS) {
+            decline();
+        }
+        if (!exists() && isWanted) {
+            candidate().ifPresent(this::change);
+        }
+    }
+
+    /** Changes to a better member, if one has appeared. */
+    public void reconsider() {
+        if (exists() && !peers.isDraining(peers.self())) {
+            candidate().filter(member -> rank(member) > rank(node)).ifPresent(this::change);
+        }
+    }
+
+    /** Sends what the window allows. */
+    public void flush() {
+        while (exists() && unacknowledged.size() < WINDOW && (isFirst || source.hasUnsent())) {
+            progressNs = unacknowledged.isEmpty() ? peers.clock().nowNs() : progressNs;
+            Sent sent = source.send(node, ++serial, isFirst);
+            isFirst = false;
+            if (sent.isAnswered()) {
+                unacknowledged.add(sent);
+            } else {
+                onAcknowledged(sent);
+            }
+        }
+    }
+
+    public void onVerdict(NodeId from, Verdict verdict) {
+        boolean isNext = !unacknowledged.isEmpty() && verdict.getSerial() == serial - unacknowledged.size() + 1;
+        if (!from.equals(node)) {
+            return;
+        }
+        if (isNext && verdict.getAccepted()) {
+            onAcknowledged(unacknowledged.remove());
+        } else if (isNext || verdict.getSerial() == 0) {
+            decline();
+        }
+    }
+
+    private void onAcknowledged(Sent sent) {
+        acknowledged = sent.through();
+        progressNs = peers.clock().nowNs();
+        if (sent.isComplete() && !isSynced) {
+            isSynced = true;
+            releaseFormer();
+        }
+    }
+
+    /** Notes to or from a member were lost. */
+    public void onReset(NodeId member) {
+        if (member.equals(node)) {
+            change(member);
+        } else if (former.contains(member) && areFormerReleased) {
+            peers.send(member, source.releaseNote());
+        }
+    }
+
+    /** The standby cannot serve, and is not asked again for some time. */
+    private void decline() {
+        declinedUntilNs.put(node, peers.clock().nowNs() + DECLINED_NS);
+        abandon();
+    }
+
+    public void abandon() {
+        change(null);
+    }
+
+    private void change(NodeId next) {
+        if (exists()) {
+            former.add(node);
+            areFormerReleased = false;
+        }
+        former.remove(next);
+        node = next;
+        isFirst = true;
+        isSynced = false;
+        unacknowledged.clear();
+        source.restart();
+    }
+
+    public void releaseFormer() {
+        if (!areFormerReleased) {
+            areFormerReleased = true;
+            former.forEach(member -> peers.send(member, source.releaseNote()));
+        }
+    }
+
+    /** Whether the standby has the snapshot, and all up to a position of the source. */
+    public boolean hasAcknowledged(long through) {
+        return isSynced && through <= acknowledged;
+    }
+
+    /** Whether a standby has yet to acknowledge a change. */
+    public boolean isBehind() {
+        return exists() && !(isSynced && unacknowledged.isEmpty() && !source.hasUnsent());
+    }
+}
