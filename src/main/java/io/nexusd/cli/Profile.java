@@ -1,7 +1,7 @@
 package io.nexusd.cli;
 
 import io.nexusd.model.FalseSpace;
-import io.nexusd.model.YamlText;
+import io.nexusd.model.Yaml;
 import io.nexusd.security.CredentialFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,10 +9,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.yaml.snakeyaml.nodes.MappingNode;
-import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.nodes.ScalarNode;
-import org.yaml.snakeyaml.nodes.Tag;
 
 /**
  * The profile of a user, {@code ~/.config/nexusd/cli.yaml}: values for the options of {@link SecurityOptions}, by their names without the
@@ -44,15 +40,14 @@ record Profile(Map<String, String> values) {
             FalseSpace.find(text).ifPresent(space -> {
                 throw new CliException(CliException.USAGE, file + " line " + space.line() + " " + space.problem());
             });
-            Node root = YamlText.parse(text).filter(Profile::isSet).orElse(null);
-            if (root instanceof MappingNode entries) {
-                entries.getValue().stream()
-                        .filter(entry -> isSet(entry.getValueNode()))
-                        .forEach(entry -> values.put(text(file, entry.getKeyNode()), text(file, entry.getValueNode())));
-            } else if (root != null) {
+            Yaml root = Yaml.parse(text);
+            if (isSet(root) && !root.isMapping()) {
                 throw notEntries(file);
             }
-        } catch (YamlText.Invalid e) {
+            root.entries().stream()
+                    .filter(entry -> isSet(entry.value()))
+                    .forEach(entry -> values.put(text(file, entry.key()), text(file, entry.value())));
+        } catch (Yaml.Invalid e) {
             // The message of the parser quotes the line, which may have a secret.
             throw new CliException(
                     CliException.USAGE,
@@ -69,17 +64,15 @@ record Profile(Map<String, String> values) {
         return new Profile(values);
     }
 
-    private static boolean isSet(Node node) {
-        return !node.getTag().equals(Tag.NULL);
+    private static boolean isSet(Yaml node) {
+        return !node.isOfType("null");
     }
 
-    private static String text(Path file, Node node) {
-        if (!(node instanceof ScalarNode scalar)) {
+    private static String text(Path file, Yaml node) {
+        if (!node.isText()) {
             throw notEntries(file);
         }
-        return node.getTag().equals(Tag.BOOL)
-                ? String.valueOf(scalar.getValue().matches("(?i)true|yes|on"))
-                : scalar.getValue();
+        return node.isOfType("bool") ? String.valueOf(node.text().matches("(?i)true|yes|on")) : node.text();
     }
 
     private static CliException notEntries(Path file) {

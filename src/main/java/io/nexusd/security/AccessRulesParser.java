@@ -1,6 +1,7 @@
 package io.nexusd.security;
 
 import io.nexusd.model.SharedFilter;
+import io.nexusd.model.Yaml;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -13,10 +14,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.yaml.snakeyaml.nodes.MappingNode;
-import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.nodes.ScalarNode;
-import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /** The parser of {@link AccessRules}. It reads the whole file and reports all problems; if there are any, none of the rules is used. */
 final class AccessRulesParser {
@@ -29,7 +26,7 @@ final class AccessRulesParser {
     private static final String ACTION_NAMES =
             Arrays.stream(Action.values()).map(Action::text).collect(Collectors.joining(", "));
 
-    private final YamlReader yaml = new YamlReader();
+    private final RuleSyntax yaml = new RuleSyntax();
     private final String fileName;
     private final Map<String, List<CallerPattern>> roles = new HashMap<>();
     private final List<AccessRule> rules = new ArrayList<>();
@@ -57,31 +54,31 @@ final class AccessRulesParser {
                 parser.warnings);
     }
 
-    private void sections(Map<String, Node> sections) {
-        Node roleSection = sections.get("roles");
-        if (roleSection != null && !YamlReader.isEmpty(roleSection)) {
+    private void sections(Map<String, Yaml> sections) {
+        Yaml roleSection = sections.get("roles");
+        if (roleSection != null && !RuleSyntax.isEmpty(roleSection)) {
             yaml.mapping("'roles'", roleSection, List.of()).ifPresent(members -> members.forEach(this::role));
         }
-        Node ruleSection = sections.get("rules");
-        if (ruleSection != null && !YamlReader.isEmpty(ruleSection)) {
+        Yaml ruleSection = sections.get("rules");
+        if (ruleSection != null && !RuleSyntax.isEmpty(ruleSection)) {
             rules(ruleSection);
         }
     }
 
     /** Adds a role. One without members is only granted by credentials. */
-    private void role(String name, Node members) {
-        List<ScalarNode> entries =
-                YamlReader.isEmpty(members) ? List.of() : yaml.texts("role " + YamlReader.quoted(name), members);
+    private void role(String name, Yaml members) {
+        List<Yaml> entries =
+                RuleSyntax.isEmpty(members) ? List.of() : yaml.texts("role " + RuleSyntax.quoted(name), members);
         warn(members, name, RuleWarnings.ofName(name));
         roles.put(name, callers(entries, AccessRulesParser::problemWithMember));
     }
 
-    private void rules(Node node) {
-        if (!(node instanceof SequenceNode list)) {
+    private void rules(Yaml node) {
+        if (!node.isList()) {
             yaml.problem(node, "'rules' is not a list; begin each rule with '- '");
             return;
         }
-        List<Node> entries = list.getValue();
+        List<Yaml> entries = node.items();
         if (entries.size() > MAX_RULES) {
             yaml.problem(
                     entries.get(MAX_RULES),
@@ -89,8 +86,8 @@ final class AccessRulesParser {
                             + " are allowed, combine those with the same callers and actions");
             return;
         }
-        List<Node> nodes = new ArrayList<>();
-        for (Node entry : entries) {
+        List<Yaml> nodes = new ArrayList<>();
+        for (Yaml entry : entries) {
             yaml.mapping("a rule", entry, RULE_KEYS).ifPresent(keys -> {
                 rules.add(rule(entry, keys));
                 nodes.add(entry);
@@ -110,13 +107,13 @@ final class AccessRulesParser {
         }
     }
 
-    private AccessRule rule(Node node, Map<String, Node> keys) {
+    private AccessRule rule(Yaml node, Map<String, Yaml> keys) {
         Set<Action> actions = EnumSet.noneOf(Action.class);
         actions.addAll(actions("allow", keys));
         actions.addAll(actions("deny", keys));
         reportMissingAndNeedlessKeys(node, keys.keySet(), actions);
-        List<ScalarNode> who = warned(entries("who", keys), this::warningOfRoleName);
-        String place = fileName + ":" + YamlReader.line(node);
+        List<Yaml> who = warned(entries("who", keys), this::warningOfRoleName);
+        String place = fileName + ":" + node.line();
         List<CallerPattern> callers = callers(who, this::problemWithCaller);
         if (keys.containsKey("limits")) {
             quotas.add(new LimitRule(place, callers, limits(keys.get("limits"))));
@@ -131,7 +128,7 @@ final class AccessRulesParser {
                         warned(entries("groups", keys), RuleWarnings::ofName), AccessRulesParser::problemWithGroup)));
     }
 
-    private void reportMissingAndNeedlessKeys(Node rule, Set<String> keys, Set<Action> actions) {
+    private void reportMissingAndNeedlessKeys(Yaml rule, Set<String> keys, Set<Action> actions) {
         boolean isAllowing = keys.contains("allow");
         if (isAllowing && keys.contains("deny")) {
             yaml.problem(rule, "the rule has both 'allow' and 'deny'; write a rule for each");
@@ -152,61 +149,60 @@ final class AccessRulesParser {
         }
     }
 
-    private Map<Quota, Long> limits(Node node) {
+    private Map<Quota, Long> limits(Yaml node) {
         Map<Quota, Long> limits = new EnumMap<>(Quota.class);
-        if (node instanceof MappingNode mapping && mapping.getValue().isEmpty()) {
+        if (node.isMapping() && node.entries().isEmpty()) {
             yaml.problem(node, "'limits' is empty; write at least one limit");
         }
-        Map<String, Node> values = yaml.mapping(
+        Map<String, Yaml> values = yaml.mapping(
                         "'limits'",
                         node,
                         Arrays.stream(Quota.values()).map(Quota::text).toList())
                 .orElse(Map.of());
         for (Quota quota : Quota.values()) {
-            Node value = values.get(quota.text());
+            Yaml value = values.get(quota.text());
             String name = "the limit '" + quota.text() + "'";
             if (value != null && yaml.isText(name, value)) {
-                String text = ((ScalarNode) value).getValue();
+                String text = value.text();
                 quota.parse(text)
                         .ifPresentOrElse(
                                 parsed -> limits.put(quota, parsed),
                                 () -> yaml.problem(
-                                        value, name + " is " + YamlReader.quoted(text) + "; write " + quota.rule()));
+                                        value, name + " is " + RuleSyntax.quoted(text) + "; write " + quota.rule()));
             }
         }
         return limits;
     }
 
-    private List<Action> actions(String key, Map<String, Node> keys) {
+    private List<Action> actions(String key, Map<String, Yaml> keys) {
         return valid(entries(key, keys), AccessRulesParser::problemWithAction).stream()
                 .map(ACTIONS::get)
                 .toList();
     }
 
-    private List<CallerPattern> callers(List<ScalarNode> entries, Function<String, Optional<String>> problemWith) {
-        entries.forEach(
-                entry -> warn(entry, entry.getValue(), RuleWarnings.ofCaller(entry.getValue(), !entry.isPlain())));
+    private List<CallerPattern> callers(List<Yaml> entries, Function<String, Optional<String>> problemWith) {
+        entries.forEach(entry -> warn(entry, entry.text(), RuleWarnings.ofCaller(entry.text(), !entry.isPlain())));
         return valid(entries, problemWith).stream().map(CallerPattern::new).toList();
     }
 
-    private List<ScalarNode> warned(List<ScalarNode> entries, Function<String, Optional<String>> warningOf) {
-        entries.forEach(entry -> warn(entry, entry.getValue(), warningOf.apply(entry.getValue())));
+    private List<Yaml> warned(List<Yaml> entries, Function<String, Optional<String>> warningOf) {
+        entries.forEach(entry -> warn(entry, entry.text(), warningOf.apply(entry.text())));
         return entries;
     }
 
-    private void warn(Node at, String entry, Optional<String> warning) {
-        if (warning.isPresent() && warnings.size() < YamlReader.MAX_PROBLEMS) {
-            warnings.add("line " + YamlReader.line(at) + ": " + YamlReader.quoted(entry) + " " + warning.get());
+    private void warn(Yaml at, String entry, Optional<String> warning) {
+        if (warning.isPresent() && warnings.size() < RuleSyntax.MAX_PROBLEMS) {
+            warnings.add("line " + at.line() + ": " + RuleSyntax.quoted(entry) + " " + warning.get());
         }
     }
 
     /** Returns the entries of a list that must not be empty if its key is there. */
-    private List<ScalarNode> entries(String key, Map<String, Node> keys) {
-        Node node = keys.get(key);
+    private List<Yaml> entries(String key, Map<String, Yaml> keys) {
+        Yaml node = keys.get(key);
         if (node == null) {
             return List.of();
         }
-        if (YamlReader.isEmpty(node)) {
+        if (RuleSyntax.isEmpty(node)) {
             yaml.problem(node, "'" + key + "' is empty; write at least one entry");
             return List.of();
         }
@@ -214,11 +210,11 @@ final class AccessRulesParser {
     }
 
     /** Returns the texts that have no problem, and reports the others. */
-    private List<String> valid(List<ScalarNode> entries, Function<String, Optional<String>> problemWith) {
+    private List<String> valid(List<Yaml> entries, Function<String, Optional<String>> problemWith) {
         List<String> texts = new ArrayList<>();
-        for (ScalarNode entry : entries) {
-            Optional<String> problem = problemWith.apply(entry.getValue());
-            problem.ifPresentOrElse(text -> yaml.problem(entry, text), () -> texts.add(entry.getValue()));
+        for (Yaml entry : entries) {
+            Optional<String> problem = problemWith.apply(entry.text());
+            problem.ifPresentOrElse(text -> yaml.problem(entry, text), () -> texts.add(entry.text()));
         }
         return texts;
     }
@@ -239,17 +235,17 @@ final class AccessRulesParser {
 
     private static Optional<String> problemWithMember(String text) {
         return new CallerPattern(text).isRole()
-                ? Optional.of(YamlReader.quoted(text) + " cannot be a member of a role; list its members instead")
+                ? Optional.of(RuleSyntax.quoted(text) + " cannot be a member of a role; list its members instead")
                 : CallerPattern.problemWith(text);
     }
 
     private static Optional<String> problemWithAction(String text) {
         return ACTIONS.containsKey(text)
                 ? Optional.empty()
-                : Optional.of(YamlReader.quoted(text) + " is not an action; the actions are " + ACTION_NAMES);
+                : Optional.of(RuleSyntax.quoted(text) + " is not an action; the actions are " + ACTION_NAMES);
     }
 
     private static Optional<String> problemWithGroup(String text) {
-        return SharedFilter.problemWithGroup(text).map(problem -> YamlReader.quoted(text) + ": " + problem);
+        return SharedFilter.problemWithGroup(text).map(problem -> RuleSyntax.quoted(text) + ": " + problem);
     }
 }

@@ -1,7 +1,7 @@
 package io.nexusd.security;
 
 import io.nexusd.model.FalseSpace;
-import io.nexusd.model.YamlText;
+import io.nexusd.model.Yaml;
 import io.nexusd.telemetry.SafeText;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
@@ -21,15 +21,9 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
-import org.yaml.snakeyaml.nodes.MappingNode;
-import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.nodes.NodeTuple;
-import org.yaml.snakeyaml.nodes.ScalarNode;
-import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
- * The reader of a token file. Only the YAML node tree is used and no objects are constructed. Problems name a line, and a value only where
+ * The reader of a token file. Problems name a line, and a value only where
  * nobody writes a token by mistake.
  */
 final class TokenFileReader {
@@ -93,20 +87,20 @@ final class TokenFileReader {
             problems.add(fileName + ": has more than " + MAX_BYTES + " bytes; remove tokens that are not used");
             return;
         }
-        Node root = compose(text);
-        if (root instanceof MappingNode mapping) {
-            principals(mapping);
-        } else if (!isAbsent(root)) {
+        Yaml root = compose(text);
+        if (root.isMapping()) {
+            principals(root);
+        } else if (!root.isAbsent()) {
             problem(root, "is not a mapping; write 'principal: [sha256:...]'");
         }
     }
 
-    /** Returns the root of the node tree; null if there is none, which is a problem unless the file is empty. */
-    private Node compose(String text) {
+    /** Returns the root of the file; absent if there is none, which is a problem unless the file is empty. */
+    private Yaml compose(String text) {
         // The messages of the parser are left out, because they may quote a token.
         try {
-            return YamlText.parse(text).orElse(null);
-        } catch (YamlText.Invalid e) {
+            return Yaml.parse(text);
+        } catch (Yaml.Invalid e) {
             String problem = e.isLocated()
                     ? ":" + e.line() + ": column " + e.column() + ": is not valid YAML"
                     : ": is not valid YAML, or has aliases";
@@ -115,54 +109,57 @@ final class TokenFileReader {
                     : "write 'principal: [sha256:...]'";
             problems.add(fileName + problem + "; " + remedy);
         }
-        return null;
+        return Yaml.ABSENT;
     }
 
-    private void principals(MappingNode root) {
-        Map<String, Integer> linesByName = new HashMap<>();
-        for (NodeTuple entry : root.getValue()) {
-            Node key = entry.getKeyNode();
-            if (key instanceof ScalarNode scalar) {
-                String name = scalar.getValue();
+    private void principals(Yaml root) {
+
+        for (Yaml.Entry entry : root.entries()) {
+            Yaml key = entry.key();
+            if (key.isText()) {
+                String name = key.text();
                 PrincipalNames.violation(name)
                         .ifPresent(rule -> problem(key, "the principal " + shown(name) + " " + rule));
-                Integer earlier = linesByName.putIfAbsent(name, line(key));
-                if (earlier != null) {
+                int earlier = entry.earlierLine();
+                if (earlier > 0) {
                     problem(
                             key,
                             "the principal " + shown(name) + " is set twice, first in line " + earlier
                                     + "; write one list with all its tokens");
                 }
-                principal(name, entry.getValueNode());
+                principal(name, entry.value());
             } else {
                 problem(key, "the name of a principal is not a text");
             }
         }
     }
 
-    private void principal(String name, Node value) {
-        if (value instanceof MappingNode mapping) {
-            Map<String, Node> values = values(mapping, PRINCIPAL_KEYS);
-            Grant grant = new Grant(name, roles(values.get("roles")), expiresAtMs(values.get("expires")));
-            items(values.get("tokens"), "tokens").forEach(item -> token(item, grant));
+    private void principal(String name, Yaml value) {
+        if (value.isMapping()) {
+            Map<String, Yaml> values = values(value, PRINCIPAL_KEYS);
+            Grant grant = new Grant(
+                    name,
+                    roles(values.getOrDefault("roles", Yaml.ABSENT)),
+                    expiresAtMs(values.getOrDefault("expires", Yaml.ABSENT)));
+            items(values.getOrDefault("tokens", Yaml.ABSENT), "tokens").forEach(item -> token(item, grant));
         } else {
             Grant grant = new Grant(name, Set.of(), Caller.NEVER);
             items(value, "tokens").forEach(item -> token(item, grant));
         }
     }
 
-    private void token(Node item, Grant grant) {
-        if (item instanceof MappingNode mapping) {
-            Map<String, Node> values = values(mapping, TOKEN_KEYS);
-            long expiresAtMs = Math.min(grant.expiresAtMs(), expiresAtMs(values.get("expires")));
+    private void token(Yaml item, Grant grant) {
+        if (item.isMapping()) {
+            Map<String, Yaml> values = values(item, TOKEN_KEYS);
+            long expiresAtMs = Math.min(grant.expiresAtMs(), expiresAtMs(values.getOrDefault("expires", Yaml.ABSENT)));
             add(values.getOrDefault("token", item), new Grant(grant.principal(), grant.roles(), expiresAtMs));
         } else {
             add(item, grant);
         }
     }
 
-    private void add(Node node, Grant grant) {
-        String hash = node instanceof ScalarNode scalar ? scalar.getValue().toLowerCase(Locale.ROOT) : "";
+    private void add(Yaml node, Grant grant) {
+        String hash = node.text().toLowerCase(Locale.ROOT);
         if (!HASH.matcher(hash).matches()) {
             problem(
                     node,
@@ -176,7 +173,7 @@ final class TokenFileReader {
             return;
         }
         String credential = TokenFile.credential(hash);
-        Integer earlier = linesByCredential.putIfAbsent(credential, line(node));
+        Integer earlier = linesByCredential.putIfAbsent(credential, node.line());
         if (earlier != null) {
             problem(
                     node,
@@ -188,10 +185,10 @@ final class TokenFileReader {
         entriesByCredential.put(credential, new TokenFile.Entry(hash, token));
     }
 
-    private Set<String> roles(Node node) {
+    private Set<String> roles(Yaml node) {
         Set<String> roles = new HashSet<>();
-        for (Node item : items(node, "roles")) {
-            String role = item instanceof ScalarNode scalar ? scalar.getValue() : "";
+        for (Yaml item : items(node, "roles")) {
+            String role = item.text();
             if (PrincipalNames.isRole(role) && !role.startsWith(PrincipalNames.ROLE_PREFIX)) {
                 roles.add(role);
             } else {
@@ -201,16 +198,16 @@ final class TokenFileReader {
         return Set.copyOf(roles);
     }
 
-    private long expiresAtMs(Node node) {
-        if (isAbsent(node)) {
-            if (node != null && warnings.size() < MAX_PROBLEMS) {
+    private long expiresAtMs(Yaml node) {
+        if (node.isAbsent()) {
+            if (node != Yaml.ABSENT && warnings.size() < MAX_PROBLEMS) {
                 warnings.add(
-                        fileName + ":" + line(node)
+                        fileName + ":" + node.line()
                                 + ": 'expires' is empty, so it sets no expiry; write a time such as 2027-01-31T00:00:00Z, or remove it");
             }
             return Caller.NEVER;
         }
-        String text = node instanceof ScalarNode scalar ? scalar.getValue() : "";
+        String text = node.text();
         try {
             return (text.length() == DATE_LENGTH
                             ? LocalDate.parse(text).atStartOfDay(ZoneOffset.UTC).toInstant()
@@ -231,53 +228,37 @@ final class TokenFileReader {
                 .toInstant(time.group(3) == null ? ZoneOffset.UTC : ZoneOffset.of(time.group(3)));
     }
 
-    private List<Node> items(Node node, String key) {
-        if (isAbsent(node)) {
-            return List.of();
+    private List<Yaml> items(Yaml node, String key) {
+        if (!node.isAbsent() && !node.isList()) {
+            problem(node, "the " + key + " are not a list; write them in brackets, also a single one");
         }
-        if (node instanceof SequenceNode sequence) {
-            return sequence.getValue();
-        }
-        problem(node, "the " + key + " are not a list; write them in brackets, also a single one");
-        return List.of();
+        return node.items();
     }
 
     /** Returns the values of a mapping by their keys. */
-    private Map<String, Node> values(MappingNode mapping, Set<String> keys) {
-        Map<String, Node> values = new HashMap<>();
-        for (NodeTuple entry : mapping.getValue()) {
-            Node key = entry.getKeyNode();
-            if (!(key instanceof ScalarNode name) || !keys.contains(name.getValue())) {
+    private Map<String, Yaml> values(Yaml mapping, Set<String> keys) {
+        Map<String, Yaml> values = new HashMap<>();
+        for (Yaml.Entry entry : mapping.entries()) {
+            Yaml key = entry.key();
+            if (!keys.contains(key.text())) {
                 problem(key, "an unknown key; the keys here are " + String.join(", ", new TreeSet<>(keys)));
-            } else if (values.putIfAbsent(name.getValue(), entry.getValueNode()) != null) {
-                problem(key, "'" + name.getValue() + "' is set twice; remove one");
+            } else if (values.putIfAbsent(key.text(), entry.value()) != null) {
+                problem(key, "'" + key.text() + "' is set twice; remove one");
             }
         }
         return values;
     }
 
-    private void problem(Node at, String text) {
+    private void problem(Yaml at, String text) {
         if (problems.size() < MAX_PROBLEMS) {
-            problems.add(fileName + ":" + line(at) + ": " + text);
+            problems.add(fileName + ":" + at.line() + ": " + text);
         } else {
             moreProblems++;
         }
     }
 
-    private static int line(Node node) {
-        return node.getStartMark().getLine() + 1;
-    }
-
     /** Quotes a value unless it is a token. */
     private static String shown(String text) {
         return text.contains(TokenFile.TOKEN_PREFIX) ? "(a token)" : "'" + SafeText.of(Secrets.hiddenValue(text)) + "'";
-    }
-
-    /** Whether a value is missing or null, such as {@code gw-1:} with all its tokens commented out. */
-    private static boolean isAbsent(Node node) {
-        return node == null
-                || (node instanceof ScalarNode scalar
-                        && scalar.getScalarStyle() == ScalarStyle.PLAIN
-                        && Set.of("", "~", "null").contains(scalar.getValue()));
     }
 }

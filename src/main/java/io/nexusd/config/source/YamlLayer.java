@@ -5,30 +5,17 @@ import io.nexusd.config.schema.KeyTable;
 import io.nexusd.config.schema.SafeValue;
 import io.nexusd.config.schema.Suggestion;
 import io.nexusd.model.FalseSpace;
-import io.nexusd.model.YamlText;
+import io.nexusd.model.Yaml;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
-import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
-import org.yaml.snakeyaml.nodes.MappingNode;
-import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.nodes.NodeTuple;
-import org.yaml.snakeyaml.nodes.ScalarNode;
-import org.yaml.snakeyaml.nodes.SequenceNode;
-import org.yaml.snakeyaml.nodes.Tag;
 
-/**
- * Reads the YAML file into raw values. Only the node tree is used and no objects are constructed, so that {@code 00123}, {@code 1.10},
- * {@code yes} and {@code 12:30} keep their text and tags have no effect.
- */
+/** Turns the YAML file into raw values. */
 final class YamlLayer {
-    private static final Set<Tag> PLAIN_TAGS =
-            Set.of(Tag.STR, Tag.INT, Tag.FLOAT, Tag.BOOL, Tag.NULL, Tag.TIMESTAMP, Tag.MERGE, Tag.SEQ, Tag.MAP);
 
     private final KeyTable keys;
     private final String source;
@@ -56,47 +43,40 @@ final class YamlLayer {
 
     private void read(String text) {
         try {
-            Node root = YamlText.parse(text).orElse(null);
-            if (root == null || isNull(root)) {
-                return;
-            }
-            if (root instanceof MappingNode mapping) {
-                section("", mapping);
-            } else {
+            Yaml root = Yaml.parse(text);
+            if (root.isMapping()) {
+                section("", root);
+            } else if (!root.isAbsent()) {
                 problem("configuration", "", root, "is not a mapping; write keys such as 'log.level: INFO'");
             }
-        } catch (YamlText.Invalid e) {
+        } catch (Yaml.Invalid e) {
             String place = e.isLocated() ? source + " line " + e.line() : source;
             problems.add(
                     new Problem("configuration", "", place, "is not valid YAML: " + SafeValue.plain(e.getMessage())));
         }
     }
 
-    private void section(String prefix, MappingNode mapping) {
-        for (NodeTuple tuple : mapping.getValue()) {
-            if (tuple.getKeyNode() instanceof ScalarNode name
-                    && !name.getValue().isEmpty()) {
-                entry(prefix.isEmpty() ? name.getValue() : prefix + "." + name.getValue(), name, tuple.getValueNode());
+    private void section(String prefix, Yaml mapping) {
+        for (Yaml.Entry tuple : mapping.entries()) {
+            Yaml name = tuple.key();
+            if (!name.text().isEmpty()) {
+                entry(prefix.isEmpty() ? name.text() : prefix + "." + name.text(), name, tuple.value());
             } else {
-                problem(
-                        prefix.isEmpty() ? "configuration" : prefix,
-                        "",
-                        tuple.getKeyNode(),
-                        "has a key that is not a plain text");
+                problem(prefix.isEmpty() ? "configuration" : prefix, "", name, "has a key that is not a plain text");
             }
         }
     }
 
-    private void entry(String path, ScalarNode name, Node value) {
+    private void entry(String path, Yaml name, Yaml value) {
         Key<?> key = keys.byPath().get(path);
         if (key == null && !keys.sections().contains(path)) {
             problem(path, "", name, "is not a key" + suggestion(path));
             return;
         }
-        Integer earlier = linesByPath.putIfAbsent(path, line(name));
+        Integer earlier = linesByPath.putIfAbsent(path, name.line());
         if (earlier != null) {
             problem(path, "", name, "is set twice, first in line " + earlier + "; remove one");
-        } else if (isNull(value)) {
+        } else if (value.isAbsent()) {
             // Not set, such as "mesh:" with all keys commented out, or "peers.static:" without a value.
             return;
         } else if (key == null) {
@@ -114,49 +94,38 @@ final class YamlLayer {
         return near.isEmpty() ? Suggestion.near(path, keys.sections()) : near;
     }
 
-    private void subsection(String path, Node value) {
-        if (value instanceof MappingNode mapping) {
-            section(path, mapping);
+    private void subsection(String path, Yaml value) {
+        if (value.isMapping()) {
+            section(path, value);
         } else {
             problem(path, shown(value), value, "is a section; write its keys indented below it");
         }
     }
 
-    private void value(Key<?> key, Node value) {
+    private void value(Key<?> key, Yaml value) {
         String path = key.path();
-        if (!PLAIN_TAGS.contains(value.getTag())) {
-            problem(
-                    path,
-                    "",
-                    value,
-                    "has the tag " + SafeValue.plain(value.getTag().toString()) + "; write the value without one");
+        if (value.tag().isPresent()) {
+            String tag = SafeValue.plain(value.tag().get());
+            problem(path, "", value, "has the tag " + tag + "; write the value without one");
             return;
         }
         text(key, value).ifPresent(text -> values.put(key, new RawValue(path, text, source, place(value), false)));
     }
 
-    private Optional<String> text(Key<?> key, Node value) {
-        if (value instanceof ScalarNode scalar) {
-            return Optional.of(scalar.getValue());
+    private Optional<String> text(Key<?> key, Yaml value) {
+        if (value.isText()) {
+            return Optional.of(value.text());
         }
         if (key.type().refusesRepeatedKeys()) {
             YamlTree.repeatedKeys(value)
                     .forEach(name -> problem(
-                            key.path(),
-                            name.getValue(),
-                            name,
-                            "is set twice in one entry; begin each entry with '- '"));
+                            key.path(), name.text(), name, "is set twice in one entry; begin each entry with '- '"));
         }
         if (key.type().isStructured()) {
             return Optional.of(YamlTree.json(value));
         }
-        if (value instanceof SequenceNode sequence && key.type().isList()) {
-            boolean scalars = sequence.getValue().stream().allMatch(ScalarNode.class::isInstance);
-            if (scalars) {
-                return Optional.of(sequence.getValue().stream()
-                        .map(item -> ((ScalarNode) item).getValue())
-                        .collect(Collectors.joining(",")));
-            }
+        if (value.isList() && key.type().isList() && value.items().stream().allMatch(Yaml::isText)) {
+            return Optional.of(value.items().stream().map(Yaml::text).collect(Collectors.joining(",")));
         }
         String expected = key.type().isList() ? "a list of texts or one text" : "a single value";
         problem(
@@ -167,30 +136,15 @@ final class YamlLayer {
         return Optional.empty();
     }
 
-    private void problem(String path, String value, Node at, String rule) {
+    private void problem(String path, String value, Yaml at, String rule) {
         problems.add(new Problem(path, value, place(at), rule));
     }
 
-    private String place(Node node) {
-        return source + " line " + line(node);
+    private String place(Yaml node) {
+        return source + " line " + node.line();
     }
 
-    private static int line(Node node) {
-        return node.getStartMark().getLine() + 1;
-    }
-
-    private static String shown(Node node) {
-        return switch (node.getNodeId()) {
-            case scalar -> ((ScalarNode) node).getValue();
-            case sequence -> "(a list)";
-            case mapping -> "(a mapping)";
-            case anchor -> "(an alias)";
-        };
-    }
-
-    private static boolean isNull(Node node) {
-        return node instanceof ScalarNode scalar
-                && scalar.getScalarStyle() == ScalarStyle.PLAIN
-                && Set.of("", "~", "null").contains(scalar.getValue());
+    private static String shown(Yaml node) {
+        return node.isText() ? node.text() : node.isList() ? "(a list)" : "(a mapping)";
     }
 }
