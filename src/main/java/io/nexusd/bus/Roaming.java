@@ -8,10 +8,10 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.admin.GetMqttClientsResponse;
-import io.nexusd.proto.notes.Wire.Epoch;
-import io.nexusd.proto.notes.Wire.Replica;
 import io.nexusd.proto.notes.Wire.Roll;
 import io.nexusd.proto.notes.Wire.RollCall;
+import io.nexusd.proto.notes.Wire.Testament;
+import io.nexusd.proto.notes.Wire.Title;
 import java.util.List;
 import java.util.Optional;
 
@@ -49,7 +49,7 @@ public final class Roaming {
 
     /** A stored session was ended on purpose, so that its copies on other disks end too. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
-    public static final Address<Epoch> ENDED = new Address<>("roaming.ended");
+    public static final Address<Title> ENDED = new Address<>("roaming.ended");
 
     /** A session has become one that its principal cannot return to, or the opposite; or a name has lost its stream. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
@@ -57,11 +57,11 @@ public final class Roaming {
 
     /** A session has a new will, or no longer has one. Another node publishes it if this one dies. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
-    public static final Address<Replica> WILL_CHANGED = new Address<>("roaming.will-changed");
+    public static final Address<Testament> WILL_CHANGED = new Address<>("roaming.will-changed");
 
     /** A will is due just after this node has paused, so its client may be connected elsewhere. WILL_DUE follows unless it is. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
-    public static final Address<Replica> WILL_POSTPONED = new Address<>("roaming.will-postponed");
+    public static final Address<Testament> WILL_POSTPONED = new Address<>("roaming.will-postponed");
 
     /** A will to publish, which may be that of another node. */
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
@@ -69,11 +69,11 @@ public final class Roaming {
 
     /** Another node took this one for dead, and has published the will of a session. */
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
-    public static final Address<Epoch> WILL_SPENT = new Address<>("roaming.will-spent");
+    public static final Address<Title> WILL_SPENT = new Address<>("roaming.will-spent");
 
     /** The state of a name has changed. Another node continues it from there if this one dies. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
-    public static final Address<Replica> NAME_CHANGED = new Address<>("roaming.name-changed");
+    public static final Address<Testament> NAME_CHANGED = new Address<>("roaming.name-changed");
 
     /** Lists or ends the names of this node. */
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
@@ -81,7 +81,7 @@ public final class Roaming {
 
     /** This node holds a session from its disk. Another node may have a later one. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
-    public static final Address<Epoch> RESTORED = new Address<>("roaming.restored");
+    public static final Address<Title> RESTORED = new Address<>("roaming.restored");
 
     /** The node has a disk, and every session on it is RESTORED. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
@@ -93,7 +93,7 @@ public final class Roaming {
 
     /** Another node has taken a session that was RELEASED, so the disk need not keep it. */
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
-    public static final Address<Epoch> PLACED = new Address<>("roaming.placed");
+    public static final Address<Title> PLACED = new Address<>("roaming.placed");
 
     /** The reply follows when all changes of sessions so far are committed. Fails if the disk does. */
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
@@ -116,7 +116,7 @@ public final class Roaming {
     public record Members(int count, int peak) {}
 
     /** Whether a session keeps other principals from its client id. If not, their claim ends it. */
-    public record Protection(Epoch epoch, boolean isProtected) {}
+    public record Protection(Title epoch, boolean isProtected) {}
 
     /**
      * A will to publish.
@@ -124,7 +124,7 @@ public final class Roaming {
      * @param holder the node of its connection
      * @param lateMs the time since the connection is known to have ended; 0 if nothing can have been published since
      */
-    public record DueWill(Replica will, NodeId holder, long lateMs) {}
+    public record DueWill(Testament will, NodeId holder, long lateMs) {}
 
     /**
      * A request for a client id.
@@ -160,7 +160,7 @@ public final class Roaming {
     }
 
     /** The outcome of the claim with this id, and the epoch if it is granted. */
-    public record Decided(long id, Outcome outcome, Epoch epoch) {}
+    public record Decided(long id, Outcome outcome, Title epoch) {}
 
     /** The reasons to give up a session. */
     public enum Cause {
@@ -175,10 +175,10 @@ public final class Roaming {
     }
 
     /** A session to give up. Unless it {@code moves}, it ends. */
-    public record Release(Epoch epoch, boolean moves, Cause cause) {}
+    public record Release(Title epoch, boolean moves, Cause cause) {}
 
     /** A session that was given up, with its content if it is to continue on another node, and the will that is to go there. */
-    public record Released(Epoch epoch, Optional<Parcel> parcel, Optional<Replica> will) {}
+    public record Released(Title epoch, Optional<Parcel> parcel, Optional<Testament> will) {}
 
     /**
      * A session between two nodes.
@@ -187,9 +187,9 @@ public final class Roaming {
      * @param messages those that its client has yet to get, in order
      * @param passed which messages it has ever taken in, in the encoding of the sessions; empty unless it is stored
      */
-    public record Parcel(Epoch epoch, Bytes state, List<Envelope> messages, Bytes passed) {
+    public record Parcel(Title epoch, Bytes state, List<Envelope> messages, Bytes passed) {
         /** A session that is not stored. */
-        public Parcel(Epoch epoch, Bytes state, List<Envelope> messages) {
+        public Parcel(Title epoch, Bytes state, List<Envelope> messages) {
             this(epoch, state, messages, Bytes.EMPTY);
         }
 

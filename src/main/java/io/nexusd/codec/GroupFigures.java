@@ -6,9 +6,9 @@ import io.nexusd.proto.notes.Wire.Figures;
 public final class GroupFigures {
     private GroupFigures() {}
 
-    /** The jobs that a free worker would get now. */
+    /** The jobs that a free worker would get now. The field of this name has the delayed ones too. */
     public static long waiting(Figures group) {
-        return group.getBacklog() - group.getDelayed();
+        return group.getWaiting() - group.getDelayed();
     }
 
     public static Figures sum(Figures one, Figures other) {

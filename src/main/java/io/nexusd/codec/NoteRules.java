@@ -9,6 +9,7 @@ import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
 import io.nexusd.proto.jobs.KeyNote;
 import io.nexusd.proto.notes.Wire;
+import io.nexusd.proto.notes.Wire.CallOutcome.Presence;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.Collection;
 import java.util.List;
@@ -42,8 +43,8 @@ public final class NoteRules {
         return switch (note.getKindCase()) {
             case KIND_NOT_SET -> false;
             case WAVE -> isKnown(note.getWave().getContent());
-            case CALL -> note.getCall().getMethod() != Wire.Call.Method.UNRECOGNIZED;
-            case CALL_OUTCOME -> note.getCallOutcome().getPresence() != Wire.CallOutcome.Presence.UNRECOGNIZED;
+            case CALL -> Wire.Call.Method.forNumber(note.getCall().getMethod()) != null;
+            case CALL_OUTCOME -> Presence.forNumber(note.getCallOutcome().getPresence()) != null;
             default -> true;
         };
     }
@@ -59,7 +60,7 @@ public final class NoteRules {
             case RETAINED -> note.getRetained().getChangesList().forEach(change -> topic(change.getTopic()));
             case STATUS -> note.getStatus().getFactsList().forEach(NoteRules::fact);
             case FETCH -> filters(note.getFetch().getFiltersList());
-            case LOG_PART -> logPart(note.getLogPart());
+            case BEQUEST -> logPart(note.getBequest());
             case CLAIMED -> {
                 if (note.getClaimed().hasBookmark()) {
                     bookmark(note.getClaimed().getBookmark());
@@ -95,7 +96,7 @@ public final class NoteRules {
         filters(fact.getTopicsList());
     }
 
-    private static void logPart(Wire.LogPart part) {
+    private static void logPart(Wire.Bequest part) {
         node(part.getOrigin());
         filters(part.getEvictedMap().keySet());
         part.getBookmarksList().forEach(NoteRules::bookmark);

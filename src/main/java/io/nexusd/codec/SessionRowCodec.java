@@ -9,7 +9,7 @@ import io.nexusd.model.Position;
 import io.nexusd.model.SessionEpochs;
 import io.nexusd.proto.disk.SessionRows;
 import io.nexusd.proto.mqtt.Stored;
-import io.nexusd.proto.notes.Wire.Epoch;
+import io.nexusd.proto.notes.Wire.Title;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -31,7 +31,7 @@ public final class SessionRowCodec {
             long memoryLimitBytes) {}
 
     /** A session without its messages and parts. */
-    public record Head(Epoch epoch, long writtenAtMs, long uptimeMs, boolean isConnected, Bytes state) {}
+    public record Head(Title epoch, long writtenAtMs, long uptimeMs, boolean isConnected, Bytes state) {}
 
     /** The position of a session, and whether it may lack messages from before the floor of its node. */
     public record Progress(Position position, boolean isBehind) {}

@@ -19,7 +19,7 @@ public final class GroupAdvice {
                 .filter(filter -> isVisible.test(new SharedFilter(group.group(), filter).interest()))
                 .forEach(filter -> warnings.add(overlap(group, filter)));
         if (figures.getPlainMembers() > 0
-                && (figures.getWorkers() > 0 || figures.getDeclared() || figures.getBacklog() > 0)) {
+                && (figures.getWorkers() > 0 || figures.getDeclared() || figures.getWaiting() > 0)) {
             warnings.add(plainMember(group, "a subscription, which the log of its node names,"));
         }
         return warnings;

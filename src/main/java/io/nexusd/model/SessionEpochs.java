@@ -1,6 +1,6 @@
 package io.nexusd.model;
 
-import io.nexusd.proto.notes.Wire.Epoch;
+import io.nexusd.proto.notes.Wire.Title;
 
 /** Makes and reads the epochs of sessions. */
 public final class SessionEpochs {
@@ -9,17 +9,17 @@ public final class SessionEpochs {
 
     private SessionEpochs() {}
 
-    public static Epoch of(String key, String owner, long stamp) {
-        return Epoch.newBuilder().setKey(key).setOwner(owner).setStamp(stamp).build();
+    public static Title of(String key, String owner, long stamp) {
+        return Title.newBuilder().setKey(key).setOwner(owner).setStamp(stamp).build();
     }
 
     /** Whether it is that of the name of a subscription, and not of an MQTT client id. */
-    public static boolean isName(Epoch epoch) {
+    public static boolean isName(Title epoch) {
         return epoch.getKey().startsWith(NAME_PREFIX);
     }
 
     /** What a node needs to hold such a session. */
-    public static Capability capability(Epoch epoch) {
+    public static Capability capability(Title epoch) {
         return isName(epoch) ? Capability.NAMES : Capability.ROAMING;
     }
 }

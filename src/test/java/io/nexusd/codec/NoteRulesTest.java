@@ -51,7 +51,7 @@ class NoteRulesTest {
                 "retained { changes { topic: '#' } }",
                 "status { facts { origin: 'a' heirs: '' } }",
                 "fetch { filters: '#/a' }",
-                "log_part { origin: 'a' trail { topic: 't' } }",
+                "bequest { origin: 'a' trail { topic: 't' } }",
                 "claimed { bookmark { position: 'x' } }",
                 "groups { rosters { node: 'a' groups { group: 'x' } } }",
                 "report { outcomes { result: 9 } }",

@@ -91,24 +91,24 @@ public final class CallForwarder {
     public void onOutcome(NodeId from, CallOutcome outcome) {
         Search search = searches.get(outcome.getSerial());
         if (search != null && search.silent.remove(from)) {
-            if (outcome.getPresence() == Presence.STREAMING) {
+            if (outcome.getPresence() == Presence.STREAMING_VALUE) {
                 homes.put(search.key, from);
                 remove(outcome.getSerial()).calls.forEach(open -> send(open, from, false));
-            } else if (outcome.getPresence() == Presence.KEPT) {
+            } else if (outcome.getPresence() == Presence.KEPT_VALUE) {
                 search.keeper = Optional.of(from);
             }
         }
         Sent call = sent.get(outcome.getSerial());
         if (call != null && call.node().equals(from)) {
             sent.remove(outcome.getSerial());
-            if (outcome.getPresence() == Presence.ABSENT && call.remembered()) {
+            if (outcome.getPresence() == Presence.ABSENT_VALUE && call.remembered()) {
                 homes.remove(call.open().call().getKey(), from);
                 search(call.open());
             } else {
                 finish(
                         call.open(),
                         outcome,
-                        Optional.of(from).filter(node -> outcome.getPresence() != Presence.ABSENT));
+                        Optional.of(from).filter(node -> outcome.getPresence() != Presence.ABSENT_VALUE));
             }
         }
     }
@@ -146,7 +146,7 @@ public final class CallForwarder {
             searches.put(++lastSerial, search);
             searchesByKey.put(key, search);
             Call.Builder call =
-                    Call.newBuilder().setSerial(lastSerial).setKey(key).setMethod(Method.FIND);
+                    Call.newBuilder().setSerial(lastSerial).setKey(key).setMethod(Method.FIND_VALUE);
             peers.waves()
                     .ask(
                             search.silent.stream().filter(this::mayAnswer).toList(),
@@ -201,7 +201,7 @@ public final class CallForwarder {
 
     private static CallOutcome unavailable(String text) {
         return CallOutcome.newBuilder()
-                .setPresence(Presence.ABSENT)
+                .setPresence(Presence.ABSENT_VALUE)
                 .setStatus(UNAVAILABLE)
                 .setResponse(ByteString.copyFromUtf8(text))
                 .build();

@@ -5,9 +5,9 @@ import io.nexusd.core.replay.Attachment;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Position;
 import io.nexusd.model.Topic;
+import io.nexusd.proto.notes.Wire.Bequest;
 import io.nexusd.proto.notes.Wire.Bookmark;
 import io.nexusd.proto.notes.Wire.Claim;
-import io.nexusd.proto.notes.Wire.LogPart;
 import io.nexusd.proto.notes.Wire.Step;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,7 +43,7 @@ public final class Bookmarks implements Attachment {
     }
 
     @Override
-    public boolean inherit(LogPart part) {
+    public boolean inherit(Bequest part) {
         part.getBookmarksList().forEach(this::add);
         addTrail(part.getOrigin(), part.getTrailList());
         return !part.getBookmarksList().isEmpty() || !part.getTrailList().isEmpty();
@@ -101,15 +101,15 @@ public final class Bookmarks implements Attachment {
     }
 
     @Override
-    public List<LogPart> parts(String self, int partBytes) {
-        List<LogPart> parts = new ArrayList<>();
+    public List<Bequest> parts(String self, int partBytes) {
+        List<Bequest> parts = new ArrayList<>();
         Parts.of(List.copyOf(byKey.values()), Bookmarks::bytes, partBytes)
-                .forEach(part -> parts.add(LogPart.newBuilder()
+                .forEach(part -> parts.add(Bequest.newBuilder()
                         .setOrigin(self)
                         .addAllBookmarks(part)
                         .build()));
         trailsByHome.forEach((home, trail) -> parts.add(
-                LogPart.newBuilder().setOrigin(home).addAllTrail(trail).build()));
+                Bequest.newBuilder().setOrigin(home).addAllTrail(trail).build()));
         return parts;
     }
 

@@ -170,7 +170,7 @@ public final class GroupCensus {
                     queue.oldest() == null ? 0 : ageMs(queue.oldest().message.unpack());
             figures.add(Figures.newBuilder()
                     .setGroup(group.key)
-                    .setBacklog(queue.queued() + spilled)
+                    .setWaiting(queue.queued() + spilled)
                     .setRunning(running)
                     .setBytes(queue.bytes)
                     .setOldestAgeMs(ageMs)

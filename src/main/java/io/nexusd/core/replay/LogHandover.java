@@ -5,7 +5,7 @@ import io.nexusd.core.cluster.Transfer;
 import io.nexusd.core.store.OriginLog;
 import io.nexusd.core.store.Store;
 import io.nexusd.model.NodeId;
-import io.nexusd.proto.notes.Wire.LogPart;
+import io.nexusd.proto.notes.Wire.Bequest;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
     private static final int PART_BYTES = 512 * 1024;
 
     /** What goes to one heir. */
-    record Parcel(List<LogPart> attachment, List<OriginLog> logs) {}
+    record Parcel(List<Bequest> attachment, List<OriginLog> logs) {}
 
     /** The logs of a parcel that is not complete. */
     private static final class Arriving {
@@ -95,7 +95,7 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
 
     @Override
     public Iterator<Transfer.Piece> pieces(Parcel parcel, NodeId receiver, long id) {
-        Deque<Iterator<LogPart>> sources = new ArrayDeque<>();
+        Deque<Iterator<Bequest>> sources = new ArrayDeque<>();
         if (!parcel.attachment().isEmpty()) {
             sources.add(parcel.attachment().iterator());
         }
@@ -111,16 +111,16 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
 
             @Override
             public Transfer.Piece next() {
-                LogPart part = sources.element().next();
+                Bequest part = sources.element().next();
                 if (!sources.element().hasNext()) {
                     sources.remove();
                 }
                 int bytes = part.getBlocksList().stream()
                         .mapToInt(block -> block.getRecords().size())
                         .sum();
-                LogPart.Builder numbered = part.toBuilder().setAttempt(id).setIndex(index++);
+                Bequest.Builder numbered = part.toBuilder().setAttempt(id).setIndex(index++);
                 Note note = Note.newBuilder()
-                        .setLogPart(numbered.setLast(sources.isEmpty()))
+                        .setBequest(numbered.setLast(sources.isEmpty()))
                         .build();
                 return new Transfer.Piece(List.of(note), bytes == 0 ? PART_BYTES / 8 : bytes);
             }
@@ -168,7 +168,7 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
         }
     }
 
-    void onPart(NodeId from, LogPart part, ReplayLimits limits) {
+    void onPart(NodeId from, Bequest part, ReplayLimits limits) {
         if (part.getIndex() == 0) {
             arriving.put(from, new Arriving());
             arriving.get(from).attempt = part.getAttempt();
@@ -195,6 +195,6 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
             logs.inherited().putAll(parcel.logs);
             origins.onInherited(parcel.logs.keySet());
         }
-        peers.send(from, Note.newBuilder().setLogPartTaken(part.getAttempt()));
+        peers.send(from, Note.newBuilder().setInherited(part.getAttempt()));
     }
 }

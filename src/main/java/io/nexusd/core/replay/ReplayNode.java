@@ -281,8 +281,7 @@ public final class ReplayNode {
 
     public void onNote(NodeId from, Note note) {
         switch (note.getKindCase()) {
-            case STATUS, AWARE, HOLE, FETCH, PAGE, LOG_PART, LOG_PART_TAKEN, CLAIM, CLAIMED ->
-                origins.setMute(from, false);
+            case STATUS, AWARE, HOLE, FETCH, PAGE, BEQUEST, INHERITED, CLAIM, CLAIMED -> origins.setMute(from, false);
             default -> {}
         }
         switch (note.getKindCase()) {
@@ -294,8 +293,8 @@ public final class ReplayNode {
                 news.witnesses.onPage(note.getPage().getId());
                 reads.onPage(from, note.getPage());
             }
-            case LOG_PART -> handover.onPart(from, note.getLogPart(), limits);
-            case LOG_PART_TAKEN -> handover.onTaken(from, note.getLogPartTaken());
+            case BEQUEST -> handover.onPart(from, note.getBequest(), limits);
+            case INHERITED -> handover.onTaken(from, note.getInherited());
             default -> {}
         }
     }

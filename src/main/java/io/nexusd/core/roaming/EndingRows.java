@@ -4,15 +4,15 @@ import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.disk.Disk;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.SessionEpochs;
-import io.nexusd.proto.notes.Wire.Epoch;
+import io.nexusd.proto.notes.Wire.Title;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The {@link Endings} in the data directory: a row for each key and principal, with the stamp as its number. */
 public record EndingRows(Disk disk) {
-    public Future<List<Epoch>> load() {
-        List<Epoch> endings = new ArrayList<>();
+    public Future<List<Title>> load() {
+        List<Title> endings = new ArrayList<>();
         return disk.load(Table.ENDINGS, row -> {
                     int slash = row.key().indexOf('/');
                     endings.add(SessionEpochs.of(
@@ -21,7 +21,7 @@ public record EndingRows(Disk disk) {
                 .map(endings);
     }
 
-    public void write(Epoch ending, boolean isKept) {
+    public void write(Title ending, boolean isKept) {
         // While the disk fails, the changes of clients with random ids would collect without a bound.
         if (disk.isOn() && !disk.isFailing()) {
             String key = ending.getKey() + "/" + ending.getOwner();

@@ -1,9 +1,9 @@
 package io.nexusd.core.roaming;
 
 import io.nexusd.model.SessionEpochs;
-import io.nexusd.proto.notes.Wire.Epoch;
-import io.nexusd.proto.notes.Wire.Epochs;
 import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Title;
+import io.nexusd.proto.notes.Wire.Titles;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -25,31 +25,31 @@ final class Endings {
     static final int MAX_ENDINGS = 32_768;
 
     /** By {@link InheritedWills#hash}, the oldest first. */
-    private final Map<Long, Epoch> byHash = new LinkedHashMap<>();
+    private final Map<Long, Title> byHash = new LinkedHashMap<>();
     /** Those of sessions on this node. They move with their session, and are not subject to the limit. */
-    private final Map<Long, Epoch> pinned = new HashMap<>();
+    private final Map<Long, Title> pinned = new HashMap<>();
 
-    private final BiConsumer<Epoch, Boolean> onChanged;
+    private final BiConsumer<Title, Boolean> onChanged;
     private int limit;
 
     /** Creates endings that last only while they are pinned. The listener gets each that is added (true) or forgotten. */
-    Endings(BiConsumer<Epoch, Boolean> onChanged) {
+    Endings(BiConsumer<Title, Boolean> onChanged) {
         this.onChanged = onChanged;
     }
 
     /** Takes the endings from the disk, and keeps this many beyond the end of their sessions from now on. */
-    void restore(List<Epoch> stored, int newLimit) {
+    void restore(List<Title> stored, int newLimit) {
         limit = newLimit;
         stored.stream()
-                .sorted(Comparator.comparingLong(Epoch::getStamp))
+                .sorted(Comparator.comparingLong(Title::getStamp))
                 .forEach(ending -> byHash.put(InheritedWills.hash(ending), compact(ending)));
     }
 
-    private static Epoch compact(Epoch ending) {
+    private static Title compact(Title ending) {
         return SessionEpochs.of(ending.getKey(), ending.getOwner().intern(), ending.getStamp());
     }
 
-    void add(Epoch ending) {
+    void add(Title ending) {
         if (of(ending).filter(known -> known.getStamp() >= ending.getStamp()).isEmpty()) {
             long hash = InheritedWills.hash(ending);
             byHash.remove(hash);
@@ -59,19 +59,19 @@ final class Endings {
     }
 
     /** The latest ending under the key and principal of an epoch. */
-    Optional<Epoch> of(Epoch epoch) {
+    Optional<Title> of(Title epoch) {
         long hash = InheritedWills.hash(epoch);
         return Optional.ofNullable(pinned.getOrDefault(hash, byHash.get(hash)));
     }
 
     /** The ending that voids an epoch. */
-    Optional<Epoch> after(Epoch epoch) {
+    Optional<Title> after(Title epoch) {
         return of(epoch).filter(ending -> ending.getStamp() > epoch.getStamp());
     }
 
     /** A session has ended or left. */
-    void unpin(Epoch epoch) {
-        Epoch ending = pinned.remove(InheritedWills.hash(epoch));
+    void unpin(Title epoch) {
+        Title ending = pinned.remove(InheritedWills.hash(epoch));
         if (ending != null) {
             byHash.put(InheritedWills.hash(epoch), ending);
         }
@@ -79,8 +79,8 @@ final class Endings {
 
     /** Forgets the oldest endings beyond the limit, and pins those among them whose keys are in use. */
     void trim(Predicate<String> isInUse) {
-        for (Iterator<Epoch> oldest = byHash.values().iterator(); byHash.size() > limit; ) {
-            Epoch ending = oldest.next();
+        for (Iterator<Title> oldest = byHash.values().iterator(); byHash.size() > limit; ) {
+            Title ending = oldest.next();
             oldest.remove();
             if (isInUse.test(ending.getKey())) {
                 pinned.put(InheritedWills.hash(ending), ending);
@@ -90,7 +90,7 @@ final class Endings {
         }
     }
 
-    List<Epoch> newest(int count) {
+    List<Title> newest(int count) {
         return byHash.values().stream().skip(Math.max(0, byHash.size() - count)).toList();
     }
 
@@ -98,9 +98,9 @@ final class Endings {
         return (long) BYTES * (byHash.size() + pinned.size());
     }
 
-    static Note note(List<Epoch> ended) {
+    static Note note(List<Title> ended) {
         return Note.newBuilder()
-                .setEpochs(Epochs.newBuilder().addAllEnded(ended))
+                .setTitles(Titles.newBuilder().addAllEnded(ended))
                 .build();
     }
 }

@@ -10,8 +10,8 @@ import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SessionEpochs;
-import io.nexusd.proto.notes.Wire.Epoch;
-import io.nexusd.proto.notes.Wire.Replica;
+import io.nexusd.proto.notes.Wire.Testament;
+import io.nexusd.proto.notes.Wire.Title;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -36,10 +36,10 @@ final class Holdings implements Transfer.Cargo<Parcel> {
 
     private final NotePeers peers;
     private final RoamingNode.Frontend frontend;
-    private final Consumer<Epoch> onGone;
+    private final Consumer<Title> onGone;
     private final Endings endings;
     private final Transfer<Parcel> transfers;
-    private final Map<String, Epoch> held = new HashMap<>();
+    private final Map<String, Title> held = new HashMap<>();
     /** The sessions that the frontend was asked for or has given up, with the node that wants each. */
     private final Map<String, Optional<NodeId>> leaving = new HashMap<>();
 
@@ -48,22 +48,22 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     /** The held sessions that came from the disk, and whose clients have not connected since. */
     private final Set<String> restored = new HashSet<>();
     /** The wills that wait for the answer to the node that has taken their client id. */
-    private final Map<String, Replica> wills = new BoundedMap<>(REMEMBERED_MOVES);
+    private final Map<String, Testament> wills = new BoundedMap<>(REMEMBERED_MOVES);
 
     private final Map<String, NodeId> moved = new BoundedMap<>(REMEMBERED_MOVES);
     /** A parcel comes again if its confirmation was lost. */
-    private final Map<String, Epoch> adopted = new BoundedMap<>(REMEMBERED_ARRIVALS);
+    private final Map<String, Title> adopted = new BoundedMap<>(REMEMBERED_ARRIVALS);
     /** The sessions of a draining node that wait for an heir, by what that needs. */
     private final Map<Capability, Deque<Parcel>> orphans = new EnumMap<>(Capability.class);
     /** The subscriptions that have the streams of held names. */
     private final Map<String, String> holders = new HashMap<>();
 
-    private final List<Epoch> arrivals = new ArrayList<>();
+    private final List<Title> arrivals = new ArrayList<>();
     /** Null unless this node drains. */
     private Parcel lastOrphan;
 
     /** Creates empty holdings, which call {@code onGone} when a session has ended or has reached another node. */
-    Holdings(NotePeers peers, RoamingNode.Frontend frontend, Endings endings, Consumer<Epoch> onGone) {
+    Holdings(NotePeers peers, RoamingNode.Frontend frontend, Endings endings, Consumer<Title> onGone) {
         this.endings = endings;
         this.onGone = onGone;
         this.peers = peers;
@@ -76,11 +76,11 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     }
 
     /** Null if this node has no session under the key. */
-    Epoch get(String key) {
+    Title get(String key) {
         return held.get(key);
     }
 
-    List<Epoch> epochs() {
+    List<Title> epochs() {
         return List.copyOf(held.values());
     }
 
@@ -97,7 +97,7 @@ final class Holdings implements Transfer.Cargo<Parcel> {
         return Optional.ofNullable(moved.get(key));
     }
 
-    void restore(Epoch epoch) {
+    void restore(Title epoch) {
         hold(epoch);
         restored.add(epoch.getKey());
     }
@@ -106,7 +106,7 @@ final class Holdings implements Transfer.Cargo<Parcel> {
         return restored.contains(key);
     }
 
-    void hold(Epoch epoch) {
+    void hold(Title epoch) {
         restored.remove(epoch.getKey());
         held.put(epoch.getKey(), epoch);
         moved.remove(epoch.getKey());
@@ -115,7 +115,7 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     }
 
     /** Notes the subscription that has got a name. */
-    void setHolder(Epoch epoch, String holder) {
+    void setHolder(Title epoch, String holder) {
         holders.put(epoch.getKey(), holder);
     }
 
@@ -126,7 +126,7 @@ final class Holdings implements Transfer.Cargo<Parcel> {
                 && !holders.getOrDefault(key, resumer).equals(resumer);
     }
 
-    void setProtected(Epoch epoch, boolean isProtected) {
+    void setProtected(Title epoch, boolean isProtected) {
         if (isProtected) {
             unprotected.remove(epoch.getKey());
         } else if (epoch.equals(held.get(epoch.getKey()))) {
@@ -135,24 +135,24 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     }
 
     /** Whether a held session keeps another principal from its client id. */
-    boolean excludes(Epoch own, Epoch other) {
+    boolean excludes(Title own, Title other) {
         return !own.getOwner().equals(other.getOwner()) && !unprotected.contains(own.getKey());
     }
 
     /** The sessions that have arrived or returned since the last call. */
-    List<Epoch> takeArrivals() {
-        List<Epoch> taken = List.copyOf(arrivals);
+    List<Title> takeArrivals() {
+        List<Title> taken = List.copyOf(arrivals);
         arrivals.clear();
         return taken;
     }
 
-    Optional<Replica> takeWill(String key) {
+    Optional<Testament> takeWill(String key) {
         return Optional.ofNullable(wills.remove(key));
     }
 
     /** Passes a session to the frontend, unless this node has a later one under its id. */
     void adopt(Parcel parcel) {
-        Epoch known = held.get(parcel.epoch().getKey());
+        Title known = held.get(parcel.epoch().getKey());
         if (parcel.isStored() && endings.after(parcel.epoch()).isPresent()) {
             // It may have returned from a transfer, and then has rows here.
             frontend.onPlaced(parcel.epoch());
@@ -168,7 +168,7 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     }
 
     /** Takes a session from the frontend. Without a receiver it ends. */
-    void release(Epoch epoch, Optional<NodeId> receiver, Cause cause) {
+    void release(Title epoch, Optional<NodeId> receiver, Cause cause) {
         held.remove(epoch.getKey());
         holders.remove(epoch.getKey());
         restored.remove(epoch.getKey());

@@ -1,8 +1,8 @@
 package io.nexusd.core.roaming;
 
 import io.nexusd.model.NodeId;
-import io.nexusd.proto.notes.Wire.Replica;
-import io.nexusd.proto.notes.Wire.Replicas;
+import io.nexusd.proto.notes.Wire.Testament;
+import io.nexusd.proto.notes.Wire.Testaments;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -13,25 +13,25 @@ final class InheritedCopies {
     /** A node is the standby of about one other, and of two while a dead one is not removed yet. */
     private static final long MAX_BYTES = 2 * SessionReplication.MAX_BYTES;
 
-    private final Map<NodeId, Map<String, Replica>> copies = new HashMap<>();
+    private final Map<NodeId, Map<String, Testament>> copies = new HashMap<>();
     private long bytes;
     private long uncopied;
 
-    void apply(NodeId holder, Replicas note) {
+    void apply(NodeId holder, Testaments note) {
         if (note.getFirst()) {
             take(holder);
         }
-        Map<String, Replica> kept = copies.computeIfAbsent(holder, node -> new HashMap<>());
-        for (Replica copy : note.getChangesList()) {
-            remove(holder, copy.getEpoch().getKey());
-            if (!copy.getState().isEmpty() && reserve(copy)) {
-                kept.put(copy.getEpoch().getKey(), copy);
+        Map<String, Testament> kept = copies.computeIfAbsent(holder, node -> new HashMap<>());
+        for (Testament copy : note.getChangesList()) {
+            remove(holder, copy.getTitle().getKey());
+            if (!copy.getWill().isEmpty() && reserve(copy)) {
+                kept.put(copy.getTitle().getKey(), copy);
             }
         }
     }
 
     /** The copies by holder and key, for reading. */
-    Map<NodeId, Map<String, Replica>> byHolder() {
+    Map<NodeId, Map<String, Testament>> byHolder() {
         return Collections.unmodifiableMap(copies);
     }
 
@@ -41,15 +41,15 @@ final class InheritedCopies {
     }
 
     /** Removes and returns the copies of a node. */
-    List<Replica> take(NodeId holder) {
-        Map<String, Replica> kept = copies.remove(holder);
-        List<Replica> taken = kept == null ? List.of() : List.copyOf(kept.values());
+    List<Testament> take(NodeId holder) {
+        Map<String, Testament> kept = copies.remove(holder);
+        List<Testament> taken = kept == null ? List.of() : List.copyOf(kept.values());
         taken.forEach(this::release);
         return taken;
     }
 
     /** Counts a copy against the limit, or as uncopied if there is no room. */
-    boolean reserve(Replica copy) {
+    boolean reserve(Testament copy) {
         if (bytes + SessionReplication.bytes(copy) > MAX_BYTES) {
             uncopied++;
             return false;
@@ -58,7 +58,7 @@ final class InheritedCopies {
         return true;
     }
 
-    void release(Replica copy) {
+    void release(Testament copy) {
         bytes -= SessionReplication.bytes(copy);
     }
 

@@ -7,9 +7,9 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.Loss;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SessionEpochs;
-import io.nexusd.proto.notes.Wire.Epoch;
-import io.nexusd.proto.notes.Wire.Replica;
-import io.nexusd.proto.notes.Wire.Replicas;
+import io.nexusd.proto.notes.Wire.Testament;
+import io.nexusd.proto.notes.Wire.Testaments;
+import io.nexusd.proto.notes.Wire.Title;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -21,21 +21,21 @@ import java.util.Set;
  */
 final class InheritedNames {
     /** The copy of a name, with which it continues if its holder does not answer. */
-    record Spare(NodeId holder, Replica copy) {}
+    record Spare(NodeId holder, Testament copy) {}
 
     private final InheritedCopies copies = new InheritedCopies();
 
     /** The session that continues a copy. Its epoch is just earlier than that of the original, which prevails if its node returns. */
-    static Parcel parcel(Replica copy) {
-        Epoch epoch = copy.getEpoch();
+    static Parcel parcel(Testament copy) {
+        Title epoch = copy.getTitle();
         return new Parcel(
                 SessionEpochs.of(epoch.getKey(), epoch.getOwner(), epoch.getStamp() - 1),
-                Bytes.wrap(copy.getState().toByteArray()),
+                Bytes.wrap(copy.getWill().toByteArray()),
                 List.of());
     }
 
     /** The copy of a name whose messages stay on the disk of a node. It begins after them, and has a gap until that node returns. */
-    static Replica afterStored(Parcel stored, NodeId holder) {
+    static Testament afterStored(Parcel stored, NodeId holder) {
         NameState name = NameState.decode(stored.state());
         List<NameState.Gap> gaps = stored.messages().isEmpty()
                 ? List.of()
@@ -44,9 +44,9 @@ final class InheritedNames {
                         holder.value(),
                         stored.messages().get(0).timestampMs(),
                         stored.messages().get(stored.messages().size() - 1).timestampMs()));
-        return Replica.newBuilder()
-                .setEpoch(stored.epoch())
-                .setState(EnvelopeEncoder.toProto(new NameState(
+        return Testament.newBuilder()
+                .setTitle(stored.epoch())
+                .setWill(EnvelopeEncoder.toProto(new NameState(
                                 name.name(),
                                 name.caller(),
                                 name.filters(),
@@ -62,7 +62,7 @@ final class InheritedNames {
                 .build();
     }
 
-    void onCopies(NodeId holder, Replicas note) {
+    void onCopies(NodeId holder, Testaments note) {
         copies.apply(holder, note);
     }
 
@@ -72,14 +72,14 @@ final class InheritedNames {
                 .filter(ofHolder -> ofHolder.getValue().containsKey(key))
                 .map(ofHolder ->
                         new Spare(ofHolder.getKey(), ofHolder.getValue().get(key)))
-                .max(Comparator.comparingLong(spare -> spare.copy().getEpoch().getStamp()));
+                .max(Comparator.comparingLong(spare -> spare.copy().getTitle().getStamp()));
     }
 
     /** Forgets the copies that are earlier than an epoch which a node holds. */
-    void onHeld(Epoch epoch) {
+    void onHeld(Title epoch) {
         copies.byHolder().forEach((holder, kept) -> {
-            Replica copy = kept.get(epoch.getKey());
-            if (copy != null && copy.getEpoch().getStamp() < epoch.getStamp()) {
+            Testament copy = kept.get(epoch.getKey());
+            if (copy != null && copy.getTitle().getStamp() < epoch.getStamp()) {
                 copies.remove(holder, epoch.getKey());
             }
         });

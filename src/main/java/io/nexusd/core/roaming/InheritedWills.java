@@ -7,11 +7,11 @@ import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.model.SessionEpochs;
-import io.nexusd.proto.notes.Wire.Epoch;
-import io.nexusd.proto.notes.Wire.Epochs;
 import io.nexusd.proto.notes.Wire.Note;
-import io.nexusd.proto.notes.Wire.Replica;
-import io.nexusd.proto.notes.Wire.Replicas;
+import io.nexusd.proto.notes.Wire.Testament;
+import io.nexusd.proto.notes.Wire.Testaments;
+import io.nexusd.proto.notes.Wire.Title;
+import io.nexusd.proto.notes.Wire.Titles;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,7 +35,7 @@ final class InheritedWills {
     private static final int REMEMBERED_HOLDERS = 4;
     private static final int EPOCHS_PER_NOTE = 2048;
 
-    private record Waiting(Replica will, NodeId holder, long sinceNs, long dueNs) {}
+    private record Waiting(Testament will, NodeId holder, long sinceNs, long dueNs) {}
 
     private final NotePeers peers;
     private final RoamingNode.Frontend frontend;
@@ -46,7 +46,7 @@ final class InheritedWills {
     /** The stamps of the latest connections, by the hashes of their keys and owners. */
     private final Map<Long, Long> latest = BoundedMap.leastRecentlyUsed(REMEMBERED_CLAIMS);
     /** What was published for each holder, which learns of it if it returns. */
-    private final Map<NodeId, List<Epoch>> executed = new BoundedMap<>(REMEMBERED_HOLDERS);
+    private final Map<NodeId, List<Title>> executed = new BoundedMap<>(REMEMBERED_HOLDERS);
 
     private long tickedNs;
     private long doubtEndsNs;
@@ -59,7 +59,7 @@ final class InheritedWills {
     }
 
     /** Identifies the key and the owner of an epoch. */
-    static long hash(Epoch epoch) {
+    static long hash(Title epoch) {
         long hash = epoch.getOwner().hashCode();
         for (int i = 0; i < epoch.getKey().length(); i++) {
             hash = hash * 1_099_511_628_211L + epoch.getKey().charAt(i);
@@ -68,7 +68,7 @@ final class InheritedWills {
     }
 
     /** A client has connected, to this node or another. */
-    void onClaimed(Epoch epoch) {
+    void onClaimed(Title epoch) {
         latest.merge(hash(epoch), epoch.getStamp(), Math::max);
         Waiting one = waiting.get(epoch.getKey());
         if (one != null && isOutdated(one.will())) {
@@ -76,8 +76,8 @@ final class InheritedWills {
         }
     }
 
-    private boolean isOutdated(Replica will) {
-        return latest.getOrDefault(hash(will.getEpoch()), 0L) > will.getEpoch().getStamp();
+    private boolean isOutdated(Testament will) {
+        return latest.getOrDefault(hash(will.getTitle()), 0L) > will.getTitle().getStamp();
     }
 
     private void forget(String key) {
@@ -87,7 +87,7 @@ final class InheritedWills {
         }
     }
 
-    void onCopies(NodeId from, Replicas note) {
+    void onCopies(NodeId from, Testaments note) {
         if (peers.isMember(from)) {
             copies.apply(from, note);
         } else if (note.getFirst()) {
@@ -102,7 +102,7 @@ final class InheritedWills {
 
     /** A node that leaves has published its wills, and one that was dismissed still has its clients. */
     void onDown(NodeId holder, RemovalReason reason) {
-        List<Replica> wills = copies.take(holder);
+        List<Testament> wills = copies.take(holder);
         if (reason == RemovalReason.DEAD || reason == RemovalReason.REPLACED) {
             wills.forEach(will ->
                     await(will, holder, Math.max(GRACE_NS, Math.min(will.getDelayMs(), MAX_DELAY_MS) * 1_000_000)));
@@ -113,13 +113,13 @@ final class InheritedWills {
     void onUp(NodeId holder) {
         waiting.values().stream()
                 .filter(one -> one.holder().equals(holder))
-                .map(one -> one.will().getEpoch().getKey())
+                .map(one -> one.will().getTitle().getKey())
                 .toList()
                 .forEach(this::forget);
     }
 
     /** Keeps a will of this node, or one that came too late for its takeover, until later connections would be known. */
-    void postpone(Replica will) {
+    void postpone(Testament will) {
         if (peers.joining().mayMeetPeers()) {
             await(will, peers.self(), DOUBT_NS);
         } else {
@@ -127,19 +127,19 @@ final class InheritedWills {
         }
     }
 
-    private void await(Replica will, NodeId holder, long delayNs) {
+    private void await(Testament will, NodeId holder, long delayNs) {
         if (!isOutdated(will)) {
-            forget(will.getEpoch().getKey());
+            forget(will.getTitle().getKey());
             if (copies.reserve(will)) {
                 long nowNs = peers.clock().nowNs();
-                waiting.put(will.getEpoch().getKey(), new Waiting(will, holder, nowNs, nowNs + delayNs));
+                waiting.put(will.getTitle().getKey(), new Waiting(will, holder, nowNs, nowNs + delayNs));
             }
         }
     }
 
     /** The standby of this node has published these wills. */
-    void onExecuted(Epochs note) {
-        for (Epoch epoch : note.getEpochsList()) {
+    void onExecuted(Titles note) {
+        for (Title epoch : note.getTitlesList()) {
             // As if the client had connected again, which also stops a will that is about to be postponed.
             onClaimed(SessionEpochs.of(epoch.getKey(), epoch.getOwner(), epoch.getStamp() + 1));
             frontend.onWillSpent(epoch);
@@ -164,7 +164,7 @@ final class InheritedWills {
                         .forEach(part -> peers.send(
                                 entry.getKey(),
                                 Note.newBuilder()
-                                        .setWillsPublished(Epochs.newBuilder().addAllEpochs(part))));
+                                        .setExecuted(Titles.newBuilder().addAllTitles(part))));
             }
             return hasReturned;
         });
@@ -176,10 +176,10 @@ final class InheritedWills {
     }
 
     private void execute(Waiting one) {
-        forget(one.will().getEpoch().getKey());
+        forget(one.will().getTitle().getKey());
         if (!one.holder().equals(peers.self())) {
             executed.computeIfAbsent(one.holder(), node -> new ArrayList<>())
-                    .add(one.will().getEpoch());
+                    .add(one.will().getTitle());
         }
         long lateMs = (peers.clock().nowNs() - one.sinceNs()) / 1_000_000;
         frontend.onWillDue(new DueWill(one.will(), one.holder(), Math.max(1, lateMs)));

@@ -60,7 +60,7 @@ final class Parcels {
                                 .sum()
                 : 0;
         Piece.Builder piece =
-                Piece.newBuilder().setSerial(serial).setEpoch(parcel.epoch()).setStoredBytes(storedBytes);
+                Piece.newBuilder().setSerial(serial).setTitle(parcel.epoch()).setStoredBytes(storedBytes);
         return parts.stream()
                 .map(part -> next(piece, parcel, part, clock.nowNs()))
                 .iterator();
@@ -114,7 +114,7 @@ final class Parcels {
         }
         Bytes state = Bytes.wrap(piece.getState().toByteArray());
         Bytes passed = Bytes.wrap(piece.getPassed().toByteArray());
-        return Optional.of(new Parcel(piece.getEpoch(), state, messages, passed));
+        return Optional.of(new Parcel(piece.getTitle(), state, messages, passed));
     }
 
     /** Forgets the pieces of the parcel that a member is sending. */

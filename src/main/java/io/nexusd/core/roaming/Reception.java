@@ -4,9 +4,9 @@ import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SessionEpochs;
-import io.nexusd.proto.notes.Wire.Epoch;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Piece;
+import io.nexusd.proto.notes.Wire.Title;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -33,7 +33,7 @@ final class Reception {
 
     /** Takes a piece, given whether a client of this node waits for its session. */
     void onPiece(NodeId from, Piece piece, Predicate<String> isSought) {
-        Epoch epoch = piece.getEpoch();
+        Title epoch = piece.getTitle();
         peers.clock().observe(epoch.getStamp());
         if (piece.getStoredBytes() > 0
                 && !frontend.hasRoom(piece.getStoredBytes(), holdings.get(epoch.getKey()) != null)
@@ -49,7 +49,7 @@ final class Reception {
     }
 
     private boolean adopt(Received received) {
-        Epoch epoch = received.parcel().epoch();
+        Title epoch = received.parcel().epoch();
         if (received.parcel().isStored() && holdings.isLeaving(epoch.getKey())) {
             return false;
         }

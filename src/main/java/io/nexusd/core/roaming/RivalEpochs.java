@@ -7,9 +7,9 @@ import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SessionEpochs;
-import io.nexusd.proto.notes.Wire.Epoch;
-import io.nexusd.proto.notes.Wire.Epochs;
 import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Title;
+import io.nexusd.proto.notes.Wire.Titles;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -37,19 +37,19 @@ final class RivalEpochs {
     private final Endings endings;
 
     /** By key, for sessions that are leaving or have left. */
-    private final Map<String, Epoch> pending = new LinkedHashMap<>();
+    private final Map<String, Title> pending = new LinkedHashMap<>();
 
     /** Each epoch is passed on once, so that it cannot circle. */
-    private final Map<String, Epoch> passedOn = new BoundedMap<>(REMEMBERED);
+    private final Map<String, Title> passedOn = new BoundedMap<>(REMEMBERED);
 
     /** The keys of sessions that came unasked. If the confirmation of a transfer is late, two nodes have the same one. */
-    private final Map<String, Epoch> doubted = new BoundedMap<>(REMEMBERED);
+    private final Map<String, Title> doubted = new BoundedMap<>(REMEMBERED);
 
     /** When sessions were sent to be merged, for as long as they are not offered again. */
-    private final Map<Epoch, Long> offeredNs = new HashMap<>();
+    private final Map<Title, Long> offeredNs = new HashMap<>();
 
-    private final Set<Epoch> unasked = new LinkedHashSet<>();
-    private final List<Epoch> unannounced = new ArrayList<>();
+    private final Set<Title> unasked = new LinkedHashSet<>();
+    private final List<Title> unannounced = new ArrayList<>();
     private boolean hasDisk;
 
     RivalEpochs(NotePeers peers, Holdings holdings, Endings endings) {
@@ -58,7 +58,7 @@ final class RivalEpochs {
         this.holdings = holdings;
     }
 
-    static List<Note> notes(List<Epoch> epochs) {
+    static List<Note> notes(List<Title> epochs) {
         return epochs.isEmpty()
                 ? List.of()
                 : Parts.of(epochs, epoch -> 1, EPOCHS_PER_NOTE).stream()
@@ -66,14 +66,14 @@ final class RivalEpochs {
                         .toList();
     }
 
-    static Note note(List<Epoch> epochs) {
+    static Note note(List<Title> epochs) {
         return Note.newBuilder()
-                .setEpochs(Epochs.newBuilder().addAllEpochs(epochs))
+                .setTitles(Titles.newBuilder().addAllTitles(epochs))
                 .build();
     }
 
     /** A session has come that no search waits for, so its client may have a later one elsewhere. */
-    void onUnasked(Epoch epoch) {
+    void onUnasked(Title epoch) {
         doubted.put(epoch.getKey(), epoch);
         unasked.add(epoch);
     }
@@ -92,10 +92,10 @@ final class RivalEpochs {
     }
 
     /** Notes an ending, and ends the session of this node that it voids. */
-    void onEnded(Epoch ending) {
+    void onEnded(Title ending) {
         peers.clock().observe(ending.getStamp());
         endings.add(ending);
-        Epoch own = holdings.get(ending.getKey());
+        Title own = holdings.get(ending.getKey());
         if (hasDisk && own != null && endings.after(own).isPresent()) {
             holdings.release(own, Optional.empty(), Cause.ENDED);
         }
@@ -109,7 +109,7 @@ final class RivalEpochs {
         }
     }
 
-    private void send(NodeId to, List<Epoch> ended) {
+    private void send(NodeId to, List<Title> ended) {
         Parts.of(ended, epoch -> 1, EPOCHS_PER_NOTE)
                 .forEach(part -> peers.send(to, isOlder(to) ? note(part) : Endings.note(part)));
     }
@@ -119,19 +119,19 @@ final class RivalEpochs {
         return peers.isMember(node) && !peers.has(node, Capability.MERGE);
     }
 
-    void onGranted(Epoch epoch) {
+    void onGranted(Title epoch) {
         if (doubted.remove(epoch.getKey()) != null) {
             unannounced.add(epoch);
         }
     }
 
     /** Gives up the earlier sessions of this node, and answers with its later epochs and endings. */
-    void onEpochs(NodeId from, Epochs stated) {
-        List<Epoch> later = new ArrayList<>(0);
-        List<Epoch> ended = new ArrayList<>(0);
-        for (Epoch other : stated.getEpochsList()) {
-            Epoch own = holdings.get(other.getKey());
-            Optional<Epoch> ending = hasDisk && own == null ? endings.after(other) : Optional.empty();
+    void onEpochs(NodeId from, Titles stated) {
+        List<Title> later = new ArrayList<>(0);
+        List<Title> ended = new ArrayList<>(0);
+        for (Title other : stated.getTitlesList()) {
+            Title own = holdings.get(other.getKey());
+            Optional<Title> ending = hasDisk && own == null ? endings.after(other) : Optional.empty();
             if (ending.isPresent()) {
                 ended.add(ending.get());
             } else if (own != null && own.getOwner().equals(other.getOwner()) && own.getStamp() > other.getStamp()) {
@@ -155,7 +155,7 @@ final class RivalEpochs {
     }
 
     /** Sends a stored session to the node that has stated a later one. If that is not possible now, a new announcement leads here again. */
-    private void offer(Epoch own, Epoch later, NodeId to) {
+    private void offer(Title own, Title later, NodeId to) {
         // A node of release 0.3 takes only what a standby has collected for a name.
         if (isOlder(to) && !(SessionEpochs.isName(own) && own.getStamp() == later.getStamp() - 1)) {
             holdings.release(own, Optional.empty(), Cause.OUTDATED);
@@ -168,8 +168,8 @@ final class RivalEpochs {
         }
     }
 
-    private void yieldTo(Epoch other) {
-        Epoch own = holdings.get(other.getKey());
+    private void yieldTo(Title other) {
+        Title own = holdings.get(other.getKey());
         if (hasDisk && own.getOwner().equals(other.getOwner())) {
             // The answer shows where the later one is.
             onUnasked(own);
@@ -188,8 +188,8 @@ final class RivalEpochs {
 
     /** Applies the epochs whose sessions have returned, and passes on those whose sessions have arrived elsewhere. */
     private void settlePending() {
-        Map<NodeId, List<Epoch>> following = new LinkedHashMap<>();
-        for (Epoch epoch : List.copyOf(pending.values())) {
+        Map<NodeId, List<Title>> following = new LinkedHashMap<>();
+        for (Title epoch : List.copyOf(pending.values())) {
             if (holdings.isLeaving(epoch.getKey())) {
                 continue;
             }

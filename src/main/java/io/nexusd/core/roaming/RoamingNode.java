@@ -19,13 +19,13 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.model.SessionEpochs;
-import io.nexusd.proto.notes.Wire.Epoch;
-import io.nexusd.proto.notes.Wire.Epochs;
 import io.nexusd.proto.notes.Wire.Note;
-import io.nexusd.proto.notes.Wire.Replica;
-import io.nexusd.proto.notes.Wire.Replicas;
 import io.nexusd.proto.notes.Wire.Seek;
 import io.nexusd.proto.notes.Wire.Sought;
+import io.nexusd.proto.notes.Wire.Testament;
+import io.nexusd.proto.notes.Wire.Testaments;
+import io.nexusd.proto.notes.Wire.Title;
+import io.nexusd.proto.notes.Wire.Titles;
 import io.nexusd.proto.notes.Wire.Verdict;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -76,7 +76,7 @@ public final class RoamingNode {
         void onWillDue(DueWill will);
 
         /** Another node has published the will of a session of this one. */
-        void onWillSpent(Epoch epoch);
+        void onWillSpent(Title epoch);
 
         /** Runs an action when the sessions that have arrived are on disk, which may be never. */
         default void whenStored(Runnable action) {
@@ -84,7 +84,7 @@ public final class RoamingNode {
         }
 
         /** Another node has taken a session. */
-        default void onPlaced(Epoch epoch) {}
+        default void onPlaced(Title epoch) {}
 
         /** The number of members to expect after a restart has changed. */
         default void onMembers(Roaming.Members members) {}
@@ -95,20 +95,20 @@ public final class RoamingNode {
         }
 
         /** An ending is to be stored, or else deleted. */
-        default void onEnding(Epoch ending, boolean isKept) {}
+        default void onEnding(Title ending, boolean isKept) {}
     }
 
     /** A claim of this node. */
     private final class Search {
         private final Claim claim;
-        private final Epoch epoch;
+        private final Title epoch;
         private final long firstStamp;
         private final long untilNs;
         private final Canvass canvass = new Canvass(peers);
         /** The members that have answered, while a name is sought. */
         private final Set<NodeId> answered = new HashSet<>(0);
 
-        private final Map<NodeId, Replica> spares = new HashMap<>(0);
+        private final Map<NodeId, Testament> spares = new HashMap<>(0);
         private boolean isForeign;
 
         /** The highest stamp under which the same principal is known to have got the id. */
@@ -126,16 +126,16 @@ public final class RoamingNode {
         }
 
         /** The latest copy whose holder has not answered. One that has answered no longer has the name. */
-        Optional<Replica> spare() {
+        Optional<Testament> spare() {
             return spares.entrySet().stream()
                     .filter(spare -> !answered.contains(spare.getKey())
                             && !spare.getKey().equals(peers.self()))
                     .map(Map.Entry::getValue)
-                    .max(Comparator.comparingLong(copy -> copy.getEpoch().getStamp()));
+                    .max(Comparator.comparingLong(copy -> copy.getTitle().getStamp()));
         }
 
         /** Notes another epoch under the same key, which may be null. */
-        void note(Epoch other) {
+        void note(Title other) {
             if (other != null && other.getOwner().equals(epoch.getOwner())) {
                 rival = Math.max(rival, other.getStamp());
             }
@@ -189,16 +189,16 @@ public final class RoamingNode {
     }
 
     /** Takes the endings from the disk, given the memory limit of the node. */
-    public void restoreEndings(List<Epoch> stored, long limitBytes) {
+    public void restoreEndings(List<Title> stored, long limitBytes) {
         stored.forEach(ending -> peers.clock().observe(ending.getStamp()));
         endings.restore(stored, (int) Math.min(Endings.MAX_ENDINGS, limitBytes / ENDINGS_DIVISOR / Endings.BYTES));
     }
 
     /** A session of this node was ended on purpose. */
-    public void onEnded(Epoch epoch) {
-        Epoch ending = SessionEpochs.of(
+    public void onEnded(Title epoch) {
+        Title ending = SessionEpochs.of(
                 epoch.getKey(), epoch.getOwner(), epoch.getStamp() + (SessionEpochs.isName(epoch) ? STANDBY_STEPS : 1));
-        Epoch held = holdings.get(epoch.getKey());
+        Title held = holdings.get(epoch.getKey());
         // Its client may have got the next one already.
         rivals.onEnded(
                 held != null && held.getOwner().equals(epoch.getOwner()) && held.getStamp() < ending.getStamp()
@@ -211,7 +211,7 @@ public final class RoamingNode {
         rivals.handOver();
     }
 
-    public void onRestored(Epoch epoch) {
+    public void onRestored(Title epoch) {
         peers.clock().observe(epoch.getStamp());
         holdings.restore(epoch);
     }
@@ -233,23 +233,23 @@ public final class RoamingNode {
         holdings.setProtected(changed.epoch(), changed.isProtected());
     }
 
-    public void onWillChanged(Replica will) {
+    public void onWillChanged(Testament will) {
         copies.onChanged(will);
     }
 
-    public void onNameChanged(Replica state) {
+    public void onNameChanged(Testament state) {
         nameCopies.onChanged(state);
     }
 
     /** The copy of a name stays while the name is on its way, in case this node dies meanwhile. */
-    private void onGone(Epoch epoch) {
+    private void onGone(Title epoch) {
         endings.unpin(epoch);
         if (SessionEpochs.isName(epoch)) {
-            nameCopies.onChanged(Replica.newBuilder().setEpoch(epoch).build());
+            nameCopies.onChanged(Testament.newBuilder().setTitle(epoch).build());
         }
     }
 
-    public void onWillPostponed(Replica will) {
+    public void onWillPostponed(Testament will) {
         wills.postpone(will);
     }
 
@@ -275,23 +275,23 @@ public final class RoamingNode {
             case PIECE -> reception.onPiece(from, note.getPiece(), this::isSought);
             case TAKEN -> holdings.transfers().onConfirmed(from, note.getTaken());
             case SESSION_DECLINED -> onDeclined(from, note.getSessionDeclined());
-            case EPOCHS -> {
-                if (note.getEpochs().getEndedCount() > 0) {
-                    onEndings(note.getEpochs().getEndedList());
+            case TITLES -> {
+                if (note.getTitles().getEndedCount() > 0) {
+                    onEndings(note.getTitles().getEndedList());
                 } else {
-                    onEpochs(from, note.getEpochs());
+                    onEpochs(from, note.getTitles());
                 }
             }
-            case REPLICAS -> onReplicas(from, note.getReplicas());
+            case TESTAMENTS -> onReplicas(from, note.getTestaments());
             case WILLS_COPIED -> copies.standby().onVerdict(from, note.getWillsCopied());
             case NAMES_COPIED -> nameCopies.standby().onVerdict(from, note.getNamesCopied());
-            case WILLS_PUBLISHED -> wills.onExecuted(note.getWillsPublished());
+            case EXECUTED -> wills.onExecuted(note.getExecuted());
             default -> {}
         }
     }
 
     private void onSeek(NodeId from, Seek seek) {
-        Epoch epoch = seek.getEpoch();
+        Title epoch = seek.getTitle();
         peers.clock().observe(epoch.getStamp());
         wills.onClaimed(epoch);
         if (!seek.getClean() && peers.has(from, Capability.MERGE)) {
@@ -316,13 +316,13 @@ public final class RoamingNode {
                 .ifPresent(stored -> nameCopies.onChanged(InheritedNames.afterStored(stored, peers.self())));
     }
 
-    private void onEndings(List<Epoch> ended) {
+    private void onEndings(List<Title> ended) {
         ended.forEach(wills::onClaimed);
         ended.forEach(names::onHeld);
         ended.forEach(rivals::onEnded);
     }
 
-    private void onReplicas(NodeId from, Replicas changed) {
+    private void onReplicas(NodeId from, Testaments changed) {
         if (!changed.getOfNames()) {
             wills.onCopies(from, changed);
         } else if (peers.isMember(from)) {
@@ -360,9 +360,9 @@ public final class RoamingNode {
         }
     }
 
-    private void onEpochs(NodeId from, Epochs stated) {
-        Map<String, Epoch> byKey = new HashMap<>();
-        for (Epoch epoch : stated.getEpochsList()) {
+    private void onEpochs(NodeId from, Titles stated) {
+        Map<String, Title> byKey = new HashMap<>();
+        for (Title epoch : stated.getTitlesList()) {
             peers.clock().observe(epoch.getStamp());
             wills.onClaimed(epoch);
             names.onHeld(epoch);
@@ -485,7 +485,7 @@ public final class RoamingNode {
     }
 
     private void noteArrivals() {
-        List<Epoch> arrivals = holdings.takeArrivals();
+        List<Title> arrivals = holdings.takeArrivals();
         if (!arrivals.isEmpty()) {
             Set<String> sought = new HashSet<>();
             searches.values().forEach(search -> sought.add(search.epoch.getKey()));
@@ -519,7 +519,7 @@ public final class RoamingNode {
             });
         }
         boolean isComplete = searches.isEmpty() || !peers.isAnyArriving();
-        Map<String, Epoch> oldestOpen = new HashMap<>();
+        Map<String, Title> oldestOpen = new HashMap<>();
         searches.values().removeIf(search -> {
             // A client that wants its session waits for a member that may only have paused.
             Set<NodeId> members = search.claim.isClean() ? reachable : expected;
@@ -530,13 +530,13 @@ public final class RoamingNode {
             return isDecided;
         });
         unanswered.removeIf(
-                asked -> answer(asked, oldestOpen.get(asked.seek().getEpoch().getKey())));
+                asked -> answer(asked, oldestOpen.get(asked.seek().getTitle().getKey())));
         return isMoving || isCopying || !searches.isEmpty() || !unanswered.isEmpty();
     }
 
     private boolean decide(Search search, Set<NodeId> reachable, boolean isComplete) {
-        Epoch epoch = search.epoch;
-        Epoch held = holdings.get(epoch.getKey());
+        Title epoch = search.epoch;
+        Title held = holdings.get(epoch.getKey());
         Outcome outcome = Outcome.GRANTED;
         if (search.rival > epoch.getStamp()) {
             outcome = Outcome.SUPERSEDED;
@@ -577,7 +577,7 @@ public final class RoamingNode {
 
     /** Continues a name from its copy if no node has sent it. */
     private void onNameGranted(Search search, boolean isMissing) {
-        Epoch epoch = search.epoch;
+        Title epoch = search.epoch;
         holdings.setHolder(epoch, search.claim.holder());
         if (isMissing) {
             names.find(epoch.getKey()).ifPresent(search::note);
@@ -596,7 +596,7 @@ public final class RoamingNode {
         Canvass canvass = search.canvass;
         canvass.giveUp(node -> !reachable.contains(node));
         Seek.Builder seek = Seek.newBuilder()
-                .setEpoch(search.epoch)
+                .setTitle(search.epoch)
                 .setClean(search.claim.isClean())
                 .setResumer(search.claim.resumer());
         canvass.ask(
@@ -610,7 +610,7 @@ public final class RoamingNode {
         return canvass.isAnswered() && isComplete && (search.claim.isClean() || hasMetHolders(search.epoch));
     }
 
-    private boolean hasMetHolders(Epoch epoch) {
+    private boolean hasMetHolders(Title epoch) {
         return peers.joining().isSettled(false)
                 && (former == null || holdings.get(epoch.getKey()) != null || !former.areMissing());
     }
@@ -620,9 +620,9 @@ public final class RoamingNode {
      *
      * @param own the epoch of an open search of this node for the same id, or null
      */
-    private boolean answer(Asked asked, Epoch own) {
-        Epoch wanted = asked.seek().getEpoch();
-        Epoch held = holdings.get(wanted.getKey());
+    private boolean answer(Asked asked, Title own) {
+        Title wanted = asked.seek().getTitle();
+        Title held = holdings.get(wanted.getKey());
         boolean isForeign = held != null
                 && (holdings.excludes(held, wanted)
                         || holdings.hasOtherHolder(wanted.getKey(), asked.seek().getResumer()));
@@ -670,7 +670,7 @@ public final class RoamingNode {
         return true;
     }
 
-    private boolean precedes(Epoch own, Epoch other, NodeId node) {
+    private boolean precedes(Title own, Title other, NodeId node) {
         return own.getStamp() == other.getStamp()
                 ? peers.self().compareTo(node) < 0
                 : own.getStamp() < other.getStamp();

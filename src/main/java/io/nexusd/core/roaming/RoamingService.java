@@ -12,8 +12,8 @@ import io.nexusd.core.memory.Holder;
 import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
-import io.nexusd.proto.notes.Wire.Epoch;
 import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Title;
 import io.vertx.core.Future;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -101,7 +101,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     }
 
     @Override
-    public void onEnding(Epoch ending, boolean isKept) {
+    public void onEnding(Title ending, boolean isKept) {
         endings.write(ending, isKept);
     }
 
@@ -157,7 +157,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     }
 
     @Override
-    public void onPlaced(Epoch epoch) {
+    public void onPlaced(Title epoch) {
         if (hasDisk) {
             bus.publish(Roaming.PLACED, epoch);
             // A drain waits for the deletion, or the session would return.
@@ -196,7 +196,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     }
 
     @Override
-    public void onWillSpent(Epoch epoch) {
+    public void onWillSpent(Title epoch) {
         bus.publish(Roaming.WILL_SPENT, epoch);
     }
 

@@ -5,8 +5,8 @@ import io.nexusd.core.cluster.Standby;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire.Note;
-import io.nexusd.proto.notes.Wire.Replica;
-import io.nexusd.proto.notes.Wire.Replicas;
+import io.nexusd.proto.notes.Wire.Testament;
+import io.nexusd.proto.notes.Wire.Testaments;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -23,8 +23,8 @@ final class SessionReplication implements Standby.Source {
 
     private final NotePeers peers;
     private final boolean isOfNames;
-    private final Map<String, Replica> own = new HashMap<>();
-    private final Map<String, Replica> unsent = new LinkedHashMap<>();
+    private final Map<String, Testament> own = new HashMap<>();
+    private final Map<String, Testament> unsent = new LinkedHashMap<>();
     private final Standby standby;
 
     /** The entries of the snapshot that are not sent yet. They are the first unsent ones. */
@@ -41,19 +41,19 @@ final class SessionReplication implements Standby.Source {
         sentNs = peers.clock().nowNs() - INTERVAL_NS;
     }
 
-    static int bytes(Replica will) {
-        return will == null ? 0 : OVERHEAD_BYTES + will.getState().size();
+    static int bytes(Testament will) {
+        return will == null ? 0 : OVERHEAD_BYTES + will.getWill().size();
     }
 
-    void onChanged(Replica changed) {
-        String key = changed.getEpoch().getKey();
-        Replica before = own.remove(key);
+    void onChanged(Testament changed) {
+        String key = changed.getTitle().getKey();
+        Testament before = own.remove(key);
         bytes -= bytes(before);
-        boolean isKept = !changed.getState().isEmpty() && bytes + bytes(changed) <= MAX_BYTES;
+        boolean isKept = !changed.getWill().isEmpty() && bytes + bytes(changed) <= MAX_BYTES;
         if (isKept) {
             own.put(key, changed);
             bytes += bytes(changed);
-        } else if (!changed.getState().isEmpty()) {
+        } else if (!changed.getWill().isEmpty()) {
             uncopied++;
         }
         if (standby.exists() && (isKept || before != null)) {
@@ -61,7 +61,9 @@ final class SessionReplication implements Standby.Source {
                     key,
                     isKept
                             ? changed
-                            : Replica.newBuilder().setEpoch(changed.getEpoch()).build());
+                            : Testament.newBuilder()
+                                    .setTitle(changed.getTitle())
+                                    .build());
         }
     }
 
@@ -113,15 +115,15 @@ final class SessionReplication implements Standby.Source {
 
     @Override
     public Standby.Sent send(NodeId to, long serial, boolean isFirst) {
-        Replicas.Builder note = Replicas.newBuilder().setOfNames(isOfNames).setFirst(isFirst);
+        Testaments.Builder note = Testaments.newBuilder().setOfNames(isOfNames).setFirst(isFirst);
         int room = Standby.NOTE_BYTES;
-        for (Iterator<Replica> all = unsent.values().iterator(); all.hasNext() && room > 0; all.remove()) {
-            Replica next = all.next();
+        for (Iterator<Testament> all = unsent.values().iterator(); all.hasNext() && room > 0; all.remove()) {
+            Testament next = all.next();
             note.addChanges(next);
             room -= bytes(next);
         }
         boolean isAnswered = peers.has(to, Capability.REPLICA_ACKS);
-        peers.send(to, Note.newBuilder().setReplicas(note.setSerial(isAnswered ? serial : 0)));
+        peers.send(to, Note.newBuilder().setTestaments(note.setSerial(isAnswered ? serial : 0)));
         sentNs = peers.clock().nowNs();
         snapshotLeft = Math.max(0, snapshotLeft - note.getChangesCount());
         return new Standby.Sent(0, snapshotLeft == 0, isAnswered);
@@ -129,8 +131,8 @@ final class SessionReplication implements Standby.Source {
 
     @Override
     public Note releaseNote() {
-        Replicas.Builder none = Replicas.newBuilder().setOfNames(isOfNames).setFirst(true);
-        return Note.newBuilder().setReplicas(none).build();
+        Testaments.Builder none = Testaments.newBuilder().setOfNames(isOfNames).setFirst(true);
+        return Note.newBuilder().setTestaments(none).build();
     }
 
     long heldBytes() {

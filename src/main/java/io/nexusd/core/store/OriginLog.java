@@ -3,8 +3,8 @@ package io.nexusd.core.store;
 import io.nexusd.codec.PackedCodec;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Packed;
+import io.nexusd.proto.notes.Wire.Bequest;
 import io.nexusd.proto.notes.Wire.Fetch;
-import io.nexusd.proto.notes.Wire.LogPart;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -107,7 +107,7 @@ public final class OriginLog {
     }
 
     /** Adds a part of a log that another node hands over. The messages of a topic come in order. */
-    public void inherit(LogPart part, long maxBytes, long nowNs) {
+    public void inherit(Bequest part, long maxBytes, long nowNs) {
         List<Packed> blocks = PackedCodec.decode(part.getBlocksList(), nowNs);
         part.getEvictedMap().forEach((filter, number) -> {
             topics.evicted().add(filter, number);
@@ -251,7 +251,7 @@ public final class OriginLog {
     }
 
     /** The whole log in parts of about the given size. Each is copied when it is due, and the last one says what has been evicted by then. */
-    public Iterator<LogPart> parts(int partBytes, LongSupplier nowNs) {
+    public Iterator<Bequest> parts(int partBytes, LongSupplier nowNs) {
         return new Iterator<>() {
             private long after;
             private boolean isComplete;
@@ -262,7 +262,7 @@ public final class OriginLog {
             }
 
             @Override
-            public LogPart next() {
+            public Bequest next() {
                 if (isComplete) {
                     throw new NoSuchElementException();
                 }
@@ -271,7 +271,7 @@ public final class OriginLog {
                 isComplete = page.isLast();
                 after = page.nextNumber() - 1;
                 Map<String, Long> evicted = isComplete ? topics.evictedNumbers() : Map.of();
-                return LogPart.newBuilder()
+                return Bequest.newBuilder()
                         .setOrigin(store.origin)
                         .addAllBlocks(PackedCodec.encode(page.messages(), nowNs.getAsLong()))
                         .putAllEvicted(evicted)

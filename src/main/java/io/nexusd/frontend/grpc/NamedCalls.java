@@ -94,7 +94,7 @@ final class NamedCalls {
                     if (bound.isEmpty() && isForHere(caller, id, outcome)) {
                         return acknowledgeHere(caller, request);
                     }
-                    if (outcome.getPresence() == Presence.ABSENT && outcome.getStatus() == 0) {
+                    if (outcome.getPresence() == Presence.ABSENT_VALUE && outcome.getStatus() == 0) {
                         throw new GrpcStatusException(
                                 GrpcStatus.NOT_FOUND, "the subscription has ended or moved; report on a new call");
                     }
@@ -173,7 +173,7 @@ final class NamedCalls {
         boolean isKeptHere = keys.presence(caller, id) == Presence.KEPT;
         Call call = Call.newBuilder()
                 .setKey(SessionKeys.of(caller, id))
-                .setMethod(method)
+                .setMethod(method.getNumber())
                 .setRequest(request.toByteString())
                 .setNeedsStream(isKeptHere)
                 .build();
@@ -183,7 +183,7 @@ final class NamedCalls {
 
     /** No other node has taken the call. If one was silent, only a subscription on this node settles it. */
     private boolean isForHere(Caller caller, String id, CallOutcome outcome) {
-        return outcome.getPresence() == Presence.ABSENT
+        return outcome.getPresence() == Presence.ABSENT_VALUE
                 && (outcome.getStatus() == 0 || keys.presence(caller, id) != Presence.ABSENT);
     }
 
@@ -197,13 +197,13 @@ final class NamedCalls {
         try {
             return CallOutcome.newBuilder()
                     .setSerial(call.getSerial())
-                    .setPresence(presence)
+                    .setPresence(presence.getNumber())
                     .setResponse(apply(name.orElseThrow(), call))
                     .build();
         } catch (GrpcStatusException e) {
             return CallOutcome.newBuilder()
                     .setSerial(call.getSerial())
-                    .setPresence(presence)
+                    .setPresence(presence.getNumber())
                     .setStatus(e.status().code)
                     .setResponse(ByteString.copyFromUtf8(e.getMessage()))
                     .build();
@@ -211,7 +211,7 @@ final class NamedCalls {
     }
 
     private ByteString apply(Name name, Call call) {
-        return switch (call.getMethod()) {
+        return switch (Method.forNumber(call.getMethod())) {
             case FIND, RENEW, UNRECOGNIZED -> ByteString.EMPTY;
             case ACKNOWLEDGE -> {
                 AckRequest.Builder request = parsed(call.getRequest(), AckRequest.parser()).toBuilder();

@@ -77,12 +77,12 @@ final class RenewalCalls {
     private Future<Boolean> forward(String key, Caller caller) {
         Call call = Call.newBuilder()
                 .setKey(key)
-                .setMethod(Method.RENEW)
+                .setMethod(Method.RENEW_VALUE)
                 .setRequest(StoredCallers.toStored(caller).build().toByteString())
                 .setNeedsStream(true)
                 .build();
         return bus.request(Calls.FORWARD, new Calls.Forward(call, Optional.empty()))
-                .map(forwarded -> forwarded.outcome().getPresence() == Presence.STREAMING)
+                .map(forwarded -> forwarded.outcome().getPresence() == Presence.STREAMING_VALUE)
                 .otherwise(false);
     }
 
@@ -90,7 +90,7 @@ final class RenewalCalls {
     Future<CallOutcome> serve(Call call) {
         Future<Boolean> found;
         try {
-            found = call.getMethod() == Method.RENEW
+            found = call.getMethod() == Method.RENEW_VALUE
                     ? renewHere(call.getKey(), StoredCallers.fromStored(Stored.Caller.parseFrom(call.getRequest())))
                     : loops.anyMatch(admission -> admission.has(call.getKey()));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
@@ -98,7 +98,7 @@ final class RenewalCalls {
         }
         return found.map(isHere -> CallOutcome.newBuilder()
                 .setSerial(call.getSerial())
-                .setPresence(isHere ? Presence.STREAMING : Presence.ABSENT)
+                .setPresence(isHere ? Presence.STREAMING_VALUE : Presence.ABSENT_VALUE)
                 .build());
     }
 }

@@ -4,9 +4,9 @@ import io.nexusd.bus.Roaming;
 import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.core.session.storage.Journal;
-import io.nexusd.proto.admin.MqttClient;
-import io.nexusd.proto.notes.Wire.Epoch;
-import io.nexusd.proto.notes.Wire.Replica;
+import io.nexusd.proto.notes.Wire.Roll;
+import io.nexusd.proto.notes.Wire.Testament;
+import io.nexusd.proto.notes.Wire.Title;
 import io.nexusd.security.Access;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.SafeText;
@@ -29,7 +29,7 @@ final class ClientSession {
     /** The ids of the client's QoS 2 packets that it has not released. */
     private final Set<Integer> unreleased = new HashSet<>(2);
 
-    private Epoch epoch;
+    private Title epoch;
     private Caller caller;
     /** Null while the client is away. */
     private Connection connection;
@@ -49,9 +49,9 @@ final class ClientSession {
     /** The time for which the client was silent before the node gave up its connection. */
     private long silentMs;
     /** The epoch under which another node has a copy of the will; null for none. */
-    private Epoch insured;
+    private Title insured;
     /** Gets a will that becomes due in place of its publication; null unless another node is taking the client id. */
-    private Consumer<Replica> willReceiver;
+    private Consumer<Testament> willReceiver;
     /** The rules by which the router was told whether the session is protected; null if it was not told. */
     private Access judged;
 
@@ -60,7 +60,7 @@ final class ClientSession {
     private boolean hasEnded;
 
     /** Creates a session whose client is away. */
-    ClientSession(SessionServices services, Epoch epoch, String clientId, Caller caller, Journal journal) {
+    ClientSession(SessionServices services, Title epoch, String clientId, Caller caller, Journal journal) {
         this.services = services;
         node = services.node();
         this.epoch = epoch;
@@ -141,7 +141,7 @@ final class ClientSession {
         journal.onHeadChanged();
     }
 
-    boolean isInsuredAs(Epoch other) {
+    boolean isInsuredAs(Title other) {
         return other.equals(insured);
     }
 
@@ -163,7 +163,7 @@ final class ClientSession {
      *
      * @param isLate whether the client has a new session already, and so misses the messages of this one
      */
-    void surrender(Consumer<Replica> receiver, boolean isLate) {
+    void surrender(Consumer<Testament> receiver, boolean isLate) {
         willReceiver = receiver;
         isOutdated = isLate;
     }
@@ -244,9 +244,9 @@ final class ClientSession {
     }
 
     /** The session as operators see it. */
-    MqttClient view(long nowNs) {
-        return MqttClient.newBuilder()
-                .setClientId(clientId)
+    Roll.Client view(long nowNs) {
+        return Roll.Client.newBuilder()
+                .setId(clientId)
                 .setNode(node.settings().node().name())
                 .setPrincipal(caller.principal())
                 .setAddress(caller.address())
@@ -315,11 +315,11 @@ final class ClientSession {
         return sender;
     }
 
-    Epoch epoch() {
+    Title epoch() {
         return epoch;
     }
 
-    void setEpoch(Epoch granted) {
+    void setTitle(Title granted) {
         epoch = granted;
         journal.onHeadChanged();
         // The router takes a new epoch for a protected one.

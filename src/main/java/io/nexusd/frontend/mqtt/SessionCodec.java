@@ -12,8 +12,8 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Position;
 import io.nexusd.proto.mqtt.Stored;
-import io.nexusd.proto.notes.Wire.Epoch;
-import io.nexusd.proto.notes.Wire.Replica;
+import io.nexusd.proto.notes.Wire.Testament;
+import io.nexusd.proto.notes.Wire.Title;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -198,21 +198,21 @@ final class SessionCodec {
                                 .toList());
     }
 
-    static Replica pack(Epoch epoch, Wills.Will will, long delayNs) {
+    static Testament pack(Title epoch, Wills.Will will, long delayNs) {
         Stored.LastWill out = Stored.LastWill.newBuilder()
                 .setClientId(will.clientId())
                 .setCaller(StoredCallers.toStored(will.caller()))
                 .setWill(toStored(will.message()))
                 .build();
-        return Replica.newBuilder()
-                .setEpoch(epoch)
-                .setState(out.toByteString())
+        return Testament.newBuilder()
+                .setTitle(epoch)
+                .setWill(out.toByteString())
                 .setDelayMs(delayNs / NS_PER_MS)
                 .build();
     }
 
-    static Wills.Will unpack(Replica will) throws InvalidProtocolBufferException {
-        Bytes bytes = Bytes.wrap(will.getState().toByteArray());
+    static Wills.Will unpack(Testament will) throws InvalidProtocolBufferException {
+        Bytes bytes = Bytes.wrap(will.getWill().toByteArray());
         Stored.LastWill in = Stored.LastWill.parser().parseFrom(bytes.array(), bytes.offset(), bytes.size());
         return new Wills.Will(in.getClientId(), StoredCallers.fromStored(in.getCaller()), fromStored(in.getWill()));
     }

@@ -2,7 +2,7 @@ package io.nexusd.frontend.mqtt;
 
 import io.nexusd.core.session.storage.Journal;
 import io.nexusd.model.Bytes;
-import io.nexusd.proto.notes.Wire.Epoch;
+import io.nexusd.proto.notes.Wire.Title;
 
 /** A session as its journal writes it. Each open exchange is a part of its own, so that a message does not rewrite the session. */
 record SessionSource(ClientSession session) implements Journal.Source {
@@ -14,7 +14,7 @@ record SessionSource(ClientSession session) implements Journal.Source {
     }
 
     @Override
-    public Epoch epoch() {
+    public Title epoch() {
         return session.epoch();
     }
 

@@ -10,11 +10,10 @@ import io.nexusd.core.session.storage.Journal;
 import io.nexusd.core.session.storage.SessionStore;
 import io.nexusd.model.ClientIdPattern;
 import io.nexusd.model.SessionEpochs;
-import io.nexusd.proto.admin.MqttClient;
-import io.nexusd.proto.notes.Wire.Epoch;
-import io.nexusd.proto.notes.Wire.Replica;
 import io.nexusd.proto.notes.Wire.Roll;
 import io.nexusd.proto.notes.Wire.RollCall;
+import io.nexusd.proto.notes.Wire.Testament;
+import io.nexusd.proto.notes.Wire.Title;
 import io.nexusd.security.Action;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Refusal;
@@ -38,7 +37,7 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
     private final Account memory;
     private final Runnable onUsed;
     /** The will of the session that is being released, for the node that takes its client id. */
-    private Optional<Replica> surrendered = Optional.empty();
+    private Optional<Testament> surrendered = Optional.empty();
 
     /** Creates an empty table. It calls {@code onUsed} when a session arrives, which needs ticks even if the port is off. */
     SessionTable(MqttNode node, Wills wills, Runnable onUsed) {
@@ -73,7 +72,7 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
                 .filter(session -> session.connection() != null)
                 .count();
         long nowNs = System.nanoTime();
-        List<MqttClient> first = matching.stream()
+        List<Roll.Client> first = matching.stream()
                 .filter(session -> session.clientId().compareTo(selection.getAfter()) > 0)
                 .sorted(Comparator.comparing(ClientSession::clientId))
                 .limit(selection.getLimit())
@@ -135,7 +134,7 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
         }
     }
 
-    private void grant(Connection connection, Epoch epoch) {
+    private void grant(Connection connection, Title epoch) {
         ConnectRequest request = connection.request();
         ClientSession known = held.get(epoch.getKey());
         SessionStore store = node.sessions().store();
@@ -164,7 +163,7 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
                             + " sessions, as many as are allowed (mqtt.max-sessions); use another node");
         }
         if (isPresent) {
-            known.setEpoch(epoch);
+            known.setTitle(epoch);
         } else if (connection.isClosed()) {
             release(epoch, Optional.empty());
         } else {
@@ -186,7 +185,7 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
     }
 
     @Override
-    public Epoch epoch(ClientSession session) {
+    public Title epoch(ClientSession session) {
         return session.epoch();
     }
 
@@ -207,7 +206,7 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
     }
 
     @Override
-    public boolean has(Epoch epoch) {
+    public boolean has(Title epoch) {
         return !SessionEpochs.isName(epoch);
     }
 
@@ -257,7 +256,7 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
         }
     }
 
-    private void release(Epoch epoch, Optional<Parcel> parcel) {
+    private void release(Title epoch, Optional<Parcel> parcel) {
         held.remove(epoch, parcel, surrendered);
         surrendered = Optional.empty();
     }

@@ -8,8 +8,8 @@ import io.nexusd.bus.Routing;
 import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.model.Envelope;
-import io.nexusd.proto.notes.Wire.Epoch;
-import io.nexusd.proto.notes.Wire.Replica;
+import io.nexusd.proto.notes.Wire.Testament;
+import io.nexusd.proto.notes.Wire.Title;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Refusal;
 import java.util.List;
@@ -67,12 +67,12 @@ final class Wills {
     }
 
     /** Has another node publish a will if this one dies. */
-    void insure(Epoch epoch, Will will, long delayNs) {
+    void insure(Title epoch, Will will, long delayNs) {
         bus.publish(Roaming.WILL_CHANGED, SessionCodec.pack(epoch, will, delayNs));
     }
 
-    void withdraw(Epoch epoch) {
-        bus.publish(Roaming.WILL_CHANGED, Replica.newBuilder().setEpoch(epoch).build());
+    void withdraw(Title epoch) {
+        bus.publish(Roaming.WILL_CHANGED, Testament.newBuilder().setTitle(epoch).build());
     }
 
     /**
@@ -80,7 +80,7 @@ final class Wills {
      *
      * @param silentMs how long the client has been unheard. It may have connected beyond a partition since, and what it retains there is newer
      */
-    void onDue(Epoch epoch, Will will, long silentMs) {
+    void onDue(Title epoch, Will will, long silentMs) {
         long nowNs = System.nanoTime();
         if (!isDraining && !isTakingOver && (nowNs - tickedNs > PAUSE_NS || nowNs - doubtEndsNs < 0)) {
             bus.publish(Roaming.WILL_POSTPONED, SessionCodec.pack(epoch, will, 0));
@@ -97,7 +97,7 @@ final class Wills {
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             node.log().log(
                     ClientLog.Event.PROBLEM,
-                    due.will().getEpoch().getKey(),
+                    due.will().getTitle().getKey(),
                     "another-node",
                     "its will cannot be read: " + e.getMessage());
             return;
@@ -107,7 +107,7 @@ final class Wills {
             return;
         }
         long nowMs = System.currentTimeMillis();
-        long connectedMs = Math.min(nowMs, due.will().getEpoch().getStamp() / 1_000_000);
+        long connectedMs = Math.min(nowMs, due.will().getTitle().getStamp() / 1_000_000);
         // A device with random client ids is known to have reconnected only by what it has retained since.
         bus.request(
                         Retention.MESSAGES,

@@ -13,11 +13,11 @@ import io.nexusd.model.Capability;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SessionEpochs;
-import io.nexusd.proto.notes.Wire.Epoch;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Piece;
-import io.nexusd.proto.notes.Wire.Replica;
-import io.nexusd.proto.notes.Wire.Replicas;
+import io.nexusd.proto.notes.Wire.Testament;
+import io.nexusd.proto.notes.Wire.Testaments;
+import io.nexusd.proto.notes.Wire.Title;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +31,8 @@ class RoamingNodeTest {
     private static final long NAMES_FLAG = 4096;
     private static final long REPLICA_ACKS_FLAG = 1 << 21;
     private static final NodeId SELF = new NodeId("self");
-    private static final Epoch CLIENT = SessionEpochs.of("a", "owner", 1);
-    private static final Epoch NAME = SessionEpochs.of(SessionEpochs.NAME_PREFIX + "a", "owner", 2);
+    private static final Title CLIENT = SessionEpochs.of("a", "owner", 1);
+    private static final Title NAME = SessionEpochs.of(SessionEpochs.NAME_PREFIX + "a", "owner", 2);
 
     private record Sent(NodeId to, Note note) {}
 
@@ -66,7 +66,7 @@ class RoamingNodeTest {
         }
 
         @Override
-        public void onWillSpent(Epoch epoch) {
+        public void onWillSpent(Title epoch) {
             throw new AssertionError(epoch);
         }
     }
@@ -102,32 +102,32 @@ class RoamingNodeTest {
     void shouldGiveNamesAndTheirCopiesOnlyToNodesThatKnowThem() {
         NodeId released = TestPeers.add(peers, "released", Capability.ALL & ~NAMES_FLAG);
         List.of(CLIENT, NAME).forEach(node::onRestored);
-        node.onNameChanged(Replica.newBuilder()
-                .setEpoch(NAME)
-                .setState(ByteString.copyFromUtf8("state"))
+        node.onNameChanged(Testament.newBuilder()
+                .setTitle(NAME)
+                .setWill(ByteString.copyFromUtf8("state"))
                 .build());
         pass(1);
         peers.onDraining(SELF);
-        for (Epoch epoch : List.of(CLIENT, NAME)) {
+        for (Title epoch : List.of(CLIENT, NAME)) {
             node.onReleased(new Roaming.Released(
                     epoch, Optional.of(new Parcel(epoch, Bytes.EMPTY, List.of())), Optional.empty()));
         }
         pass(1);
 
-        assertThat(sentTo(released, Piece.class)).extracting(Piece::getEpoch).containsExactly(CLIENT);
-        assertThat(sentTo(released, Replicas.class)).isEmpty();
+        assertThat(sentTo(released, Piece.class)).extracting(Piece::getTitle).containsExactly(CLIENT);
+        assertThat(sentTo(released, Testaments.class)).isEmpty();
 
         NodeId current = TestPeers.add(peers, "current", Capability.ALL);
         pass(1);
-        assertThat(sentTo(current, Piece.class)).extracting(Piece::getEpoch).containsExactly(NAME);
+        assertThat(sentTo(current, Piece.class)).extracting(Piece::getTitle).containsExactly(NAME);
     }
 
     @Test
     void shouldCountAWillAtItsNodeAndAtOneStandby() {
         List.of("one", "other").forEach(name -> TestPeers.add(peers, name, Capability.ALL));
-        node.onWillChanged(Replica.newBuilder()
-                .setEpoch(CLIENT)
-                .setState(ByteString.copyFromUtf8("offline"))
+        node.onWillChanged(Testament.newBuilder()
+                .setTitle(CLIENT)
+                .setWill(ByteString.copyFromUtf8("offline"))
                 .build());
         pass(2);
 
@@ -161,10 +161,10 @@ class RoamingNodeTest {
         NodeId far = TestPeers.place(peers, "far", "b", Capability.ALL);
         node.tick();
         pass(1);
-        assertThat(sentTo(far, Replicas.class))
-                .extracting(Replicas::getChangesCount)
+        assertThat(sentTo(far, Testaments.class))
+                .extracting(Testaments::getChangesCount)
                 .containsExactly(1);
-        assertThat(sentTo(near, Replicas.class)).hasSize(1);
+        assertThat(sentTo(near, Testaments.class)).hasSize(1);
 
         NotePeers ofStandby = peers(far);
         TestPeers.add(ofStandby, SELF.value(), Capability.ALL);
@@ -173,10 +173,10 @@ class RoamingNodeTest {
         node.onNote(far, sent.get(sent.size() - 1).note());
         pass(30);
 
-        assertThat(sentTo(near, Replicas.class))
-                .extracting(Replicas::getChangesCount)
+        assertThat(sentTo(near, Testaments.class))
+                .extracting(Testaments::getChangesCount)
                 .containsExactly(1, 0);
-        assertThat(sentTo(far, Replicas.class)).hasSize(1);
+        assertThat(sentTo(far, Testaments.class)).hasSize(1);
     }
 
     @ParameterizedTest
@@ -196,17 +196,17 @@ class RoamingNodeTest {
             replicate(true);
         }
 
-        assertThat(sentTo(released, Replicas.class))
+        assertThat(sentTo(released, Testaments.class))
                 .hasSize(20)
                 .allMatch(note -> note.getSerial() == 0 && note.getChangesCount() == 1);
     }
 
     private void replicate(boolean isName) {
-        Replica.Builder replica = Replica.newBuilder().setState(ByteString.copyFromUtf8("state"));
+        Testament.Builder replica = Testament.newBuilder().setWill(ByteString.copyFromUtf8("state"));
         if (isName) {
-            node.onNameChanged(replica.setEpoch(NAME).build());
+            node.onNameChanged(replica.setTitle(NAME).build());
         } else {
-            node.onWillChanged(replica.setEpoch(CLIENT).build());
+            node.onWillChanged(replica.setTitle(CLIENT).build());
         }
         pass(1);
     }

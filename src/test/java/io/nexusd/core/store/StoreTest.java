@@ -9,8 +9,8 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Topic;
+import io.nexusd.proto.notes.Wire.Bequest;
 import io.nexusd.proto.notes.Wire.Fetch;
-import io.nexusd.proto.notes.Wire.LogPart;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -183,7 +183,7 @@ class StoreTest {
             publish("t/" + i % 200, 100, MIB / 2);
         }
         List<Envelope> all = readAll(log, "#", 10_000);
-        List<LogPart> parts = new ArrayList<>();
+        List<Bequest> parts = new ArrayList<>();
         log.parts(10_000, () -> 0).forEachRemaining(parts::add);
         List<Packed> byTopic = parts.stream()
                 .flatMap(part -> PackedCodec.decode(part.getBlocksList(), 0).stream())
@@ -194,7 +194,7 @@ class StoreTest {
         parts.forEach(part -> heir.inherit(part, MIB, 0));
         OriginLog heirOfOlder = new OriginLog(new Store("n"));
         heirOfOlder.inherit(
-                LogPart.newBuilder()
+                Bequest.newBuilder()
                         .setOrigin("n")
                         .addAllBlocks(PackedCodec.encode(byTopic, 0))
                         .build(),

@@ -36,8 +36,8 @@ class ProtocolFreeSessionsTest {
         assertThat(result.get("unaccounted")).isEqualTo(0L);
         assertThat(loaded)
                 .contains("io.nexusd.core.session.service.Sessions", "io.nexusd.core.routing.RouterVerticle")
-                // The router has generated control messages (ADR 231).
-                .filteredOn(name -> !name.startsWith("io.nexusd.proto.jobs."))
+                // The router has generated control messages (ADR 280).
+                .filteredOn(name -> !name.matches("io\\.nexusd\\.proto\\.(admin|jobs|notes|views)\\..*"))
                 .noneMatch(name -> Stream.of(
                                 "io.grpc.",
                                 "io.vertx.grpc.",

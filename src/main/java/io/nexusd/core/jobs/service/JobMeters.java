@@ -62,7 +62,7 @@ final class JobMeters {
         return new OfGroup(
                 figures,
                 List.of(
-                        meter(MeterId.JOBS_BACKLOG, figures, Figures::getBacklog),
+                        meter(MeterId.JOBS_BACKLOG, figures, Figures::getWaiting),
                         meter(MeterId.JOBS_WAITING, figures, GroupFigures::waiting),
                         meter(MeterId.JOBS_DELAYED, figures, Figures::getDelayed),
                         meter(MeterId.JOBS_FAILED, figures, Figures::getFailed),

@@ -8,8 +8,8 @@ import io.nexusd.core.memory.Holder;
 import io.nexusd.core.session.storage.Journal;
 import io.nexusd.core.session.storage.SessionStore;
 import io.nexusd.model.SessionEpochs;
-import io.nexusd.proto.notes.Wire.Epoch;
-import io.nexusd.proto.notes.Wire.Replica;
+import io.nexusd.proto.notes.Wire.Testament;
+import io.nexusd.proto.notes.Wire.Title;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Vertx;
 import java.util.HashMap;
@@ -29,7 +29,7 @@ public final class HeldSessions<S> {
     /** What differs between the kinds. */
     public interface Kind<S> {
         /** Whether an epoch is of this kind. */
-        boolean has(Epoch epoch);
+        boolean has(Title epoch);
 
         /** The most sessions that this node takes over from others. */
         long capacity();
@@ -59,7 +59,7 @@ public final class HeldSessions<S> {
          */
         void absorb(S session, Parcel earlier);
 
-        Epoch epoch(S session);
+        Title epoch(S session);
 
         /** Reports that a session and its messages are lost. */
         void onLost(Parcel parcel, String reason);
@@ -139,7 +139,7 @@ public final class HeldSessions<S> {
     }
 
     /** Removes a session that was ended on purpose, and has its copies on other disks ended too. */
-    public void delete(Epoch epoch, Optional<Replica> will) {
+    public void delete(Title epoch, Optional<Testament> will) {
         boolean isStored = store.journal(epoch.getKey()).isOn();
         remove(epoch, Optional.empty(), will);
         if (isStored) {
@@ -195,7 +195,7 @@ public final class HeldSessions<S> {
         return byKey.size();
     }
 
-    public void add(Epoch epoch, S session) {
+    public void add(Title epoch, S session) {
         byKey.put(epoch.getKey(), session);
         kind.onChanged();
     }
@@ -206,7 +206,7 @@ public final class HeldSessions<S> {
      * @param parcel empty unless the session continues on another node
      * @param will for the node that takes the epoch
      */
-    public void remove(Epoch epoch, Optional<Parcel> parcel, Optional<Replica> will) {
+    public void remove(Title epoch, Optional<Parcel> parcel, Optional<Testament> will) {
         byKey.remove(epoch.getKey());
         if (parcel.isEmpty()) {
             store.delete(epoch.getKey());

@@ -20,9 +20,9 @@ import io.nexusd.model.NameTexts;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Position;
 import io.nexusd.model.Topic;
-import io.nexusd.proto.admin.MqttClient;
-import io.nexusd.proto.notes.Wire.Epoch;
-import io.nexusd.proto.notes.Wire.Replica;
+import io.nexusd.proto.notes.Wire.Roll;
+import io.nexusd.proto.notes.Wire.Testament;
+import io.nexusd.proto.notes.Wire.Title;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
@@ -63,7 +63,7 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
     private final Consumer<NamedSubscription> onEnded;
     private final NameSink sink = new NameSink(this);
     private final Journal journal;
-    private Epoch epoch;
+    private Title epoch;
     private HeldSubscription subscription;
     /** Null while there is none. Its stream begins when the subscription has started. */
     private NameHolder holder;
@@ -81,7 +81,7 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
     private int broughtGaps;
 
     private NamedSubscription(
-            Services services, Epoch epoch, String name, Journal journal, Consumer<NamedSubscription> onEnded) {
+            Services services, Title epoch, String name, Journal journal, Consumer<NamedSubscription> onEnded) {
         this.services = services;
         this.epoch = epoch;
         this.name = name;
@@ -97,7 +97,7 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
      */
     static NamedSubscription begin(
             Services services,
-            Epoch epoch,
+            Title epoch,
             NameHolder first,
             Optional<Remainder> earlier,
             Consumer<NamedSubscription> onEnded) {
@@ -218,7 +218,7 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
     }
 
     /** Gives the name to an application, and ends the stream that has it. */
-    void take(Epoch granted, NameHolder next) {
+    void take(Title granted, NameHolder next) {
         boolean isSame = holder != null && holder.id().equals(next.id());
         dismiss(isSame ? EndReason.RESUMED_ELSEWHERE : EndReason.TAKEN_OVER);
         epoch = granted;
@@ -432,9 +432,9 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
             services.bus()
                     .publish(
                             Roaming.NAME_CHANGED,
-                            Replica.newBuilder()
-                                    .setEpoch(epoch)
-                                    .setState(EnvelopeEncoder.toProto(state(position, List.of())))
+                            Testament.newBuilder()
+                                    .setTitle(epoch)
+                                    .setWill(EnvelopeEncoder.toProto(state(position, List.of())))
                                     .build());
         }
     }
@@ -476,7 +476,7 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
     }
 
     @Override
-    public Epoch epoch() {
+    public Title epoch() {
         return epoch;
     }
 
@@ -509,9 +509,9 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
     }
 
     /** The name as operators see it. */
-    MqttClient view(String node, long keptMs) {
-        return MqttClient.newBuilder()
-                .setClientId(SafeText.excerpt(name))
+    Roll.Client view(String node, long keptMs) {
+        return Roll.Client.newBuilder()
+                .setId(SafeText.excerpt(name))
                 .setNode(node)
                 .setPrincipal(principal())
                 .setAddress(subscription.caller().address())

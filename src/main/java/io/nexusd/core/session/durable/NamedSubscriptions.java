@@ -10,10 +10,9 @@ import io.nexusd.core.session.storage.Journal;
 import io.nexusd.model.ClientIdPattern;
 import io.nexusd.model.SessionEpochs;
 import io.nexusd.model.Settings;
-import io.nexusd.proto.admin.MqttClient;
-import io.nexusd.proto.notes.Wire.Epoch;
 import io.nexusd.proto.notes.Wire.Roll;
 import io.nexusd.proto.notes.Wire.RollCall;
+import io.nexusd.proto.notes.Wire.Title;
 import io.nexusd.security.Sha256;
 import io.nexusd.telemetry.LogValue;
 import io.nexusd.telemetry.Meters;
@@ -106,7 +105,7 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
         return Sha256.hex(text).substring(0, DIGEST_LENGTH);
     }
 
-    private void grant(NameHolder holder, Epoch epoch) {
+    private void grant(NameHolder holder, Title epoch) {
         NamedSubscription known = held.get(epoch.getKey());
         if (known != null) {
             known.take(epoch, holder);
@@ -121,13 +120,13 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
         }
     }
 
-    private void refuse(NameHolder holder, Epoch epoch, EndReason reason, String detail) {
+    private void refuse(NameHolder holder, Title epoch, EndReason reason, String detail) {
         held.remove(epoch, Optional.empty(), Optional.empty());
         holder.stream().end(reason, detail);
     }
 
     /** Only a new name is subject to the limits, so that a full node still serves the successors. */
-    private void begin(NameHolder holder, Epoch epoch) {
+    private void begin(NameHolder holder, Title epoch) {
         if (registry.limited() + held.size() >= settings.get().app().maxSubscriptions()) {
             throw limit(registry.limited() + held.size() + " subscriptions");
         }
@@ -173,7 +172,7 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
     }
 
     @Override
-    public boolean has(Epoch epoch) {
+    public boolean has(Title epoch) {
         return SessionEpochs.isName(epoch);
     }
 
@@ -199,7 +198,7 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
     }
 
     @Override
-    public Epoch epoch(NamedSubscription named) {
+    public Title epoch(NamedSubscription named) {
         return named.epoch();
     }
 
@@ -326,11 +325,11 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
         int connected =
                 (int) matching.stream().filter(NamedSubscription::hasHolder).count();
         Settings present = settings.get();
-        List<MqttClient> first = matching.stream()
+        List<Roll.Client> first = matching.stream()
                 .map(named ->
                         named.view(present.node().name(), present.history().durableSubscriptionTtlMs()))
-                .filter(view -> view.getClientId().compareTo(selection.getAfter()) > 0)
-                .sorted(Comparator.comparing(MqttClient::getClientId))
+                .filter(view -> view.getId().compareTo(selection.getAfter()) > 0)
+                .sorted(Comparator.comparing(Roll.Client::getId))
                 .limit(selection.getLimit())
                 .toList();
         if (selection.getEnds()) {

@@ -11,7 +11,7 @@ import io.nexusd.core.session.storage.StoredMessages.Stored;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Position;
-import io.nexusd.proto.notes.Wire.Epoch;
+import io.nexusd.proto.notes.Wire.Title;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,7 +40,7 @@ public final class Journal {
 
     /** The session as its frontend has it. It is asked when the rows are written. */
     public interface Source {
-        Epoch epoch();
+        Title epoch();
 
         boolean isConnected();
 
@@ -276,7 +276,7 @@ public final class Journal {
     }
 
     /** Whether the session with this epoch has left, and is not known to have arrived. */
-    public boolean isFrozenAs(Epoch epoch) {
+    public boolean isFrozenAs(Title epoch) {
         return !isFollowing && source.epoch().equals(epoch);
     }
 

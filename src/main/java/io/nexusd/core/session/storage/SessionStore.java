@@ -15,7 +15,7 @@ import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.session.storage.StoredMessages.Stored;
 import io.nexusd.model.Position;
-import io.nexusd.proto.notes.Wire.Epoch;
+import io.nexusd.proto.notes.Wire.Title;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.HashMap;
@@ -55,7 +55,7 @@ public final class SessionStore {
     private WriteBehind writes;
     private StoredMessages messages;
     private Account memory;
-    private final Map<Predicate<Epoch>, Opener> openers = new LinkedHashMap<>();
+    private final Map<Predicate<Title>, Opener> openers = new LinkedHashMap<>();
     private final Map<String, Journal> journals = new HashMap<>();
     private Set<Journal> changed = new LinkedHashSet<>();
     private final Set<String> deleted = new HashSet<>();
@@ -84,7 +84,7 @@ public final class SessionStore {
         return journals.isEmpty();
     }
 
-    public void register(Predicate<Epoch> kind, Opener opener) {
+    public void register(Predicate<Title> kind, Opener opener) {
         openers.put(kind, opener);
     }
 
@@ -175,7 +175,7 @@ public final class SessionStore {
     }
 
     /** A session that has left stays on disk until another node has it. */
-    private void onGone(Epoch epoch) {
+    private void onGone(Title epoch) {
         Journal journal = journals.get(epoch.getKey());
         if (journal != null && journal.isFrozenAs(epoch)) {
             delete(epoch.getKey());

@@ -124,7 +124,7 @@ record GroupCalls(Bus bus, Audit audit) {
     private Future<GroupTotals> apply(Caller caller, CountGroups order) {
         return bus.request(Jobs.CENSUS, order).onSuccess(totals -> {
             for (Figures group : totals.groups()) {
-                long jobs = group.getBacklog()
+                long jobs = group.getWaiting()
                         + (order.action() == Action.DELETE ? group.getRunning() + group.getFailed() : 0);
                 audit.droppedJobs(
                         caller,
@@ -156,7 +156,7 @@ record GroupCalls(Bus bus, Audit audit) {
         return JobGroup.newBuilder()
                 .setName(shared.group())
                 .setFilter(shared.filter())
-                .setBacklog(figures.getBacklog())
+                .setBacklog(figures.getWaiting())
                 .setWaiting(GroupFigures.waiting(figures))
                 .setDelayed(figures.getDelayed())
                 .setFailed(figures.getFailed())

@@ -154,7 +154,7 @@ final class SurveyedMesh {
                 case SUBJECT_GROUPS ->
                     answer.addGroupsBuilder()
                             .setGroup("$share/resize/images/#")
-                            .setBacklog(1)
+                            .setWaiting(1)
                             .setOldestAgeMs(index)
                             .setWorkers(2);
                 case SUBJECT_CONFIG -> {

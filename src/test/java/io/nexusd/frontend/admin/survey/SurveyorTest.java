@@ -89,7 +89,7 @@ class SurveyorTest {
                         .map(i -> mesh.nodes.get(i).id().value())
                         .toList());
         assertThat(result.answer().getGroupsList()).singleElement().satisfies(group -> {
-            assertThat(group.getBacklog()).isEqualTo(SIZE - 3);
+            assertThat(group.getWaiting()).isEqualTo(SIZE - 3);
             assertThat(group.getWorkers()).isEqualTo(2 * (SIZE - 3));
         });
     }
