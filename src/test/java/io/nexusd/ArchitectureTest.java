@@ -79,6 +79,7 @@ class ArchitectureTest {
             .and(DescribedPredicate.not(resideInAnyPackage(
                     "io.nexusd.proto.admin..",
                     "io.nexusd.proto.jobs..",
+                    "io.nexusd.proto.mqtt..",
                     "io.nexusd.proto.notes..",
                     "io.nexusd.proto.survey..",
                     "io.nexusd.proto.views..")));

@@ -107,7 +107,7 @@ public final class SessionRowCodec {
     /** The name of a subscription, or the client id of an MQTT session. */
     public static String shownName(Head head) {
         return SessionEpochs.isName(head.epoch())
-                ? NameState.decode(head.state()).name()
+                ? NameStates.parse(head.state()).getName()
                 : parse(Stored.Session.parser(), head.state()).getShownId();
     }
 

@@ -11,8 +11,8 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Lifecycle.ListenerRole;
 import io.nexusd.model.Version;
 import io.nexusd.telemetry.Meters;
-import io.nexusd.transport.grpc.RequestHead;
 import io.nexusd.transport.http.DnsRebinding;
+import io.nexusd.transport.http.HttpAnswer;
 import io.nexusd.transport.listen.RebindableListener;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -28,7 +28,6 @@ import java.util.function.Supplier;
 
 /** The HTTP server of the bridge: probes, metrics, the ledger and the configuration. */
 final class BridgeAdminVerticle extends VerticleBase {
-    private static final String JSON = "application/json";
     /** What only programs on this host can read by default, and no page in its browsers. */
     private static final Set<String> VIEWS = Set.of("/varz", "/configz");
 
@@ -77,37 +76,26 @@ final class BridgeAdminVerticle extends VerticleBase {
 
     private void onRequest(HttpServerRequest request) {
         if (request.method() != HttpMethod.GET && request.method() != HttpMethod.HEAD) {
-            send(
-                    request,
-                    405,
-                    JSON,
-                    new JsonObject()
-                            .put("error", "the admin port serves GET only")
-                            .encode());
+            HttpAnswer.problem(405, "the admin port serves GET only").send(request);
             return;
         }
         if (VIEWS.contains(request.path())
                 && DnsRebinding.isPossible(request)
                 && config.get().settings().admin().hostNames().stream()
                         .noneMatch(request.authority().host()::equalsIgnoreCase)) {
-            send(
-                    request,
-                    421,
-                    JSON,
-                    new JsonObject()
-                            .put(
-                                    "error",
-                                    "the host may be the name of a foreign web site; use localhost or an IP address, or add the host to admin.host-names")
-                            .encode());
+            String remedy = "use localhost or an IP address, or add the host to admin.host-names";
+            HttpAnswer.problem(421, "the host may be the name of a foreign web site; " + remedy)
+                    .send(request);
             return;
         }
         switch (request.path()) {
-            case "/livez", "/healthz" -> send(request, 200, JSON, "{\"status\":\"ok\"}");
+            case "/livez", "/healthz" ->
+                HttpAnswer.json(200, JsonObject.of("status", "ok")).send(request);
             case "/readyz" -> ready(request);
-            case "/metrics" -> metrics(request);
-            case "/varz" -> send(request, 200, JSON, variables().encode());
-            case "/configz" -> send(request, 200, JSON, configuration().encode());
-            default -> send(request, 404, JSON, "{\"error\":\"unknown path\"}");
+            case "/metrics" -> HttpAnswer.metrics(vertx, this::scrape).onSuccess(answer -> answer.send(request));
+            case "/varz" -> HttpAnswer.json(200, variables()).send(request);
+            case "/configz" -> HttpAnswer.json(200, configuration()).send(request);
+            default -> HttpAnswer.problem(404, "unknown path").send(request);
         }
     }
 
@@ -120,25 +108,16 @@ final class BridgeAdminVerticle extends VerticleBase {
                 .filter(route -> route.phase() != Phase.RUNNING)
                 .forEach(route -> reasons.add("route " + route.settings().name() + " " + Meters.text(route.phase())
                         + ": " + route.problem()));
-        JsonObject answer = new JsonObject().put("ready", reasons.isEmpty()).put("reasons", new JsonArray(reasons));
-        send(request, reasons.isEmpty() ? 200 : 503, JSON, answer.encode());
+        HttpAnswer.readiness(reasons).send(request);
     }
 
     private List<RouteStatus> routes() {
         return bridge.routes(config.get().settings());
     }
 
-    private void metrics(HttpServerRequest request) {
-        vertx.executeBlocking(() -> {
-                    meters.refresh();
-                    return registry.scrape();
-                })
-                .onSuccess(text -> send(request, 200, "text/plain; version=0.0.4; charset=utf-8", text))
-                .onFailure(e -> send(
-                        request,
-                        500,
-                        JSON,
-                        new JsonObject().put("error", e.getMessage()).encode()));
+    private String scrape() {
+        meters.refresh();
+        return registry.scrape();
     }
 
     private JsonObject variables() {
@@ -190,10 +169,5 @@ final class BridgeAdminVerticle extends VerticleBase {
                 .put("file", current.file().orElse(""))
                 .put("digest", current.digest())
                 .put("values", entries);
-    }
-
-    private static void send(HttpServerRequest request, int status, String type, String body) {
-        request.response().setStatusCode(status).putHeader("content-type", type);
-        RequestHead.respond(request, type.equals(JSON) ? body + "\n" : body);
     }
 }

@@ -1,16 +1,13 @@
 package io.nexusd.cli.command;
 
-import io.nexusd.cli.CliException;
 import io.nexusd.cli.render.Cell;
 import io.nexusd.cli.render.Fields;
 import io.nexusd.cli.render.Table;
-import io.nexusd.cli.render.Text;
 import io.nexusd.proto.admin.DeleteDurablesRequest;
 import io.nexusd.proto.admin.DeleteDurablesResponse;
 import io.nexusd.proto.admin.Durable;
 import io.nexusd.proto.admin.GetDurablesRequest;
 import io.nexusd.proto.admin.GetDurablesResponse;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
@@ -77,15 +74,8 @@ final class Durables implements CommandGroup {
                     rows++;
                 }
             } while (page.getDurablesCount() > 0 && rows < page.getConnected() + page.getAway());
-            if (!table.isEmpty() || output().isJson()) {
-                output().table(table);
-            } else {
-                output().line("There is no such name.");
-            }
-            if (!silent.isEmpty()) {
-                output().note("no answer from " + Text.safe(Text.names(List.copyOf(silent)))
-                        + "; the names there are not listed");
-            }
+            output().table(table, "There is no such name.");
+            noteSilent(silent, "the names there are not listed");
         }
 
         private static void add(Durable named, Table table) {
@@ -122,13 +112,7 @@ final class Durables implements CommandGroup {
             output().fields(new Fields()
                     .add("deleted", deleted.getConnected() + deleted.getAway())
                     .add("disconnected", deleted.getConnected()));
-            if (deleted.getSilentNodesCount() > 0) {
-                output().flush();
-                throw new CliException(
-                        CliException.TIMED_OUT,
-                        "no answer from " + Text.safe(Text.names(deleted.getSilentNodesList()))
-                                + "; the names there may remain, so check DURABLES LIST later");
-            }
+            requireAnswers(deleted.getSilentNodesList(), "the names there may remain, so check DURABLES LIST later");
         }
     }
 }

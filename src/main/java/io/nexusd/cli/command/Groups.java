@@ -32,10 +32,6 @@ final class Groups implements CommandGroup {
         return "LIST";
     }
 
-    private static String noAnswer(List<String> nodes) {
-        return "no answer from " + Text.safe(Text.names(nodes));
-    }
-
     /** Lists the groups. */
     @Command(name = "LIST", description = "Lists the groups with their jobs and workers, summed over the mesh.")
     static final class ListAll extends Subcommand {
@@ -77,11 +73,7 @@ final class Groups implements CommandGroup {
                         group.getFailed(),
                         group.getPausedMs() > 0);
             }
-            if (!table.isEmpty() || output().isJson()) {
-                output().table(table);
-            } else {
-                output().line("There is no acknowledged group.");
-            }
+            output().table(table, "There is no acknowledged group.");
             response.getGroupsList().stream()
                     .flatMap(group -> group.getWarningsList().stream())
                     .distinct()
@@ -93,9 +85,7 @@ final class Groups implements CommandGroup {
                 output().note(Text.count(single, "job")
                         + " without a second copy, which needs another node and jobs.standby");
             }
-            if (response.getSilentNodesCount() > 0) {
-                output().note(noAnswer(response.getSilentNodesList()) + "; the jobs and workers there are not counted");
-            }
+            noteSilent(response.getSilentNodesList(), "the jobs and workers there are not counted");
         }
     }
 
@@ -121,12 +111,7 @@ final class Groups implements CommandGroup {
         }
 
         void requireAnswers(List<String> silent) {
-            if (!silent.isEmpty()) {
-                output().flush();
-                throw new CliException(
-                        CliException.TIMED_OUT,
-                        noAnswer(silent) + "; the jobs there may remain, so check GROUPS later");
-            }
+            requireAnswers(silent, "the jobs there may remain, so check GROUPS later");
         }
     }
 

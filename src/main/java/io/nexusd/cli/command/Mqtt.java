@@ -1,17 +1,13 @@
 package io.nexusd.cli.command;
 
-import io.nexusd.cli.CliException;
 import io.nexusd.cli.render.Cell;
 import io.nexusd.cli.render.Fields;
 import io.nexusd.cli.render.Table;
-import io.nexusd.cli.render.Text;
 import io.nexusd.proto.admin.EndMqttClientsRequest;
 import io.nexusd.proto.admin.EndMqttClientsResponse;
 import io.nexusd.proto.admin.GetMqttClientsRequest;
 import io.nexusd.proto.admin.GetMqttClientsResponse;
 import io.nexusd.proto.admin.MqttClient;
-import java.util.Collection;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
@@ -30,10 +26,6 @@ final class Mqtt implements CommandGroup {
     @Override
     public String defaultCommand() {
         return "LIST";
-    }
-
-    private static String noAnswer(Collection<String> nodes) {
-        return "no answer from " + Text.safe(Text.names(List.copyOf(nodes)));
     }
 
     /** Lists the sessions. */
@@ -74,14 +66,8 @@ final class Mqtt implements CommandGroup {
                     rows++;
                 }
             } while (page.getClientsCount() > 0 && rows < page.getConnected() + page.getAway());
-            if (!table.isEmpty() || output().isJson()) {
-                output().table(table);
-            } else {
-                output().line("There is no such MQTT session.");
-            }
-            if (!silent.isEmpty()) {
-                output().note(noAnswer(silent) + "; the sessions there are not listed");
-            }
+            output().table(table, "There is no such MQTT session.");
+            noteSilent(silent, "the sessions there are not listed");
         }
 
         private static void add(MqttClient client, Table table) {
@@ -119,13 +105,7 @@ final class Mqtt implements CommandGroup {
             output().fields(new Fields()
                     .add("ended", ended.getConnected() + ended.getAway())
                     .add("disconnected", ended.getConnected()));
-            if (ended.getSilentNodesCount() > 0) {
-                output().flush();
-                throw new CliException(
-                        CliException.TIMED_OUT,
-                        noAnswer(ended.getSilentNodesList())
-                                + "; the sessions there may remain, so check MQTT LIST later");
-            }
+            requireAnswers(ended.getSilentNodesList(), "the sessions there may remain, so check MQTT LIST later");
         }
     }
 }

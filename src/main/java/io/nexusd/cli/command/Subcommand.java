@@ -5,6 +5,7 @@ import io.nexusd.cli.client.DaemonClient;
 import io.nexusd.cli.render.Output;
 import io.nexusd.cli.render.Text;
 import io.nexusd.model.FilterHint;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -51,5 +52,24 @@ abstract class Subcommand implements Callable<Integer> {
     /** Tells the user about filters that have the wildcards of another system. */
     final void hintAt(List<String> filters) {
         filters.forEach(filter -> FilterHint.of(filter).ifPresent(hint -> output().note("hint: " + Text.safe(hint))));
+    }
+
+    /** Tells the user which nodes have not answered a query, if any. */
+    final void noteSilent(Collection<String> nodes, String consequence) {
+        if (!nodes.isEmpty()) {
+            output().note(noAnswer(nodes, consequence));
+        }
+    }
+
+    /** Fails if some nodes have not answered an action. */
+    final void requireAnswers(Collection<String> silent, String consequence) {
+        if (!silent.isEmpty()) {
+            output().flush();
+            throw new CliException(CliException.TIMED_OUT, noAnswer(silent, consequence));
+        }
+    }
+
+    private static String noAnswer(Collection<String> nodes, String consequence) {
+        return "no answer from " + Text.safe(Text.names(List.copyOf(nodes))) + "; " + consequence;
     }
 }

@@ -66,6 +66,15 @@ public final class Output {
         }
     }
 
+    /** The same, with a sentence for people in place of an empty table. */
+    public void table(Table table, String ifEmpty) {
+        if (json || !table.isEmpty()) {
+            table(table);
+        } else {
+            line(ifEmpty);
+        }
+    }
+
     /** Prints the fields one a line, or as one JSON object. */
     public void fields(Fields fields) {
         if (json) {

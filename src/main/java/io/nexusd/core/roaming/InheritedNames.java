@@ -1,12 +1,13 @@
 package io.nexusd.core.roaming;
 
 import io.nexusd.bus.Roaming.Parcel;
-import io.nexusd.codec.EnvelopeEncoder;
-import io.nexusd.codec.NameState;
+import io.nexusd.codec.NameStates;
 import io.nexusd.model.Bytes;
+import io.nexusd.model.Envelope;
 import io.nexusd.model.Loss;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SessionEpochs;
+import io.nexusd.proto.mqtt.Stored;
 import io.nexusd.proto.notes.Wire.Testament;
 import io.nexusd.proto.notes.Wire.Testaments;
 import io.nexusd.proto.notes.Wire.Title;
@@ -36,29 +37,19 @@ final class InheritedNames {
 
     /** The copy of a name whose messages stay on the disk of a node. It begins after them, and has a gap until that node returns. */
     static Testament afterStored(Parcel stored, NodeId holder) {
-        NameState name = NameState.decode(stored.state());
-        List<NameState.Gap> gaps = stored.messages().isEmpty()
-                ? List.of()
-                : List.of(new NameState.Gap(
-                        Loss.NODE_LOST,
-                        holder.value(),
-                        stored.messages().get(0).timestampMs(),
-                        stored.messages().get(stored.messages().size() - 1).timestampMs()));
+        Stored.Name.Builder name = NameStates.parse(stored.state()).toBuilder();
+        name.clearRetained().clearDropped().clearGaps();
+        List<Envelope> messages = stored.messages();
+        if (!messages.isEmpty()) {
+            name.addGapsBuilder()
+                    .setReason(Loss.NODE_LOST.name())
+                    .setOrigin(holder.value())
+                    .setFromMs(messages.get(0).timestampMs())
+                    .setUntilMs(messages.get(messages.size() - 1).timestampMs());
+        }
         return Testament.newBuilder()
                 .setTitle(stored.epoch())
-                .setWill(EnvelopeEncoder.toProto(new NameState(
-                                name.name(),
-                                name.caller(),
-                                name.filters(),
-                                name.maxQueued(),
-                                name.backpressure(),
-                                name.awayMs(),
-                                name.position(),
-                                List.of(),
-                                0,
-                                gaps,
-                                name.written())
-                        .encode()))
+                .setWill(name.build().toByteString())
                 .build();
     }
 

@@ -21,12 +21,12 @@ import io.nexusd.telemetry.Meters;
 import io.nexusd.transport.grpc.RequestHead;
 import io.nexusd.transport.grpc.StatusTexts;
 import io.nexusd.transport.http.DnsRebinding;
+import io.nexusd.transport.http.HttpAnswer;
 import io.nexusd.transport.listen.Callers;
 import io.nexusd.transport.listen.KeyWait;
 import io.nexusd.transport.listen.RebindableListener;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
@@ -42,7 +42,6 @@ import org.slf4j.LoggerFactory;
 public final class AdminVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(AdminVerticle.class);
     private static final long PING_INTERVAL_MS = 2000;
-    private static final int UNAUTHORIZED = 401;
 
     private final Bus bus;
     private Settings settings;
@@ -196,28 +195,29 @@ public final class AdminVerticle extends VerticleBase {
             return;
         }
         if (request.method() != HttpMethod.GET && request.method() != HttpMethod.HEAD) {
-            send(request, HttpAnswer.problem(405, "the admin port serves GET only"));
+            HttpAnswer.problem(405, "the admin port serves GET only").send(request);
             return;
         }
         Callers.Result identified = Callers.of(request, security.access(), audit);
         if (views.requirement(request.path()) != Requirement.NONE) {
             if (identified.refusal() != null) {
-                send(request, HttpViews.refused(identified.refusal()));
+                HttpViews.refused(identified.refusal()).send(request);
                 return;
             }
             if (security.tls().admin() == TlsMode.REQUIRED && !request.isSSL()) {
-                send(request, HttpAnswer.problem(403, "this path requires TLS; use https (admin.tls.mode)"));
+                HttpAnswer.problem(403, "this path requires TLS; use https (admin.tls.mode)")
+                        .send(request);
                 return;
             }
         }
         if (isHostChecked(request)) {
             Optional<String> refusal = ConsoleFrontend.refusalOfHost(request, settings);
             if (refusal.isPresent()) {
-                send(request, HttpAnswer.problem(421, refusal.get()));
+                HttpAnswer.problem(421, refusal.get()).send(request);
                 return;
             }
         }
-        views.get(identified.caller(), request.path(), request::params).onSuccess(answer -> send(request, answer));
+        views.get(identified.caller(), request.path(), request::params).onSuccess(answer -> answer.send(request));
     }
 
     /**
@@ -230,13 +230,5 @@ public final class AdminVerticle extends VerticleBase {
             case VIEW -> DnsRebinding.isPossible(request);
             default -> false;
         };
-    }
-
-    private static void send(HttpServerRequest request, HttpAnswer answer) {
-        request.response().setStatusCode(answer.status()).putHeader("content-type", answer.contentType());
-        if (answer.status() == UNAUTHORIZED) {
-            request.response().putHeader("www-authenticate", "Bearer");
-        }
-        RequestHead.respond(request, Buffer.buffer(answer.body()));
     }
 }

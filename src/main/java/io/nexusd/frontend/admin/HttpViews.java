@@ -14,6 +14,7 @@ import io.nexusd.security.Caller;
 import io.nexusd.security.Refusal;
 import io.nexusd.security.Requirement;
 import io.nexusd.transport.grpc.StatusTexts;
+import io.nexusd.transport.http.HttpAnswer;
 import io.nexusd.transport.http.Problem;
 import io.nexusd.transport.http.Router;
 import io.nexusd.transport.http.Router.Route;
@@ -30,8 +31,7 @@ import java.util.function.Supplier;
 
 /** The paths of the admin port outside the console: probes, metrics, and views such as /varz. */
 final class HttpViews {
-    private final Vertx vertx;
-    private final PrometheusMeterRegistry registry;
+
     private final EventLoopWatchdog watchdog;
     private final Readiness readiness;
     private final Supplier<Access> access;
@@ -46,15 +46,14 @@ final class HttpViews {
             Readiness readiness,
             Supplier<Access> access,
             Audit audit) {
-        this.vertx = vertx;
-        this.registry = registry;
+
         this.watchdog = watchdog;
         this.readiness = readiness;
         this.access = access;
         this.audit = audit;
         List.of("/livez", "/healthz", "/health").forEach(path -> routes.add(GET, path, NONE, request -> live()));
         List.of("/readyz", "/ready").forEach(path -> routes.add(GET, path, NONE, request -> ready()));
-        routes.add(GET, "/metrics", METRICS, request -> metrics());
+        routes.add(GET, "/metrics", METRICS, request -> HttpAnswer.metrics(vertx, registry::scrape));
         for (Route<Operations.Page> view : operations.views()) {
             routes.add(GET, view.path(), view.requirement(), request -> {
                 audit.administered(request.caller(), view.path());
@@ -104,15 +103,6 @@ final class HttpViews {
     }
 
     private Future<HttpAnswer> ready() {
-        return Future.succeededFuture(HttpAnswer.json(
-                readiness.isReady() ? 200 : 503,
-                new JsonObject().put("ready", readiness.isReady()).put("reasons", new JsonArray(readiness.reasons()))));
-    }
-
-    private Future<HttpAnswer> metrics() {
-        // A scrape reads every meter, which takes milliseconds.
-        return vertx.executeBlocking(registry::scrape)
-                .map(text -> new HttpAnswer(200, "text/plain; version=0.0.4; charset=utf-8", text))
-                .otherwise(e -> HttpAnswer.problem(500, String.valueOf(e.getMessage())));
+        return Future.succeededFuture(HttpAnswer.readiness(readiness.reasons()));
     }
 }

@@ -1,5 +1,7 @@
 package io.nexusd.frontend.grpc;
 
+import static io.nexusd.codec.GrpcStatusException.invalid;
+
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Retention;
 import io.nexusd.codec.EventSize;
@@ -125,10 +127,6 @@ final class RestoreCalls {
                 .or(() -> PayloadLimits.problemWithRetainedSize(
                         payload, settings.get().retained().maxBytes()))
                 .or(() -> size > limit ? Optional.of(EventSize.problem(size, limit)) : Optional.empty());
-    }
-
-    private static GrpcStatusException invalid(String text) {
-        return new GrpcStatusException(GrpcStatus.INVALID_ARGUMENT, text);
     }
 
     private static Envelope envelope(Message message, long nowMs, long nowNs) {

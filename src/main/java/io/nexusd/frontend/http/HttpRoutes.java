@@ -1,5 +1,7 @@
 package io.nexusd.frontend.http;
 
+import static io.nexusd.codec.GrpcStatusException.invalid;
+
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.model.Bytes;
@@ -173,10 +175,6 @@ final class HttpRoutes {
             case "base64" -> JsonMessages.Payload.BASE64;
             default -> throw invalid("payload must be base64, or absent for text where it is possible");
         };
-    }
-
-    private static GrpcStatusException invalid(String text) {
-        return new GrpcStatusException(GrpcStatus.INVALID_ARGUMENT, text);
     }
 
     private void retained(HttpExchange exchange, String topic) {

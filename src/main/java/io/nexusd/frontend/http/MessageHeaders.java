@@ -1,12 +1,13 @@
 package io.nexusd.frontend.http;
 
+import static io.nexusd.codec.GrpcStatusException.invalid;
+
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.telemetry.SafeText;
-import io.vertx.grpc.common.GrpcStatus;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -132,10 +133,6 @@ final class MessageHeaders {
             default ->
                 throw invalid("nexusd-wait-for must be accepted or delivered, not '" + SafeText.excerpt(value) + "'");
         };
-    }
-
-    private static GrpcStatusException invalid(String text) {
-        return new GrpcStatusException(GrpcStatus.INVALID_ARGUMENT, text);
     }
 
     /** Passes on the properties of a message, without headers whose names are not valid in HTTP. */

@@ -1,8 +1,8 @@
 package io.nexusd.frontend.http;
 
-import io.nexusd.codec.GrpcStatusException;
+import static io.nexusd.codec.GrpcStatusException.invalid;
+
 import io.nexusd.telemetry.SafeText;
-import io.vertx.grpc.common.GrpcStatus;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -73,9 +73,5 @@ final class UrlText {
                     .add(decode(WILDCARD.matcher(value).replaceAll("%2B").replace('+', ' ')));
         }
         return values;
-    }
-
-    private static GrpcStatusException invalid(String text) {
-        return new GrpcStatusException(GrpcStatus.INVALID_ARGUMENT, text);
     }
 }

@@ -1,5 +1,7 @@
 package io.nexusd.frontend.http;
 
+import static io.nexusd.codec.GrpcStatusException.invalid;
+
 import com.google.protobuf.ByteString;
 import io.nexusd.codec.EventSize;
 import io.nexusd.codec.GrpcStatusException;
@@ -180,10 +182,6 @@ final class WebSocketSession implements OpenCall {
         } catch (DecodeException | ClassCastException e) {
             throw invalid("a text message must be a JSON object");
         }
-    }
-
-    private static GrpcStatusException invalid(String text) {
-        return new GrpcStatusException(GrpcStatus.INVALID_ARGUMENT, text);
     }
 
     private void serve(JsonObject request, Object ref, int bytes) {

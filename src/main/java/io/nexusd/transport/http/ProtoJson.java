@@ -1,5 +1,7 @@
 package io.nexusd.transport.http;
 
+import static io.nexusd.codec.GrpcStatusException.invalid;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -9,7 +11,6 @@ import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import io.vertx.grpc.common.GrpcStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -146,10 +147,6 @@ public final class ProtoJson {
 
     private static GrpcStatusException wrong(String name, String expected) {
         return invalid("the field '" + SafeText.excerpt(name) + "' must be " + expected);
-    }
-
-    private static GrpcStatusException invalid(String text) {
-        return new GrpcStatusException(GrpcStatus.INVALID_ARGUMENT, text);
     }
 
     /** Returns a message with all of its fields, except for empty texts, absent messages, the error code of a success, the copies of what is no job, and no missed groups. */

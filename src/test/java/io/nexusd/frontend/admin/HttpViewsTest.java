@@ -25,6 +25,7 @@ import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.Meters;
+import io.nexusd.transport.http.HttpAnswer;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;

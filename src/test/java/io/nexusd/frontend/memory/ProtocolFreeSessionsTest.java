@@ -37,7 +37,7 @@ class ProtocolFreeSessionsTest {
         assertThat(loaded)
                 .contains("io.nexusd.core.session.service.Sessions", "io.nexusd.core.routing.RouterVerticle")
                 // The router has generated control messages (ADR 280).
-                .filteredOn(name -> !name.matches("io\\.nexusd\\.proto\\.(admin|jobs|notes|views)\\..*"))
+                .filteredOn(name -> !name.matches("io\\.nexusd\\.proto\\.(admin|jobs|mqtt|notes|views)\\..*"))
                 .noneMatch(name -> Stream.of(
                                 "io.grpc.",
                                 "io.vertx.grpc.",

@@ -1,6 +1,5 @@
 package io.nexusd.core.session.durable;
 
-import io.nexusd.codec.NameState;
 import io.nexusd.core.session.EndReason;
 import io.nexusd.core.session.Notice;
 import io.nexusd.core.session.QueuedMessage;
@@ -17,6 +16,11 @@ import java.util.List;
  * one it notes the losses for the next. Lives on the event loop of the sessions.
  */
 public final class NameSink implements SubscriberSink {
+    /** The last message that counts as processed because it was written. */
+    record Written(String origin, long number, long timestampMs) {
+        static final Written NONE = new Written("", 0, 0);
+    }
+
     private static final int MAX_GAPS = 16;
 
     /** The subscription. Its methods are called from within the session, so they must not call it. */
@@ -34,7 +38,7 @@ public final class NameSink implements SubscriberSink {
     private final Owner owner;
     private final List<Notice.Gap> gaps = new ArrayList<>(0);
     private long dropped;
-    private NameState.Written written = NameState.Written.NONE;
+    private Written written = Written.NONE;
     private Listener session;
     private boolean isStopped;
     /** Null while there is none, like its options. */
@@ -99,11 +103,11 @@ public final class NameSink implements SubscriberSink {
         return List.copyOf(gaps);
     }
 
-    NameState.Written written() {
+    Written written() {
         return written;
     }
 
-    void setWritten(NameState.Written last) {
+    void setWritten(Written last) {
         written = last;
     }
 
@@ -168,7 +172,7 @@ public final class NameSink implements SubscriberSink {
     private void noteWritten(QueuedMessage message) {
         Envelope envelope = message.envelope();
         if (message.deliveryId() == 0 && envelope.number() != 0 && message.kind() != QueuedMessage.Kind.RETAINED) {
-            written = new NameState.Written(envelope.source(), envelope.number(), envelope.timestampMs());
+            written = new Written(envelope.source(), envelope.number(), envelope.timestampMs());
         }
     }
 

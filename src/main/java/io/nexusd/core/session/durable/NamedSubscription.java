@@ -4,7 +4,8 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Roaming;
 import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.codec.EnvelopeEncoder;
-import io.nexusd.codec.NameState;
+import io.nexusd.codec.NameStates;
+import io.nexusd.codec.StoredCallers;
 import io.nexusd.core.session.AcknowledgementRules;
 import io.nexusd.core.session.EndReason;
 import io.nexusd.core.session.Notice;
@@ -20,6 +21,7 @@ import io.nexusd.model.NameTexts;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Position;
 import io.nexusd.model.Topic;
+import io.nexusd.proto.mqtt.Stored;
 import io.nexusd.proto.notes.Wire.Roll;
 import io.nexusd.proto.notes.Wire.Testament;
 import io.nexusd.proto.notes.Wire.Title;
@@ -114,27 +116,34 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
     /** Continues the name of another node, without a holder. */
     static NamedSubscription unpack(
             Services services, Parcel parcel, long arrivedNs, Journal journal, Consumer<NamedSubscription> onEnded) {
-        NameState state = NameState.decode(parcel.state());
-        NamedSubscription named = new NamedSubscription(services, parcel.epoch(), state.name(), journal, onEnded);
-        named.sinceNs = arrivedNs + (journal.downtimeMs() - state.awayMs()) * NS_PER_MS;
-        named.sink.addDropped(state.dropped());
-        named.sink.setWritten(state.written());
-        state.gaps()
-                .forEach(gap ->
-                        named.sink.addGap(new Notice.Gap(gap.reason(), gap.origin(), gap.fromMs(), gap.untilMs())));
+        Stored.Name state = NameStates.parse(parcel.state());
+        NamedSubscription named = new NamedSubscription(services, parcel.epoch(), state.getName(), journal, onEnded);
+        named.sinceNs = arrivedNs + (journal.downtimeMs() - state.getAwayMs()) * NS_PER_MS;
+        named.sink.addDropped(state.getDropped());
+        named.sink.setWritten(new NameSink.Written(
+                state.getWrittenOrigin(), state.getWrittenNumber(), state.getWrittenTimestampMs()));
+        gaps(state).forEach(named.sink::addGap);
         named.broughtGaps = named.sink.gaps().size();
         SubscribeOptions options = new SubscribeOptions(
-                "", state.filters(), "", state.maxQueued(), false, false, Optional.empty(), state.backpressure(), 0);
+                "",
+                state.getFiltersList(),
+                "",
+                state.getMaxQueued(),
+                false,
+                false,
+                Optional.empty(),
+                NameStates.backpressure(state),
+                0);
         named.open(
-                state.caller(),
+                StoredCallers.fromStored(state.getCaller()),
                 held(options, false),
-                new Remainder(messages(parcel, state, arrivedNs), state.position()));
+                new Remainder(messages(parcel, state, arrivedNs), NameStates.position(state)));
         named.copy();
         return named;
     }
 
-    private static List<QueuedMessage> messages(Parcel parcel, NameState state, long arrivedNs) {
-        Set<Integer> retained = new HashSet<>(state.retained());
+    private static List<QueuedMessage> messages(Parcel parcel, Stored.Name state, long arrivedNs) {
+        Set<Integer> retained = new HashSet<>(state.getRetainedList());
         return IntStream.range(0, parcel.messages().size())
                 .mapToObj(i -> new QueuedMessage(
                         parcel.messages().get(i),
@@ -147,7 +156,7 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
 
     /** Adds what an earlier copy of the name has and this one lacks. */
     void absorb(Parcel parcel) {
-        NameState earlier = NameState.decode(parcel.state());
+        Stored.Name earlier = NameStates.parse(parcel.state());
         List<QueuedMessage> lacking = matching(
                         new Remainder(messages(parcel, earlier, System.nanoTime()), Optional.empty()),
                         subscription.options())
@@ -158,19 +167,18 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
         if (parcel.epoch().getStamp() == epoch.getStamp() - 1
                 && holder == null
                 && subscription.brought().isPresent()
-                && earlier.position().isPresent()) {
+                && NameStates.position(earlier).isPresent()) {
             continueStandby(earlier, lacking);
             return;
         }
         subscription.merge(lacking.stream().map(QueuedMessage::envelope).toList());
         if (!lacking.isEmpty()) {
-            earlier.gaps().stream()
+            gaps(earlier)
                     .filter(gap -> !gap.origin().isEmpty() && !journal.passed().hasAnyOf(gap.origin()))
-                    .forEach(gap ->
-                            sink.notice(new Notice.Gap(gap.reason(), gap.origin(), gap.fromMs(), gap.untilMs())));
-            if (earlier.dropped() > 0) {
+                    .forEach(sink::notice);
+            if (earlier.getDropped() > 0) {
                 sink.notice(new Notice.BackpressureWarning(
-                        earlier.dropped(),
+                        earlier.getDropped(),
                         0,
                         subscription.waiting(),
                         0,
@@ -181,18 +189,18 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
     }
 
     /** Goes on from where a standby has got while this name was on the disk of a dead node, so that what the logs have lost since is no gap. */
-    private void continueStandby(NameState standby, List<QueuedMessage> lacking) {
+    private void continueStandby(Stored.Name standby, List<QueuedMessage> lacking) {
         Position loaded = subscription.brought().orElseThrow();
         Remainder own = leaveSession();
         List<QueuedMessage> messages = Stream.concat(own.messages().stream(), lacking.stream())
                 .sorted(Comparator.comparingLong(message -> message.envelope().number()))
                 .toList();
         sink.keepGaps(broughtGaps);
-        sink.addDropped(standby.dropped());
-        standby.gaps().stream()
+        sink.addDropped(standby.getDropped());
+        gaps(standby)
                 .filter(gap -> !loaded.reported().containsKey(gap.origin()))
-                .forEach(gap -> sink.addGap(new Notice.Gap(gap.reason(), gap.origin(), gap.fromMs(), gap.untilMs())));
-        Position position = standby.position().orElseThrow().joined(loaded);
+                .forEach(sink::addGap);
+        Position position = NameStates.position(standby).orElseThrow().joined(loaded);
         open(subscription.caller(), subscription.options(), new Remainder(messages, Optional.of(position)));
     }
 
@@ -240,13 +248,13 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
                 open(next.caller(), held(next.options(), false), matching(leaveSession(), next.options()));
             }
         }
-        sink.setWritten(NameState.Written.NONE);
+        sink.setWritten(NameSink.Written.NONE);
         connect(next);
     }
 
     /** Whether an application that does not acknowledge states that the end of the last stream has not reached it. */
     private boolean lacksWritten(NameHolder next) {
-        NameState.Written last = sink.written();
+        NameSink.Written last = sink.written();
         return next.options().acknowledgement().isEmpty()
                 && next.position()
                         .filter(has -> has.numbers().getOrDefault(last.origin(), has.floor()) < last.number())
@@ -396,21 +404,33 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
     /** The state with which the name continues at a position. */
     Bytes state(Optional<Position> position, List<Integer> retained) {
         SubscribeOptions options = subscription.options();
-        return new NameState(
-                        name,
-                        subscription.caller(),
-                        options.filters(),
-                        options.maxQueued(),
-                        options.backpressure(),
-                        awayMs(),
-                        position,
-                        retained,
-                        sink.dropped(),
-                        sink.gaps().stream()
-                                .map(gap -> new NameState.Gap(gap.reason(), gap.origin(), gap.fromMs(), gap.untilMs()))
-                                .toList(),
-                        sink.written())
-                .encode();
+        Stored.Name.Builder state = Stored.Name.newBuilder()
+                .setName(name)
+                .setCaller(StoredCallers.toStored(subscription.caller()))
+                .addAllFilters(options.filters())
+                .setMaxQueued(options.maxQueued())
+                .setBackpressure(options.backpressure().map(Enum::name).orElse(""))
+                .setAwayMs(awayMs())
+                .setPosition(position.map(Position::text).orElse(""))
+                .addAllRetained(retained)
+                .setDropped(sink.dropped())
+                .setWrittenOrigin(sink.written().origin())
+                .setWrittenNumber(sink.written().number())
+                .setWrittenTimestampMs(sink.written().timestampMs());
+        for (Notice.Gap gap : sink.gaps()) {
+            state.addGapsBuilder()
+                    .setReason(gap.reason().name())
+                    .setOrigin(gap.origin())
+                    .setFromMs(gap.fromMs())
+                    .setUntilMs(gap.untilMs());
+        }
+        return Bytes.wrap(state.build().toByteArray());
+    }
+
+    private static Stream<Notice.Gap> gaps(Stored.Name state) {
+        return state.getGapsList().stream()
+                .map(gap -> new Notice.Gap(
+                        Loss.valueOf(gap.getReason()), gap.getOrigin(), gap.getFromMs(), gap.getUntilMs()));
     }
 
     /** Brings the copy of the standby up to date, if the position has moved. */

@@ -22,10 +22,6 @@ final class ApiException extends RuntimeException {
         return status;
     }
 
-    static ApiException invalid(String detail) {
-        return new ApiException(400, detail);
-    }
-
     static ApiException of(Refusal refusal) {
         return new ApiException(refusal.httpStatus(), refusal.text());
     }

@@ -1,5 +1,6 @@
 package io.nexusd.frontend.admin.console;
 
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.frontend.admin.inspect.VisibleTopics;
 import io.nexusd.frontend.admin.json.JsonRenderer;
 import io.nexusd.frontend.admin.operation.ApiRequest;
@@ -110,7 +111,7 @@ final class LiveStreams {
                     // Only what every sample has.
                 }
                 default ->
-                    throw ApiException.invalid(
+                    throw GrpcStatusException.invalid(
                             "parts has '" + SafeText.of(name) + "'; it must be a list of peers, topics and clients");
             }
         }

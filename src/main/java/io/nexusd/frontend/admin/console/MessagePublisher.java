@@ -16,6 +16,7 @@ import io.nexusd.frontend.admin.operation.ApiRequest;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.MessageIds;
 import io.nexusd.model.Settings;
+import io.nexusd.proto.views.PublishBody;
 import io.nexusd.proto.views.PublishResult;
 import io.nexusd.security.Audit;
 import io.vertx.core.Future;
@@ -46,18 +47,20 @@ final class MessagePublisher {
     /** Clears the retained message of a topic. */
     Future<JsonObject> clearRetained(ApiRequest request) {
         String topic = request.required("topic", "/api/v1/retained?topic=sensors%2Fkitchen");
-        return publish(request, OutgoingMessage.clearing(topic));
+        return publish(
+                request,
+                PublishBody.newBuilder().setTopic(topic).setRetain(true).build());
     }
 
-    private Future<JsonObject> publish(ApiRequest request, OutgoingMessage message) {
+    private Future<JsonObject> publish(ApiRequest request, PublishBody message) {
         Publication publication = new PlainPublication(
-                message.topic(),
-                message.payload(),
-                message.contentType(),
-                message.retain(),
-                message.correlationId(),
-                message.ttlMs(),
-                message.headers());
+                message.getTopic(),
+                OutgoingMessage.payload(message),
+                message.getContentType(),
+                message.getRetain(),
+                message.getCorrelationId(),
+                message.getTtlMs(),
+                message.getHeadersMap());
         return bus.request(Membership.PEERS).compose(members -> {
             Publisher publisher =
                     new Publisher(members.self().id(), ids, settings, request::access, audit, bus.spans());
@@ -65,14 +68,17 @@ final class MessagePublisher {
             return refusal.isPresent()
                     ? Future.failedFuture(failure(refusal.get()))
                     : publisher
-                            .acceptOne(request.caller(), publication, envelope -> route(envelope, message.waitMs()))
+                            .acceptOne(
+                                    request.caller(),
+                                    publication,
+                                    envelope -> route(envelope, (int) message.getWaitMs()))
                             .map(result -> JsonRenderer.render("PublishResult", result.build()));
         });
     }
 
     private static ApiException failure(PublishRefusal refusal) {
         return switch (refusal.reason()) {
-            case INVALID -> ApiException.invalid(refusal.text());
+            case INVALID -> new ApiException(400, refusal.text());
             case TOO_LARGE -> new ApiException(413, refusal.text());
             case DENIED -> new ApiException(403, refusal.text());
             case LIMITED -> new ApiException(429, refusal.text());
