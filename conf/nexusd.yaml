@@ -19,7 +19,8 @@ node:
   # Address that other nodes dial to reach this node; by default the one that the routing table prefers.
   # Value: an IP address or a host name, without port; empty chooses one. Not set: first non-loopback address.
   advertise:
-  # Failure domain of this node, such as its host or rack. The second copy of a job goes to another one where there is one.
+  # Failure domain of this node, such as its host or rack. Replicas of jobs, durable subscriptions and wills go to another one
+  # where there is one.
   # Value: at most 253 characters; empty for none. Not set: none.
   zone:
 

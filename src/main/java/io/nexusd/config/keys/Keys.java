@@ -56,7 +56,7 @@ public final class Keys {
                     "node.zone",
                     ValueTypes.optionalText(253),
                     "mesh.gossip",
-                    "Failure domain of this node, such as its host or rack. The second copy of a job goes to another one where there is one.")
+                    "Failure domain of this node, such as its host or rack. Replicas of jobs, durable subscriptions and wills go to another one where there is one.")
             .defaultIs("none");
 
     static final Key<String> MESH_BIND = Key.of(
