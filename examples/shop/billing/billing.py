@@ -13,7 +13,8 @@ def bill(client: nexusd.Client, job: nexusd.Message) -> None:
     """Returning acknowledges the job. After an exception it comes again, and bad JSON is a dead letter at once."""
     order = job.json()
     invoice = {"cents": order["cents"], "text": f"{order['quantity']} x {order['item']}"}
-    client.publish("reminders/due", order["id"], delay=REMINDER_DELAY_S, dedup_id=order["id"])
+    order_id = str(order["id"])
+    client.publish("reminders/due", order_id, delay=REMINDER_DELAY_S, dedup_id=order_id)
     # A job can run twice after a failure. The id of the order lets receivers recognize a repeated invoice.
     client.publish(f"invoices/{order['id']}", json.dumps(invoice), content_type="application/json")
 
