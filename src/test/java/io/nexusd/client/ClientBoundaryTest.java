@@ -28,7 +28,7 @@ class ClientBoundaryTest {
             "transport.connect", "ClientOptions ConnectionActivity Connector HttpClients",
             "transport.grpc",
                     "CallEndHandler ClientCall GrpcDeframer GrpcFrames GzipMessage PartialMessage ServiceNames SpareArray StatusTexts StreamTokens",
-            "transport.http2", "ConnectionWrites FrameAssembly StreamWritability",
+            "transport.http2", "ConnectionWrites DirectWrites FrameAssembly StreamWritability",
             "transport.tls", "ClientKey ClientTls KeyStores TlsEngines TlsFailures");
 
     private static final Pattern USE =

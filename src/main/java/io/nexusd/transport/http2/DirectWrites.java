@@ -3,6 +3,7 @@ package io.nexusd.transport.http2;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -98,7 +99,7 @@ public final class DirectWrites {
             return;
         }
         Promise<Void> promise = written;
-        ByteBuf frame = context.alloc().ioBuffer(Http2FrameScanner.HEADER_BYTES + joinedBytes);
+        ByteBuf frame = context.alloc().ioBuffer(Http2CodecUtil.FRAME_HEADER_LENGTH + joinedBytes);
         frame.writeInt((joinedBytes << Byte.SIZE) | Http2FrameTypes.DATA)
                 .writeByte(0)
                 .writeInt(id);
