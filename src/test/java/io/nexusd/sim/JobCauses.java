@@ -27,7 +27,9 @@ final class JobCauses {
     /** Both holders of a job ended before another copy could be made, or a drain had nowhere to put it. */
     boolean explainUndone(Publication job) {
         List<Daemon> ended = daemons.stream()
-                .filter(daemon -> daemon.held.messages().contains(job))
+                // A job with a key can pass through its origin between the beginning and the end of a drain.
+                .filter(daemon -> daemon.held.messages().contains(job)
+                        || (daemon.equals(job.origin) && daemon.end != null && daemon.stopNs < job.answeredNs))
                 .toList();
         return ended.stream()
                 .filter(last -> last.heldAlone.messages().contains(job) && !reach.hasLeftItsDisk(last))

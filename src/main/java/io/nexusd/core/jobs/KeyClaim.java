@@ -9,7 +9,6 @@ import java.util.List;
 
 /** What this node knows of the holder of one group. Not thread-safe. */
 final class KeyClaim {
-    private static final int MAX_PROCESSES = 8;
 
     /** Claims that are equal by this differ at most in their revision. */
     static final Comparator<KeyHolder> BY_TERM =
@@ -34,9 +33,6 @@ final class KeyClaim {
     boolean hasOrderedRows;
 
     boolean isRestoring;
-
-    /** The earlier processes of this directory. */
-    List<String> processes = List.of();
 
     /** The names of the nodes whose data directories are awaited. */
     List<String> awaited = List.of();
@@ -71,17 +67,15 @@ final class KeyClaim {
 
     void restore(StoredKeyHolder row, long nowNs) {
         adopt(row.getHolder(), nowNs);
-        processes = row.getProcessesList();
+
         isRestoring = row.getHasOrderedJobs();
         hasOrderedRows |= isRestoring;
     }
 
-    Bytes row(NodeId self) {
+    Bytes row() {
         return Bytes.wrap(StoredKeyHolder.newBuilder()
                 .setHolder(holder)
                 .setHasOrderedJobs(hasOrderedRows)
-                .addProcesses(self.value())
-                .addAllProcesses(processes.subList(0, Math.min(processes.size(), MAX_PROCESSES)))
                 .build()
                 .toByteArray());
     }

@@ -3,11 +3,13 @@ package io.nexusd.core.jobs;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Polls;
+import io.nexusd.model.Bytes;
 import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.KeyHolder;
 import io.nexusd.proto.jobs.KeyNote;
 import io.nexusd.proto.jobs.KeyState;
+import io.nexusd.proto.jobs.StoredKeyHolder;
 import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.LinkedHashMap;
@@ -31,6 +33,7 @@ final class KeyHolders {
     private static final long FIRST_PAUSE_NS = 10_000_000L;
     private static final int MAX_DOUBLINGS = 6;
     private static final int CLAIM_BYTES = 700;
+    private static final int MAX_PROCESSES = 32;
 
     /** The ids and ordered jobs of this node. */
     interface Keys {
@@ -69,6 +72,9 @@ final class KeyHolders {
     private Optional<NodeId> standby = Optional.empty();
     private boolean isAnnouncementDue;
 
+    /** The earlier processes of this directory, the latest first. */
+    private List<String> processes = List.of();
+
     KeyHolders(JobTask.Parts parts, Supplier<JobRules> rules, Keys keys) {
         peers = parts.peers();
         groups = parts.groups();
@@ -80,6 +86,23 @@ final class KeyHolders {
         polls = new Polls<>(peers, KeyState.getDefaultInstance(), NotePeers.PATIENCE_NS, Integer.MAX_VALUE);
         startedNs = peers.clock().nowNs();
         backlog.keyQueues().onFirstJob(group -> setOrderedRows(attend(group), true));
+    }
+
+    void restore(String group, StoredKeyHolder row) {
+        if (group.isEmpty()) {
+            processes = row.getProcessesList();
+        } else {
+            claim(group).restore(row, peers.clock().nowNs());
+        }
+    }
+
+    /** Notes this process in its directory, before any claim can name it. */
+    void onRestored() {
+        StoredKeyHolder row = StoredKeyHolder.newBuilder()
+                .addProcesses(peers.self().value())
+                .addAllProcesses(processes.subList(0, Math.min(processes.size(), MAX_PROCESSES)))
+                .build();
+        disk.put(Table.KEY_HOLDERS, "", 0, Bytes.wrap(row.toByteArray()), null);
     }
 
     KeyClaim claim(String group) {
@@ -121,7 +144,7 @@ final class KeyHolders {
 
     private void store(KeyClaim claim) {
         if (disk.isOn()) {
-            disk.put(Table.KEY_HOLDERS, claim.group, 0, claim.row(peers.self()), null);
+            disk.put(Table.KEY_HOLDERS, claim.group, 0, claim.row(), null);
         }
     }
 
@@ -141,7 +164,7 @@ final class KeyHolders {
         KeyState.Builder state = KeyState.newBuilder()
                 .setHasKeys(hasKeys(claim))
                 .setKnewHolder(claim.wasMember)
-                .addAllProcesses(claim.processes);
+                .addAllProcesses(claim.node == null || isRunning(claim.node.value()) ? List.of() : processes);
         Stream.concat(Stream.ofNullable(claim.node).filter(peers::isMember), keys.replicated().stream())
                 .forEach(source -> state.addSources(source.value()));
         return state.build();

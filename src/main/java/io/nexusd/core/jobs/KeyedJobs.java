@@ -102,12 +102,16 @@ public final class KeyedJobs {
             if (row.table() == Table.JOB_IDS) {
                 backlog.ids().restore(RememberedIds.parseFrom(state));
             } else {
-                holders.claim(row.key())
-                        .restore(StoredKeyHolder.parseFrom(state), peers.clock().nowNs());
+                holders.restore(row.key(), StoredKeyHolder.parseFrom(state));
             }
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("the stored keys of '" + row.key() + "' are damaged; restore a backup", e);
         }
+    }
+
+    /** To be called after the last row. */
+    public void onRestored() {
+        holders.onRestored();
     }
 
     /** Offers a message to known groups, which are sorted. It is refused if all are full, unless it has other receivers. */

@@ -140,6 +140,7 @@ public final class JobService implements NoteExchange.Protocol, Dispatch.Backlog
                 ? disk.load(Storage.Table.PAUSES, node.pauses()::restore)
                         .compose(v -> storage.restore(node.restoration()))
                         .compose(v -> disk.load(Storage.Table.KEY_HOLDERS, node.keyed()::restore))
+                        .onSuccess(v -> node.keyed().onRestored())
                         .compose(v -> disk.load(Storage.Table.JOB_IDS, node.keyed()::restore))
                         .onSuccess(v -> meters.update(node, rules.backlogBytes()))
                 : Future.succeededFuture();
