@@ -53,6 +53,7 @@ public enum MeterId {
     JOBS_DONE("nexusd.jobs.done", Kind.COUNTER, "Jobs of this node that workers have completed", "group", "filter"),
     JOBS_MISSED(
             "nexusd.jobs.missed", Kind.COUNTER, "Messages that a full group did not get, although other receivers did"),
+    JOBS_DEDUP_IDS("nexusd.jobs.dedup.ids", Kind.GAUGE, "Deduplication ids that this node remembers"),
     JOBS_LOST(
             "nexusd.jobs.lost", Kind.COUNTER, "Jobs that this node has removed although nobody asked for it", "cause"),
     JOBS_PAUSED_SECONDS(

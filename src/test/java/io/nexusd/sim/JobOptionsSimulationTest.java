@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.memory.Heap;
 import io.nexusd.proto.jobs.ChangeJobsRequest;
 import io.nexusd.proto.jobs.JobState;
 import io.nexusd.proto.sidecar.AckRequest;
@@ -18,8 +19,13 @@ import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.sim.load.Simulated;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -245,5 +251,57 @@ class JobOptionsSimulationTest {
         assertThat(b.client().publish(job(DEDUP_ID, "a")).getDuplicate()).isTrue();
         assertThat(a.take("w", "j/#")).isEqualTo(ids);
         a.awaitBalance();
+    }
+
+    @ParameterizedTest(name = "disks: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldCarryAFullBacklogOfOrderedJobsThroughARolloutAndAKill(boolean hasDisks) {
+        start(JobDesk.mesh(11, 3, hasDisks).memory(Heap.MIN_LIMIT_BYTES));
+        Map<String, List<String>> byKey = new TreeMap<>();
+        for (int key = 0; key < 6; key++) {
+            byKey.put(
+                    "k" + key,
+                    confirmed(a.publish(
+                            GrpcClient.message("j/a", "x".repeat(64 * 1024)).putHeaders(ORDER_KEY, "k" + key), 100)));
+        }
+        sim.run(ofSeconds(2));
+        assertThat(sim.node(0).metric("nexusd_jobs_bytes"))
+                .isGreaterThan(0.9 * sim.node(0).metric("nexusd_jobs_limit_bytes"));
+        for (SimNode node : sim.nodes()) {
+            node.stop().start();
+            sim.awaitMesh();
+        }
+        sim.run(ofSeconds(3));
+        Collections.max(sim.nodes(), Comparator.comparingDouble(node -> node.metric("nexusd_jobs_bytes")))
+                .kill()
+                .start();
+        sim.awaitMesh().run(ofSeconds(10));
+        assertThat(b.work(JobDesk.worker("w", "j/#"), null).stream()
+                        .collect(Collectors.groupingBy(
+                                job -> job.getHeadersOrThrow(ORDER_KEY),
+                                Collectors.mapping(Message::getMessageId, Collectors.toList()))))
+                .isEqualTo(byKey);
+        sim.check();
+    }
+
+    @Test
+    void shouldRefuseNewIdsAtTheirLimitAndKeepTheOldOnes() {
+        start(JobDesk.mesh(12, 2, false).memory(Heap.MIN_LIMIT_BYTES).set("jobs.groups", "w/j/#"));
+        PublishResponse last = null;
+        for (int from = 0; last == null || last.getSuccess(); from += 2000) {
+            List<PublishRequest> jobs = IntStream.range(from, from + 2000)
+                    .mapToObj(id -> job(DEDUP_ID, id).clearPayload().setTtlMs(1).build())
+                    .toList();
+            last = a.client().stream("PublishStream", jobs, PublishResponse.parser())
+                    .get(1999);
+            sim.run(ofSeconds(1));
+        }
+        assertThat(last.toString()).contains("jobs.dedup-window-ms");
+        double ids = sim.node(0).metric("nexusd_jobs_dedup_ids");
+        sim.node(0).stop();
+        sim.run(ofSeconds(1));
+        assertThat(sim.node(1).metric("nexusd_jobs_dedup_ids")).isEqualTo(ids).isGreaterThan(10_000);
+        assertThat(b.client().publish(job(DEDUP_ID, 0)).getDuplicate()).isTrue();
+        sim.check();
     }
 }

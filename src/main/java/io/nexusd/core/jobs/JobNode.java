@@ -418,9 +418,19 @@ public final class JobNode {
                 + backlog.spill().jobs();
     }
 
-    /** The memory of the jobs that this node owns. */
+    /** The memory of the jobs that this node owns, with their ids and keys. */
     public long bytes() {
         return backlog.memory();
+    }
+
+    /** The part of that which counts for {@code jobs.backlog-bytes}. */
+    public long backlogBytes() {
+        return backlog.bytes();
+    }
+
+    /** The number of ids that this node remembers. */
+    public long ids() {
+        return backlog.ids().table().bytes() / IdTable.ENTRY_BYTES;
     }
 
     /** The memory of the table of groups. */

@@ -33,6 +33,7 @@ final class JobMeters {
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong limit = new AtomicLong();
     private final AtomicLong copies = new AtomicLong();
+    private final AtomicLong ids = new AtomicLong();
 
     JobMeters(Meters meters) {
         registry = meters.registry();
@@ -40,11 +41,13 @@ final class JobMeters {
         meters.gauge(MeterId.JOBS_BYTES, bytes);
         meters.gauge(MeterId.JOBS_LIMIT_BYTES, limit);
         meters.gauge(MeterId.JOBS_COPIES, copies);
+        meters.gauge(MeterId.JOBS_DEDUP_IDS, ids);
     }
 
     void update(JobNode node, long limitBytes) {
         queued.set(node.queued());
-        bytes.set(node.bytes());
+        bytes.set(node.backlogBytes());
+        ids.set(node.ids());
         limit.set(limitBytes);
         copies.set(node.copies());
         Set<String> ended = new HashSet<>(byGroup.keySet());
