@@ -16,6 +16,13 @@ enum PlantedFault {
     HEIR_DROPS_HANDED_JOBS("core/jobs/Adoption", "copies.take(owner, job))", "copies.take(owner, job)).skip(1)"),
     LEASES_OF_A_DEAD_NODE_STAY("core/jobs/JobNode", "grants.onDown(peer);", ""),
 
+    IDS_HAVE_NO_REPLICA("core/jobs/OwnedIds", "replication.onAdded(entry);", ""),
+    HOLDER_BEGINS_BEFORE_THE_HANDOVER(
+            "core/jobs/KeyHolders", "claim.isReady = !others.getHasKeys() &&", "claim.isReady ="),
+    RETRY_RELEASES_ITS_KEY(
+            "core/jobs/KeyQueues",
+            "wanted == State.CLOSED ||",
+            "wanted == State.CLOSED || job.status.deliveries() > 0 ||"),
     NODE_LOST_IS_NOT_REPORTED(
             "core/session/resume/CatchUp", "!(isLost && cursor.isReported(origin, found.lostSince()))", "!isLost"),
     DRAIN_DROPS_INHERITED_LOGS("core/replay/LogHandover", "unsent.add(new Parcel(List.of(), List.of(log)))", "{}"),
