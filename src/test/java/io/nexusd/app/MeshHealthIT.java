@@ -166,6 +166,38 @@ class MeshHealthIT {
         });
     }
 
+    @Test
+    void shouldServeADeclaredQueryOfAllNodesOverGrpcAndHttp() {
+        eventually(() -> {
+            for (JsonObject memory : List.of(
+                    cli("--json", "CALL", "GetMeshMemory").objects().get(0),
+                    new JsonObject(NODES.get(0).body("/api/v1/memory")))) {
+                assertThat(memory.getJsonArray("silent_nodes")).isEmpty();
+                assertThat(memory.getJsonArray("nodes").stream().map(JsonObject.class::cast))
+                        .allMatch(node -> !node.getJsonObject("memory")
+                                .getJsonObject("budget_held")
+                                .isEmpty())
+                        .extracting(node -> node.getString("name"))
+                        .containsExactlyInAnyOrder("node-0", "node-1", "node-2", "node-3", "node-4");
+            }
+        });
+    }
+
+    @Test
+    void shouldSayWhatIsWrongWithACall() {
+        int port = NODES.get(0).appPort();
+        assertThat(CliRun.start("127.0.0.1", port, "", "CALL", "Watch").ends(2).err())
+                .contains("GetInfo");
+        assertThat(CliRun.start("127.0.0.1", port, "", "CALL", "Explain", "[")
+                        .ends(2)
+                        .err())
+                .contains("no JSON object");
+        assertThat(CliRun.start("127.0.0.1", port, "", "CALL", "Explain", "{\"x\": 1}")
+                        .ends(2)
+                        .err())
+                .contains("there are topic");
+    }
+
     private static void eventually(ThrowingRunnable assertion) {
         await().atMost(LIMIT).pollInterval(Duration.ofMillis(500)).untilAsserted(assertion);
     }

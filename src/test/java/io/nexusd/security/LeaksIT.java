@@ -57,6 +57,7 @@ class LeaksIT {
 
     /** The arguments of the commands that need some. All others run without. */
     private static final Map<String, List<String>> ARGUMENTS = Map.ofEntries(
+            Map.entry("CALL", List.of("GetRetained", "{\"max_payload_bytes\": 100}")),
             Map.entry("CLIENT INFO", List.of("sub-")),
             Map.entry("DEBUG OBJECT", List.of(TOPIC)),
             Map.entry("DEBUG SLEEP", List.of("1")),

@@ -31,6 +31,8 @@ import io.vertx.grpc.common.GrpcStatus;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** The operations on acknowledged groups. A group that the access rules hide from a caller does not exist for it. */
 record GroupCalls(Bus bus, Audit audit) {
@@ -45,11 +47,15 @@ record GroupCalls(Bus bus, Audit audit) {
                 "GetGroups",
                 INSPECT,
                 GetGroupsRequest.getDefaultInstance(),
-                (call, request) -> list(call, count(), (one, other) -> 0));
+                (call, request) -> list(call, count(), groups -> groups));
         all.add("PurgeGroup", ADMINISTER, PurgeGroupRequest.getDefaultInstance(), this::purge);
         all.add("DeleteGroup", ADMINISTER, DeleteGroupRequest.getDefaultInstance(), this::delete);
         CachedAnswer<GroupTotals> cached = new CachedAnswer<>(this::count);
-        all.page("/api/v1/groups", INSPECT, "JobGroups", (call, request) -> list(call, cached.get(), FULLEST_FIRST));
+        all.page(
+                "/api/v1/groups",
+                INSPECT,
+                "JobGroups",
+                (call, request) -> list(call, cached.get(), groups -> groups.sorted(FULLEST_FIRST)));
     }
 
     private Future<GroupTotals> count() {
@@ -59,10 +65,11 @@ record GroupCalls(Bus bus, Audit audit) {
                         : MeshCalls.survey(bus, Subject.SUBJECT_GROUPS).map(SurveyResults::groups));
     }
 
-    private static Future<GetGroupsResponse> list(Call call, Future<GroupTotals> counted, Comparator<JobGroup> order) {
+    private static Future<GetGroupsResponse> list(
+            Call call, Future<GroupTotals> counted, UnaryOperator<Stream<JobGroup>> order) {
         return counted.map(call.visible()::ofGroups)
                 .map(totals -> GetGroupsResponse.newBuilder()
-                        .addAllGroups(render(totals).stream().sorted(order).toList())
+                        .addAllGroups(order.apply(render(totals).stream()).toList())
                         .addAllSilentNodes(totals.silent())
                         .build());
     }

@@ -43,7 +43,7 @@ public final class Operations {
     /** The entries of all lists of a view such as /peerz together, which bounds it to a few megabytes. */
     public static final int MAX_VIEW_ENTRIES = 10_000;
 
-    /** Answers a request, or refuses it with a {@link GrpcStatusException}. Any other failure means that a component did not reply. */
+    /** Answers a request, or refuses it with a {@code GrpcStatusException}. Any other failure means that a component did not reply. */
     @FunctionalInterface
     interface Handler<Q> {
         Future<? extends Message> answer(Call call, Q request);
