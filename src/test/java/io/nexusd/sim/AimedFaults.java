@@ -31,6 +31,7 @@ final class AimedFaults {
         List<Runnable> sequences = new ArrayList<>(List.of(
                 this::endHoldersOfJobs,
                 this::endOwnerAtConfirmation,
+                this::endNodeOfWorker,
                 this::drainHoldersOfLog,
                 this::cutOffSubscriber,
                 this::killOrigin,
@@ -70,6 +71,18 @@ final class AimedFaults {
         sim.slow(List.of(owner), others(owner), between(20, 300));
         publish(owner, RandomRun.UNATTENDED);
         owner.vanish();
+    }
+
+    /** The owner stays, so no later takeover makes up for a lease that it has not ended. */
+    private void endNodeOfWorker() {
+        Worker slow = sim.worker("workers", "jobs/#", index(nodes.get(0))).takes(Duration.ofHours(1));
+        List<Publication> jobs = publish(nodes.get(1), "jobs/aimed");
+        sim.run(between(0, 500));
+        end(nodes.get(0));
+        slow.application().kill();
+        Worker next = sim.worker("workers", "jobs/#", index(nodes.get(2)));
+        sim.await("the jobs of a worker whose node has ended", () -> next.done().containsAll(jobs));
+        next.application().close();
     }
 
     /** The messages are only in a log, which moves twice before their subscriber can read it. */

@@ -13,7 +13,7 @@ enum PlantedFault {
     JOB_IS_CONFIRMED_BEFORE_ITS_COPY(
             "core/jobs/Replication", "hasAcknowledged(waiters.peek().through())", "hasAcknowledged(0)"),
     STANDBY_IS_NEVER_REPLACED("core/cluster/Standby", "!exists() && isWanted", "serial == 0 && isWanted"),
-    HEIR_DROPS_HANDED_JOBS("core/jobs/Adoption", "taken = jobs.stream()", "taken = jobs.stream().skip(1)"),
+    HEIR_DROPS_HANDED_JOBS("core/jobs/Adoption", "adopt(taken,", "adopt(taken.stream().skip(1).toList(),"),
     LEASES_OF_A_DEAD_NODE_STAY("core/jobs/JobNode", "grants.onDown(peer);", ""),
 
     IDS_HAVE_NO_REPLICA("core/jobs/OwnedIds", "replication.onAdded(entry);", ""),
