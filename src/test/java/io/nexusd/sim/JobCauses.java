@@ -8,7 +8,7 @@ import io.nexusd.sim.Timeline.Period;
 import java.util.Collection;
 import java.util.List;
 
-/** The limits of the promises in docs/reference/jobs.md, judged by the daemons that held a message and by the faults between them. */
+/** The limits of the promises in docs/concepts/jobs.md, judged by the daemons that held a message and by the faults between them. */
 final class JobCauses {
     private final Simulation sim;
     private final Timeline timeline;
