@@ -136,4 +136,8 @@ final class DeliveryRound {
     long nowNs() {
         return nowNs;
     }
+
+    boolean hasSubscribersBehind() {
+        return behind != null;
+    }
 }

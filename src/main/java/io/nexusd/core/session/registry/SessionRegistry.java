@@ -96,6 +96,8 @@ public final class SessionRegistry {
     private long lastSerial;
     private long tickTimer = NO_TIMER;
     private boolean flushScheduled;
+    private final WideFlush wide = new WideFlush();
+    private long wideTimer = NO_TIMER;
 
     /** The ids of one principal. An application may choose an id, so those of others have no effect on its own. */
     private record Key(String principal, String id) {
@@ -311,6 +313,9 @@ public final class SessionRegistry {
             round.reply().delay();
             afterFlush.add(round.reply()::proceed);
         }
+        if (round.hasSubscribersBehind() || memory.bytes() > memory.allowance() / 4) {
+            wide.hurry();
+        }
         scheduleFlush();
         return round.end(deliver.elsewhere());
     }
@@ -349,6 +354,7 @@ public final class SessionRegistry {
         if (!delivery.assignments().isEmpty()) {
             deliverToGroups(delivery, run[0], first, round);
         }
+        wide.onQueued(run.length, delivery.targets(), round.nowNs());
         return run.length;
     }
 
@@ -439,6 +445,12 @@ public final class SessionRegistry {
 
     /** Performs the periodic work of the next sessions, and ends those that were not resumed in time. */
     public void tick() {
+        if (wideTimer != NO_TIMER) {
+            vertx.cancelTimer(wideTimer);
+            wideTimer = NO_TIMER;
+            wide.hurry();
+            flush();
+        }
         if (sweep.isComplete()) {
             sweep = sweep.next(byId.values());
         }
@@ -469,6 +481,13 @@ public final class SessionRegistry {
     }
 
     private void scheduleFlush() {
+        if (wideTimer != NO_TIMER) {
+            if (!wide.isDue(unflushed.size(), System.nanoTime())) {
+                return;
+            }
+            vertx.cancelTimer(wideTimer);
+            wideTimer = NO_TIMER;
+        }
         if (!flushScheduled && (!unflushed.isEmpty() || !afterFlush.isEmpty())) {
             flushScheduled = true;
             vertx.runOnContext(v -> flush());
@@ -478,6 +497,14 @@ public final class SessionRegistry {
     private void flush() {
         flushScheduled = false;
         long nowNs = System.nanoTime();
+        if (wide.waits(unflushed.size(), nowNs)) {
+            wideTimer = vertx.setTimer(WideFlush.WAIT_MS, timer -> {
+                wideTimer = NO_TIMER;
+                // Behind the deliveries of what this turn has read.
+                scheduleFlush();
+            });
+            return;
+        }
         List<Session> ready = new ArrayList<>(unflushed);
         unflushed.clear();
         boolean several = ready.size() > 1;
