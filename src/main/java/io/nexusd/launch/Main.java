@@ -58,7 +58,7 @@ public final class Main {
             case "data" -> exit(InspectCommand.run(rest, System.out, System.err));
             case "acl" -> exit(AclCommand.run(rest, System.getenv(), System.out, System.err));
             case "token" -> exit(TokenCommand.run(rest, System.out, System.err));
-            case "cds-train-cli" -> exit(CdsTraining.run());
+            case "cds-train-cli" -> exit(CdsTraining.run(rest));
             case "cds-train-daemon" -> DaemonTraining.run(rest);
             case "cds-train-traffic" -> exit(TrafficTraining.run(rest));
             case "cds-train-resume" -> exit(ResumeTraining.run(rest));
@@ -74,6 +74,7 @@ public final class Main {
         avoidClearingBuffers();
         avoidSearchForMachineId();
         avoidFlightRecorder();
+        avoidLeakDetection();
         avoidEncryptionOfKeys();
     }
 
@@ -116,6 +117,11 @@ public final class Main {
      */
     static void avoidEncryptionOfKeys() {
         System.getProperties().putIfAbsent("keystore.pkcs12.keyPbeIterationCount", "1");
+    }
+
+    /** Netty would record a stack trace for one buffer in 128. The option {@code -Dio.netty.leakDetection.level=simple} restores that. */
+    private static void avoidLeakDetection() {
+        System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
     }
 
     private static PrintStream utf8(OutputStream stream) {

@@ -11,12 +11,12 @@ import java.time.Duration;
  */
 final class TrafficTraining {
     /** The JVM keeps the profile of a method that was called some thousand times. */
-    private static final int ROUNDS = 12_000;
+    private static final int ROUNDS = 8_000;
 
     private static final int ROUNDS_PER_JOB = 4;
     private static final int TOPICS = 500;
     private static final int PAYLOAD_BYTES = 300;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private TrafficTraining() {}
 

@@ -115,4 +115,15 @@ public record Endpoint(String host, int port) {
     public String toString() {
         return bracketedHost() + ":" + port;
     }
+
+    // Written out, because the JVM takes 20 ms to generate the first such method of a record, in each command.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Endpoint that && port == that.port && host.equals(that.host);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * host.hashCode() + port;
+    }
 }

@@ -183,7 +183,7 @@ public final class CommandContext implements AutoCloseable {
 
     /** Sets them. In a prompt, each line without such options leaves the connection as it is. */
     void client(ClientOptions changed, Supplier<Function<Endpoint, ClientBuilder>> changedClients) {
-        if (!changed.equals(ClientOptions.PLAIN)) {
+        if (!changed.isPlain()) {
             options = changed;
             clients = changedClients.get();
         }

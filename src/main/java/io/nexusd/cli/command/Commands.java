@@ -11,6 +11,7 @@ import io.nexusd.model.Version;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,7 +32,12 @@ import picocli.CommandLine.ScopeType;
             "Commands are case-insensitive. Exit codes: 0 done, 1 failed, 2 usage, 3 unreachable, 4 denied, 5 timed out,"
                     + " 6 rejected by the daemon."
         },
-        subcommands = {
+        synopsisSubcommandLabel = "COMMAND")
+public final class Commands {
+    private static final String HELP = "--help";
+    public static final String VERSION = "--version";
+
+    private static final List<Class<?>> ALL = List.of(
             Discover.class,
             Connect.class,
             Connect.Disconnect.class,
@@ -56,12 +62,7 @@ import picocli.CommandLine.ScopeType;
             Invoke.class,
             Help.class,
             Help.Clear.class,
-            Help.Quit.class
-        },
-        synopsisSubcommandLabel = "COMMAND")
-public final class Commands {
-    private static final String HELP = "--help";
-    public static final String VERSION = "--version";
+            Help.Quit.class);
 
     @Option(
             names = {"-h", "--host"},
@@ -111,9 +112,16 @@ public final class Commands {
 
     /** Returns a parser of command lines. Its commands share the context. */
     public static CommandLine parser(CommandContext context) {
+        return parser(context, List.of());
+    }
+
+    /** Returns a parser for one command line. If that names a command, the others are left out, because their models are slow to build. */
+    public static CommandLine parser(CommandContext context, List<String> words) {
         PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
-        CommandLine commandLine = new CommandLine(new Commands(context))
+        CommandLine commandLine = new CommandLine(new Commands(context));
+        needed(commandLine.getCommandSpec(), words).forEach(commandLine::addSubcommand);
+        commandLine
                 .setSubcommandsCaseInsensitive(true)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 // The last one applies, so that options on the command line override those in a shell alias.
@@ -136,6 +144,26 @@ public final class Commands {
             }
         });
         return commandLine;
+    }
+
+    private static List<Class<?>> needed(CommandSpec root, List<String> words) {
+        int at = 0;
+        while (at < words.size() && root.optionsMap().containsKey(words.get(at))) {
+            at += 1 + root.optionsMap().get(words.get(at)).arity().min();
+        }
+        if (at >= words.size() || words.contains(HELP)) {
+            return ALL;
+        }
+        String name = words.get(at).toUpperCase(Locale.ROOT);
+        for (Class<?> type : ALL) {
+            Command command = type.getAnnotation(Command.class);
+            if (type != Help.class
+                    && (command.name().equals(name)
+                            || List.of(command.aliases()).contains(name))) {
+                return List.of(type);
+            }
+        }
+        return ALL;
     }
 
     /** Adds the option --help to a command and its subcommands. */

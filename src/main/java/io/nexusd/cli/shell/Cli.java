@@ -7,6 +7,7 @@ import io.nexusd.cli.command.Help;
 import io.nexusd.cli.render.Output;
 import io.nexusd.cli.render.Screen;
 import io.nexusd.model.Signals;
+import io.nexusd.transport.connect.ClientClasses;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,6 +16,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
@@ -37,10 +39,13 @@ public final class Cli {
      */
     public static int run(String[] args, InputStream in, OutputStream out, PrintStream err) {
         disableUnusedFeatures();
+        CompletableFuture<Void> libraries = ClientClasses.initialize();
         Screen screen = Screen.detect();
         try (CommandContext context = new CommandContext(in, new Output(out, err, screen, false))) {
-            CommandLine commands = Commands.parser(context);
-            if (needsPrompt(commands, args)) {
+            CommandLine commands = Commands.parser(context, List.of(args));
+            boolean needsPrompt = needsPrompt(commands, args);
+            libraries.join();
+            if (needsPrompt) {
                 return prompt(context, commands, args, screen);
             }
             Signals.handle("INT", () -> {
@@ -73,6 +78,8 @@ public final class Cli {
         System.setProperty("vertx.disableDnsResolver", "true");
         System.setProperty("vertx.disableMetrics", "true");
         System.setProperty("io.netty.jfr.enabled", "false");
+        System.setProperty("picocli.disable.closures", "true");
+        System.setProperty("picocli.converters.excludes", "java.sql.*");
     }
 
     /** True if the arguments name no command. Arguments that cannot be parsed count as a command, whose error is reported. */

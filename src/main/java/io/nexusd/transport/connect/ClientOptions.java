@@ -58,4 +58,9 @@ public record ClientOptions(
                 isThisHost || tls.isPresent() ? refreshed().token() : Optional.empty(),
                 Optional.empty());
     }
+
+    /** Whether these equal {@link #PLAIN}. The first comparison of records takes 20 ms of a command. */
+    public boolean isPlain() {
+        return tls.isEmpty() && serverName.isEmpty() && token.isEmpty() && socket.isEmpty() && tokenFile.isEmpty();
+    }
 }
