@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * something. Elastic holders share the rest, and each keeps itself within its {@link #allowance}. Thread-safe; like a meter, it is read and
  * written on any event loop.
  */
+@SuppressWarnings("EnumOrdinal") // The order of the holders is their rank, and is never stored.
 public final class MemoryBudget {
     private static final Holder[] HOLDERS = Holder.values();
 

@@ -207,4 +207,21 @@ class OutboxTest {
         }
         return taken;
     }
+
+    @Test
+    void shouldAllowALateAcknowledgementOnlyWhileNothingWaitsForIt() {
+        Outbox outbox = new Outbox(32, 1 << 20, 1);
+        offer(outbox, entry("plain", 0));
+        assertThat(outbox.nextBatch(0).ackMayWait()).isTrue();
+        assertThat(outbox.isWindowFull(1)).isFalse();
+
+        Outbox.Entry awaited = entry("awaited", 0);
+        awaited.confirmedAs(7);
+        offer(outbox, awaited);
+        assertThat(outbox.nextBatch(0).ackMayWait()).isFalse();
+        assertThat(outbox.isWindowFull(1)).isTrue();
+
+        offer(outbox, entry("above a sixteenth", 0));
+        assertThat(outbox.nextBatch(0).ackMayWait()).isFalse();
+    }
 }

@@ -23,6 +23,8 @@ public final class Host implements Executor {
     public static final long POD_BYTES = 179L << 20;
 
     final World world;
+    long tasks;
+    long socketWrites;
     final InetAddress address;
     final long bootNs;
     final int processors;
@@ -135,5 +137,15 @@ public final class Host implements Executor {
         return sockets.stream()
                 .filter(socket -> socket.remote.getAddress().getHostAddress().equals(ip))
                 .count();
+    }
+
+    /** The number of tasks that its event loops were given. */
+    public long tasks() {
+        return tasks;
+    }
+
+    /** The number of system calls that have written to its sockets. */
+    public long socketWrites() {
+        return socketWrites;
     }
 }

@@ -73,6 +73,7 @@ final class Loop extends AbstractScheduledEventExecutor implements EventLoop {
 
     @Override
     public void execute(Runnable task) {
+        host.tasks++;
         add(tasks, task);
     }
 

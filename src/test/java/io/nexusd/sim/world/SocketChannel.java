@@ -98,6 +98,7 @@ final class SocketChannel extends AbstractChannel implements DuplexChannel {
         if (socket.isReset) {
             throw new IOException("Broken pipe");
         }
+        ((Loop) eventLoop()).host.socketWrites++;
         socket.onReady = this::select;
         while (!waiting.isEmpty() && socket.room() > 0) {
             int limit = Math.min(socket.room(), PACKET_BYTES);
