@@ -12,6 +12,7 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.EncodedForm;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Envelopes;
+import io.nexusd.model.JobHeaders;
 import io.nexusd.model.Topic;
 import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.PublishRequest;
@@ -49,9 +50,19 @@ class PublishRequestDecoderTest {
                         .isInstanceOf(GrpcStatusException.class);
                 continue;
             }
-            assertRead(mangled, expected);
+            assertRead(mangled, withJobFieldsApplied(expected));
         }
         assertThat(refused).isPositive();
+    }
+
+    /** A changed byte may become the tag of such a field. */
+    private static PublishRequest withJobFieldsApplied(PublishRequest request) {
+        return request.toBuilder()
+                .clearHeaders()
+                .putAllHeaders(
+                        JobHeaders.withFields(request.getHeadersMap(), request.getRequireJob(), request.getResendId()))
+                .setTopic(request.getJobTopic().isEmpty() ? request.getTopic() : request.getJobTopic())
+                .build();
     }
 
     private void assertRead(byte[] bytes, PublishRequest expected) throws InvalidProtocolBufferException {
