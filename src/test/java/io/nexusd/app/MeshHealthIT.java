@@ -198,6 +198,11 @@ class MeshHealthIT {
                 .contains("there are topic");
     }
 
+    @Test
+    void shouldListNamesWithoutASubcommand() {
+        assertThat(cli("DURABLES").text()).contains("There is no such name.");
+    }
+
     private static void eventually(ThrowingRunnable assertion) {
         await().atMost(LIMIT).pollInterval(Duration.ofMillis(500)).untilAsserted(assertion);
     }

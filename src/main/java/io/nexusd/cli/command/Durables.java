@@ -33,8 +33,8 @@ final class Durables implements CommandGroup {
         @Option(names = "--away", description = "Only names without a connection.")
         private boolean isAwayOnly;
 
-        @Option(names = "--principal", paramLabel = "P", defaultValue = "", description = "Only names of this owner.")
-        private String principal;
+        @Option(names = "--principal", paramLabel = "P", description = "Only names of this owner.")
+        private String principal = "";
     }
 
     /** Lists the names. */
