@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 /** The commands on the jobs of a group, and those of them that only read. */
 @Command(
         name = "JOBS",
-        description = "The jobs of a group on all nodes. Default: LIST.",
+        description = "The jobs of a group on all nodes.",
         subcommands = {
             JobQueries.ListAll.class,
             JobQueries.Show.class,
@@ -36,16 +36,11 @@ import picocli.CommandLine.Parameters;
             JobActions.Delete.class,
             JobActions.Move.class
         })
-final class JobQueries implements CommandGroup {
+final class JobQueries {
     /** A search may read all jobs of a data directory. */
     private static final int MIN_TIMEOUT_MS = 120_000;
 
     private static final int MAX_PAGE = 500;
-
-    @Override
-    public String defaultCommand() {
-        return "LIST";
-    }
 
     /** The options that narrow a command to some jobs. */
     static final class Selection {
