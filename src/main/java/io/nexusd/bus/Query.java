@@ -1,6 +1,5 @@
 package io.nexusd.bus;
 
-
 /**
  * A request/reply address of the bus with exactly one answering verticle. A request fails at once while that verticle is not
  * deployed, and otherwise when the verticle fails it or does not answer in time. {@link Flow} declares the components at both ends.
