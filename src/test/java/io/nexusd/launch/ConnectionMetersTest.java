@@ -58,9 +58,14 @@ class ConnectionMetersTest {
                             .gauge()
                             .value())
                     .isPositive();
-            // Bytes are counted after they are written.
-            await().until(() ->
-                    registry.get("vertx.http.server.bytes.written").counter().count() > 0);
+            // A connection that is accepted just after the bind may lack meters, so each attempt has a new one.
+            await().until(() -> {
+                HttpClient.newBuilder()
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .build()
+                        .send(HttpRequest.newBuilder(uri).build(), BodyHandlers.discarding());
+                return registry.get("vertx.http.server.bytes.written").counter().count() > 0;
+            });
             assertThat(registry.getMeters())
                     .extracting(Meter::getId)
                     .extracting(Meter.Id::getName)
