@@ -36,6 +36,7 @@ final class AimedFaults {
                 this::cutOffSubscriber,
                 this::killOrigin,
                 this::replaceName,
+                this::drainNodeOfSession,
                 this::endNodeAfterAction));
         if (!sim.isSparse()) {
             sequences.add(this::endHoldersOfKeys);
@@ -133,6 +134,22 @@ final class AimedFaults {
         name.start(index(nodes.get(1 + random.nextInt(2))));
         name.await(messages);
         name.application().close();
+    }
+
+    /** Unlike a name, an MQTT session has no replica that would make up for a failed handover. */
+    private void drainNodeOfSession() {
+        MqttDevice away = sim.mqtt(index(nodes.get(0)));
+        away.connect(MqttDevice.session("aimed", Duration.ofMinutes(1)));
+        away.subscribe("session");
+        away.disconnect();
+        List<Publication> messages = publish(nodes.get(1), "session");
+        nodes.get(0).stop();
+        MqttDevice back = sim.mqtt(index(nodes.get(2)));
+        back.connect(MqttDevice.session("aimed", Duration.ZERO));
+        sim.await(
+                "the messages of the MQTT session",
+                () -> back.texts().stream().map(sim.ledger::find).toList().containsAll(messages));
+        back.disconnect();
     }
 
     private void endNodeAfterAction() {
