@@ -177,7 +177,7 @@ class MqttFleetIT {
                     .isEqualTo("90000101");
             IntStream.range(0, 132).forEach(i -> publisher.publish("uneven", String.valueOf(i), 1));
             assertThat(here.take(100)).doesNotHaveDuplicates();
-            stuck.close();
+            stuck.send(packet(0xe0, ""));
             assertThat(here.take(32)).doesNotHaveDuplicates();
         }
     }
