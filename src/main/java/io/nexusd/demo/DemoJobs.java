@@ -2,6 +2,7 @@ package io.nexusd.demo;
 
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
+import io.nexusd.client.NexusdException;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscribe;
 import io.nexusd.client.Subscription;
@@ -65,7 +66,7 @@ final class DemoJobs {
                 + " lost");
     }
 
-    private void publishAndKill() throws IOException, InterruptedException {
+    private void publishAndKill() throws IOException, InterruptedException, TimeoutException {
         output.accept("starting node 4 in a process of its own");
         Process node = tools.spawn(mesh.flagsOfGuest());
         int replicated = 0;
@@ -75,8 +76,7 @@ final class DemoJobs {
                     .findFirst()
                     .orElseThrow(() -> new IOException("node 4 did not start"));
             try (NexusdClient publisher = NexusdClient.connect("127.0.0.1:" + port)) {
-                // This returns when node 4 has links to the others.
-                publisher.subscribe(Subscribe.to("demo/mesh").awaitInterest(DemoMesh.INTEREST_TIMEOUT), message -> {});
+                await("node 4 did not join the mesh", () -> hasJoined(publisher));
                 for (int number = 1; number <= JOBS; number++) {
                     Message job = Message.of("demo/mail", "mail " + number).requireJob();
                     replicated += publisher.publish(job).copies() - 1;
@@ -88,6 +88,20 @@ final class DemoJobs {
             node.destroyForcibly().waitFor();
         }
         output.accept("killed node 4 (kill -9 " + node.pid() + ")");
+    }
+
+    /** On a busy machine, a node may accept clients before it has met its peers and learned their groups. */
+    private static boolean hasJoined(NexusdClient client) {
+        try {
+            return client.publish(Message.of("demo/mail", "").requireJob().expiresAfter(Duration.ofMillis(1)))
+                            .copies()
+                    > 1;
+        } catch (NexusdException e) {
+            if (e.isTemporary()) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     private void work(ReceivedMessage job) {
