@@ -150,7 +150,7 @@ class LeaksIT {
                 .putHeaders("reply-to", TOPIC + "/reply")
                 .setRetain(true)
                 .build();
-        List<String> commands = commands("", Commands.class)
+        List<String> commands = commands("", Commands.ALL)
                 .filter(name -> !NOT_RUN.contains(name))
                 .toList();
         assertThat(commands).containsAll(ARGUMENTS.keySet());
@@ -185,11 +185,13 @@ class LeaksIT {
         assertThat(run.text() + run.err()).as(command).doesNotContainPattern("[\\p{Cc}\\p{Cf}&&[^\\n]]");
     }
 
-    private static Stream<String> commands(String prefix, Class<?> group) {
-        return Stream.of(group.getAnnotation(Command.class).subcommands()).flatMap(type -> {
+    private static Stream<String> commands(String prefix, List<Class<?>> types) {
+        return types.stream().flatMap(type -> {
             Command command = type.getAnnotation(Command.class);
             String name = prefix + command.name();
-            return command.subcommands().length == 0 ? Stream.of(name) : commands(name + " ", type);
+            return command.subcommands().length == 0
+                    ? Stream.of(name)
+                    : commands(name + " ", List.of(command.subcommands()));
         });
     }
 

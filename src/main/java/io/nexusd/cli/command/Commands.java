@@ -37,7 +37,8 @@ public final class Commands {
     private static final String HELP = "--help";
     public static final String VERSION = "--version";
 
-    private static final List<Class<?>> ALL = List.of(
+    /** The commands of the first level. */
+    public static final List<Class<?>> ALL = List.of(
             Discover.class,
             Connect.class,
             Connect.Disconnect.class,
