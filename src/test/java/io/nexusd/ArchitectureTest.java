@@ -154,6 +154,23 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage("io.nexusd.core.routing..", "io.nexusd.core.store..", "io.nexusd.core.retained..");
 
+    /** The router creates the features, which state what they need of it as interfaces of their own. */
+    @ArchTest
+    static final ArchRule FEATURES_DO_NOT_KNOW_ROUTING = noClasses()
+            .that()
+            .resideOutsideOfPackages("io.nexusd.core.routing..", "io.nexusd.launch..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.nexusd.core.routing..");
+
+    @ArchTest
+    static final ArchRule FEATURES_BUILD_THEIR_ROWS = noClasses()
+            .that()
+            .resideInAPackage("io.nexusd.frontend.admin..")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching("io.nexusd.proto.*\\.(JobGroup|GroupLoad|Durable|MqttClient)\\$Builder");
+
     /** The message path does not name what only released nodes and clients without positions need. */
     @ArchTest
     static final ArchRule ONLY_WIRING_KNOWS_THE_COMPAT_CLASSES_OF_THE_CORE = noClasses()

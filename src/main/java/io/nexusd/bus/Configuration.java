@@ -77,9 +77,6 @@ public final class Configuration {
     /** The hash of the values that should be the same on all nodes. */
     public record SharedHash(long hash) {}
 
-    /** A key, its value as text (hidden when it is a secret) and its source, such as {@code flag --mesh-port}. */
-    public record Entry(String key, String value, String source) {}
-
     /**
      * The outcome of a reload, which applies all changes or none.
      *

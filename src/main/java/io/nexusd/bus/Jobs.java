@@ -5,11 +5,12 @@ import static io.nexusd.bus.Component.FRONTEND_ADMIN;
 import static io.nexusd.bus.Component.FRONTEND_GRPC;
 
 import io.nexusd.model.Envelope;
-import io.nexusd.model.GroupAdvice;
 import io.nexusd.model.JobOutcome.Result;
+import io.nexusd.proto.admin.GetGroupsResponse;
+import io.nexusd.proto.jobs.GroupLoad;
 import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.JobProgress;
-import io.nexusd.proto.notes.Wire.Action;
+import io.nexusd.proto.notes.Wire.Census;
 import io.nexusd.proto.notes.Wire.Figures;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,7 @@ public final class Jobs {
 
     /** Sums the figures of groups over the mesh, and applies the action of an operator on every node. */
     @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
-    public static final Query<CountGroups, GroupTotals> CENSUS = Query.patient("jobs.census");
+    public static final Query<Census, GroupTotals> CENSUS = Query.patient("jobs.census");
 
     /** Requests the figures of the groups on this node alone. */
     @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
@@ -44,9 +45,13 @@ public final class Jobs {
     @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
     public static final Query<JobCommand, JobProgress> COMMAND = Query.patient("jobs.command");
 
-    /** Asks whether nodes that are no members may have jobs: this node has not joined its mesh, or has lately lost a member. */
+    /** Requests the rows of those groups of a census that a caller may see. */
     @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
-    public static final Query<Void, Boolean> MAY_MISS_NODES = new Query<>("jobs.may-miss-nodes");
+    public static final Query<GroupTotals, GetGroupsResponse> ROWS = new Query<>("jobs.rows");
+
+    /** Requests the load of such groups. It is partial also if this node has not joined its mesh, or has lately lost a member. */
+    @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
+    public static final Query<GroupTotals, GroupLoad> LOAD = new Query<>("jobs.load");
 
     private Jobs() {}
 
@@ -97,9 +102,6 @@ public final class Jobs {
     /** A worker that has resumed, and whether its session was on this node before. */
     public record Resumed(long handle, boolean wasHere) {}
 
-    /** Selects groups. An empty name or filter stands for any. */
-    public record CountGroups(String name, String filter, Action action) {}
-
     /**
      * The groups of the mesh, as they were before the action.
      *
@@ -109,13 +111,6 @@ public final class Jobs {
         public GroupTotals {
             groups = List.copyOf(groups);
             silent = List.copyOf(silent);
-        }
-
-        /** The warnings about one of the groups. */
-        public List<String> warnings(Figures of) {
-            return GroupAdvice.of(
-                    of,
-                    key -> groups.stream().anyMatch(other -> other.getGroup().equals(key)));
         }
     }
 }

@@ -5,6 +5,7 @@ import static io.nexusd.bus.Component.FRONTEND_ADMIN;
 import static io.nexusd.bus.Component.LAUNCH;
 
 import io.nexusd.proto.admin.RetireRequest;
+import io.nexusd.proto.admin.RetireResponse;
 import java.util.Optional;
 
 /** How a node gives away all that its data directory holds: by a drain without a time limit, after which it waits to be stopped. */
@@ -26,11 +27,10 @@ public final class Retirement {
      * What the node still has.
      *
      * @param refusal why it does not retire, with the remedy
-     * @param isDone whether other nodes have committed everything
      */
-    public record Progress(Optional<String> refusal, long jobs, int sessions, boolean isDone) {
+    public record Progress(Optional<String> refusal, RetireResponse left) {
         public static Progress refused(String reason) {
-            return new Progress(Optional.of(reason), 0, 0, false);
+            return new Progress(Optional.of(reason), RetireResponse.getDefaultInstance());
         }
     }
 }

@@ -7,6 +7,7 @@ import static io.nexusd.bus.Component.FRONTEND_GRPC;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
+import io.nexusd.proto.admin.GetDurablesResponse;
 import io.nexusd.proto.admin.GetMqttClientsResponse;
 import io.nexusd.proto.notes.Wire.Roll;
 import io.nexusd.proto.notes.Wire.RollCall;
@@ -102,6 +103,10 @@ public final class Roaming {
     /** Lists or ends the sessions of all nodes. */
     @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
     public static final Query<RollCall, GetMqttClientsResponse> CENSUS = Query.patient("roaming.census");
+
+    /** Lists the durable subscriptions of all nodes. */
+    @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
+    public static final Query<RollCall, GetDurablesResponse> DURABLES = Query.patient("roaming.durables");
 
     /** Lists or ends the sessions of this node. */
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)

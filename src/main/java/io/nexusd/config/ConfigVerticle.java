@@ -341,21 +341,16 @@ public final class ConfigVerticle extends VerticleBase {
 
     private GetConfigResponse effective() {
         ReloadResult last = outcome();
-        GetConfigResponse.Builder response = GetConfigResponse.newBuilder()
+        return GetConfigResponse.newBuilder()
                 .setDigest(current.digest())
                 .setFile(current.file().orElse(""))
                 .setWatching(watch)
                 .setLastReloadMs(last.atMs())
                 .setLastReloadSuccessful(last.successful())
                 .addAllLastReloadChanged(last.changedKeys())
-                .addAllLastReloadProblems(last.problems());
-        for (Configuration.Entry entry : current.entries()) {
-            response.addEntriesBuilder()
-                    .setKey(entry.key())
-                    .setValue(entry.value())
-                    .setSource(entry.source());
-        }
-        return response.build();
+                .addAllLastReloadProblems(last.problems())
+                .addAllEntries(current.entries())
+                .build();
     }
 
     private void registerMeters() {

@@ -1,6 +1,5 @@
 package io.nexusd.config;
 
-import io.nexusd.bus.Configuration.Entry;
 import io.nexusd.config.keys.Keys;
 import io.nexusd.config.keys.SecurityKeys;
 import io.nexusd.config.keys.SettingsFactory;
@@ -12,6 +11,7 @@ import io.nexusd.config.source.Layers;
 import io.nexusd.config.source.NamedFile;
 import io.nexusd.config.source.Snapshot;
 import io.nexusd.model.Settings;
+import io.nexusd.proto.admin.ConfigEntry;
 import io.nexusd.security.SecuritySettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +70,7 @@ public final class EffectiveConfig {
     }
 
     /** Returns all keys with their values and sources, in the order of the documentation. Secrets are hidden. */
-    public List<Entry> entries() {
+    public List<ConfigEntry> entries() {
         return values.entries();
     }
 

@@ -1,8 +1,8 @@
 package io.nexusd.config;
 
-import io.nexusd.bus.Configuration.Entry;
 import io.nexusd.config.schema.KeyTable;
 import io.nexusd.config.schema.SafeValue;
+import io.nexusd.proto.admin.ConfigEntry;
 import io.nexusd.telemetry.SafeText;
 import java.util.List;
 import java.util.Optional;
@@ -17,18 +17,18 @@ public final class Listing {
      * @param notes further lines, which become comments
      */
     public static String of(
-            Optional<String> file, KeyTable keys, List<Entry> entries, String digest, List<String> notes) {
+            Optional<String> file, KeyTable keys, List<ConfigEntry> entries, String digest, List<String> notes) {
         StringBuilder text = new StringBuilder("# configuration file: ")
                 .append(file.orElse("none"))
                 .append('\n');
-        for (Entry entry : entries) {
-            String note = keys.byPath().get(entry.key()).defaultNote();
-            text.append(entry.key())
+        for (ConfigEntry entry : entries) {
+            String note = keys.byPath().get(entry.getKey()).defaultNote();
+            text.append(entry.getKey())
                     .append(": ")
-                    .append(SafeValue.yaml(entry.value()))
+                    .append(SafeValue.yaml(entry.getValue()))
                     .append("  # ")
-                    .append(entry.source())
-                    .append(entry.value().isEmpty() ? ", " + note : "")
+                    .append(entry.getSource())
+                    .append(entry.getValue().isEmpty() ? ", " + note : "")
                     .append('\n');
         }
         notes.forEach(line -> text.append("# ").append(SafeText.escaped(line)).append('\n'));

@@ -46,7 +46,10 @@ final class Drains {
         }
         return proceed().onSuccess(progress -> {
             if (progress.refusal().isEmpty() && !hasBegun.getAndSet(true)) {
-                LOG.info("retiring jobs={} sessions={}", progress.jobs(), progress.sessions());
+                LOG.info(
+                        "retiring jobs={} sessions={}",
+                        progress.left().getJobs(),
+                        progress.left().getSessions());
                 begin(false).releaseClients().onComplete(v -> {
                     clientsGone.complete();
                     proceed();

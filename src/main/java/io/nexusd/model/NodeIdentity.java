@@ -1,5 +1,8 @@
 package io.nexusd.model;
 
+import io.nexusd.proto.notes.Wire.Capability;
+import java.util.stream.Stream;
+
 /**
  * The identity of an instance of a node.
  *
@@ -27,6 +30,12 @@ public record NodeIdentity(
         String zone) {
     /** The protocol version of this software. */
     public static final int PROTOCOL_VERSION = 2;
+
+    /** The capabilities of this software. */
+    public static final long CAPABILITIES = Stream.of(Capability.values())
+            .filter(one -> one != Capability.UNRECOGNIZED)
+            .mapToLong(Capability::getNumber)
+            .sum();
 
     /** A node that states no certificate. */
     public NodeIdentity(
@@ -56,6 +65,10 @@ public record NodeIdentity(
     }
 
     public boolean has(Capability capability) {
-        return capability.isIn(capabilities);
+        return has(capabilities, capability);
+    }
+
+    public static boolean has(long flags, Capability capability) {
+        return (flags & capability.getNumber()) != 0;
     }
 }

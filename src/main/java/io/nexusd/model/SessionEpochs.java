@@ -1,5 +1,6 @@
 package io.nexusd.model;
 
+import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Title;
 
 /** Makes and reads the epochs of sessions. */

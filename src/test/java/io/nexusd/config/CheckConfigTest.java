@@ -235,7 +235,7 @@ class CheckConfigTest {
         write(dir, "again/nexusd.yaml", check(HOST).stdout());
         EffectiveConfig again = load(dir, HOST, "--config", "again");
         assertThat(again.digest()).isEqualTo(load(dir, HOST).digest());
-        assertThat(Samples.entry(again, "node.advertise").source()).isEqualTo("default");
+        assertThat(Samples.entry(again, "node.advertise").getSource()).isEqualTo("default");
     }
 
     @Test

@@ -74,8 +74,8 @@ class ConfFileTest {
         assertThat(loaded.settings()).isEqualTo(defaults.settings());
         assertThat(loaded.digest()).isEqualTo(defaults.digest());
         // The file does not set values that are determined at the start.
-        assertThat(Samples.entry(loaded, "node.name").source()).isEqualTo("default");
-        assertThat(Samples.entry(loaded, "node.advertise").source()).isEqualTo("default");
+        assertThat(Samples.entry(loaded, "node.name").getSource()).isEqualTo("default");
+        assertThat(Samples.entry(loaded, "node.advertise").getSource()).isEqualTo("default");
         assertThat(loaded.isAdminPortDefault()).isTrue();
         assertThat(Samples.value(load(Path.of(""), Map.of("POD_NAME", "n-0")), "node.name"))
                 .isEqualTo("n-0");

@@ -7,7 +7,6 @@ import static io.nexusd.config.Samples.value;
 import static io.nexusd.config.Samples.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.bus.Configuration.Entry;
 import io.nexusd.config.LoadResult.Loaded;
 import io.nexusd.config.LoadResult.ShowAndExit;
 import io.nexusd.config.keys.Keys;
@@ -216,7 +215,7 @@ class EnvironmentTest {
         assertThat(value(config, "discovery.multicast.port")).isEqualTo("5690");
         assertThat(value(config, "mesh.bind")).isEqualTo("127.0.0.9");
         assertThat(entry(config, "app.bind"))
-                .isEqualTo(new Entry("app.bind", "127.0.0.9", "environment NEXUSD_BIND_ADDR"));
+                .isEqualTo(Samples.entryOf("app.bind", "127.0.0.9", "environment NEXUSD_BIND_ADDR"));
         assertThat(warnings(dir, earlier)).isEmpty();
         Map<String, String> both = new HashMap<>(earlier);
         both.putAll(Map.of("NEXUSD_CLUSTER_ID", "green", "CLUSTER_ID", "red", "NEXUSD_APP_BIND", "0.0.0.0"));
@@ -250,7 +249,7 @@ class EnvironmentTest {
         EffectiveConfig config = load(dir, POD, "--mesh-port", "7000");
         assertThat(value(config, "peers.static"))
                 .isEqualTo("nexusd-0.nexusd-headless:7000,nexusd-1.nexusd-headless:7000,nexusd-2.nexusd-headless:7000");
-        assertThat(entry(config, "peers.static").source())
+        assertThat(entry(config, "peers.static").getSource())
                 .isEqualTo("environment REPLICA_COUNT, SERVICE_NAME, POD_NAME");
         assertThat(value(config, "node.name")).isEqualTo("nexusd-1");
     }
@@ -282,7 +281,7 @@ class EnvironmentTest {
         Map<String, String> empty = Map.of("REPLICA_COUNT", " ", "SERVICE_NAME", "svc", "POD_NAME", "n-0");
         EffectiveConfig config = load(dir, empty, "--config", "etc");
         assertThat(value(config, "peers.static")).isEqualTo("n-0.svc:5671,n-1.svc:5671");
-        assertThat(entry(config, "peers.static").source())
+        assertThat(entry(config, "peers.static").getSource())
                 .isEqualTo("file " + dir.resolve("etc/REPLICA_COUNT") + ", SERVICE_NAME, POD_NAME");
         assertThat(value(load(dir, empty), "peers.static")).isEmpty();
         write(dir, "etc/REPLICA_COUNT", "many");

@@ -7,7 +7,6 @@ import static io.nexusd.config.Samples.value;
 import static io.nexusd.config.Samples.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.bus.Configuration.Entry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +24,7 @@ class FilesTest {
         write(dir, "conf/nexusd.yaml", "mesh.port: 1\n");
         Path other = write(dir, "other.yaml", "mesh.port: 2\n");
         assertThat(entry(load(dir, Map.of(), "--config", "other.yaml"), "mesh.port"))
-                .isEqualTo(new Entry("mesh.port", "2", "file " + other));
+                .isEqualTo(Samples.entryOf("mesh.port", "2", "file " + other));
         assertThat(load(dir, Map.of("NEXUSD_CONFIG", other.toString())).file()).contains(other.toString());
         assertThat(value(load(dir, Map.of("NEXUSD_CONFIG", "absent"), "--config=" + other), "mesh.port"))
                 .isEqualTo("2");
@@ -59,9 +58,9 @@ class FilesTest {
         }
         EffectiveConfig config = load(dir, Map.of("LOG_LEVEL", ""), "--config", "etc");
         assertThat(entry(config, "mesh.port"))
-                .isEqualTo(new Entry("mesh.port", "7001", "file " + etc.resolve("NEXUSD_MESH_PORT")));
+                .isEqualTo(Samples.entryOf("mesh.port", "7001", "file " + etc.resolve("NEXUSD_MESH_PORT")));
         assertThat(entry(config, "app.port"))
-                .isEqualTo(new Entry("app.port", "7002", "file " + etc.resolve("nexusd.yaml")));
+                .isEqualTo(Samples.entryOf("app.port", "7002", "file " + etc.resolve("nexusd.yaml")));
         assertThat(value(config, "log.level")).isEqualTo("DEBUG");
         assertThat(value(load(dir, Map.of("MESH_PORT", "7003"), "--config", "etc"), "mesh.port"))
                 .isEqualTo("7003");

@@ -9,9 +9,9 @@ import static io.nexusd.config.Samples.value;
 import static io.nexusd.config.Samples.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.bus.Configuration.Entry;
 import io.nexusd.config.keys.Keys;
 import io.nexusd.config.schema.Key;
+import io.nexusd.proto.admin.ConfigEntry;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +45,8 @@ class PrecedenceTest {
     void shouldUseTheDefault(String path) {
         Key<?> key = Keys.BY_PATH.get(path);
         String expected = path.equals("node.name") ? "box" : key.defaultText();
-        assertThat(entry(load(dir, Map.of("HOSTNAME", "box")), path)).isEqualTo(new Entry(path, expected, "default"));
+        assertThat(entry(load(dir, Map.of("HOSTNAME", "box")), path))
+                .isEqualTo(Samples.entryOf(path, expected, "default"));
     }
 
     @ParameterizedTest
@@ -54,7 +55,7 @@ class PrecedenceTest {
         String text = first(Keys.BY_PATH.get(path));
         Path file = write(dir, "conf/nexusd.yaml", path + ": '" + text + "'\n");
         assertThat(entry(load(dir, environmentFor(Keys.BY_PATH.get(path))), path))
-                .isEqualTo(new Entry(path, text, "file " + file));
+                .isEqualTo(Samples.entryOf(path, text, "file " + file));
     }
 
     @ParameterizedTest
@@ -63,7 +64,7 @@ class PrecedenceTest {
         Key<?> key = Keys.BY_PATH.get(path);
         write(dir, "conf/nexusd.yaml", path + ": '" + first(key) + "'\n");
         assertThat(entry(load(dir, environmentFor(key, name, second(key))), path))
-                .isEqualTo(new Entry(path, second(key), "environment " + name));
+                .isEqualTo(Samples.entryOf(path, second(key), "environment " + name));
     }
 
     @ParameterizedTest
@@ -71,7 +72,7 @@ class PrecedenceTest {
     void shouldPreferEachFlagToTheEnvironment(String path, String flag) {
         Key<?> key = Keys.BY_PATH.get(path);
         Map<String, String> environment = Map.of(key.environmentName(), first(key));
-        Entry expected = new Entry(path, second(key), "flag " + flag);
+        ConfigEntry expected = Samples.entryOf(path, second(key), "flag " + flag);
         assertThat(entry(load(dir, environment, flag, second(key)), path)).isEqualTo(expected);
         assertThat(entry(load(dir, environment, flag + "=" + second(key)), path))
                 .isEqualTo(expected);
@@ -80,14 +81,14 @@ class PrecedenceTest {
     @ParameterizedTest
     @MethodSource("environmentNames")
     void shouldTreatAnEmptyEnvironmentVariableAsNotSet(String path, String name) {
-        assertThat(entry(load(dir, Map.of(name, " ")), path).source()).isEqualTo("default");
+        assertThat(entry(load(dir, Map.of(name, " ")), path).getSource()).isEqualTo("default");
     }
 
     @Test
     void shouldPreferThePrefixedNameToThePlainOne() {
         Map<String, String> environment = Map.of("MESH_PORT", "7001", "NEXUSD_MESH_PORT", "7002");
         assertThat(entry(load(dir, environment), "mesh.port"))
-                .isEqualTo(new Entry("mesh.port", "7002", "environment NEXUSD_MESH_PORT"));
+                .isEqualTo(Samples.entryOf("mesh.port", "7002", "environment NEXUSD_MESH_PORT"));
     }
 
     @Test

@@ -2,11 +2,11 @@ package io.nexusd.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.bus.Configuration.Entry;
 import io.nexusd.config.LoadResult.Loaded;
 import io.nexusd.config.LoadResult.ShowAndExit;
 import io.nexusd.config.keys.Keys;
 import io.nexusd.config.schema.Key;
+import io.nexusd.proto.admin.ConfigEntry;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -177,15 +177,15 @@ final class Samples {
         return exit.stderr();
     }
 
-    static Entry entry(EffectiveConfig config, String path) {
+    static ConfigEntry entry(EffectiveConfig config, String path) {
         return config.entries().stream()
-                .filter(entry -> entry.key().equals(path))
+                .filter(entry -> entry.getKey().equals(path))
                 .findFirst()
                 .orElseThrow();
     }
 
     static String value(EffectiveConfig config, String path) {
-        return entry(config, path).value();
+        return entry(config, path).getValue();
     }
 
     static Path write(Path directory, String name, String text) {
@@ -204,5 +204,13 @@ final class Samples {
                 Files.delete(path);
             }
         }
+    }
+
+    static ConfigEntry entryOf(String key, String value, String source) {
+        return ConfigEntry.newBuilder()
+                .setKey(key)
+                .setValue(value)
+                .setSource(source)
+                .build();
     }
 }

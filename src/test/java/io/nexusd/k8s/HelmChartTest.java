@@ -389,9 +389,9 @@ class HelmChartTest {
 
     private static String shown(EffectiveConfig config, String key) {
         return config.entries().stream()
-                .filter(entry -> entry.key().equals(key))
+                .filter(entry -> entry.getKey().equals(key))
                 .findFirst()
                 .orElseThrow()
-                .value();
+                .getValue();
     }
 }

@@ -1,12 +1,12 @@
 package io.nexusd.bridge.config;
 
 import io.nexusd.bridge.model.BridgeSettings;
-import io.nexusd.bus.Configuration.Entry;
 import io.nexusd.config.Listing;
 import io.nexusd.config.schema.Key;
 import io.nexusd.config.schema.Values;
 import io.nexusd.config.source.ConfigSources;
 import io.nexusd.config.source.Snapshot;
+import io.nexusd.proto.admin.ConfigEntry;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,10 +48,11 @@ public final class BridgeConfig {
     }
 
     /** Returns all keys with their values and sources. Secrets are hidden. */
-    public List<Entry> entries() {
+    public List<ConfigEntry> entries() {
         return values.entries().stream()
-                .map(entry ->
-                        new Entry(entry.key(), shown(values.keys().byPath().get(entry.key())), entry.source()))
+                .map(entry -> entry.toBuilder()
+                        .setValue(shown(values.keys().byPath().get(entry.getKey())))
+                        .build())
                 .toList();
     }
 

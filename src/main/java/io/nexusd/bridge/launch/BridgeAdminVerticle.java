@@ -162,9 +162,9 @@ final class BridgeAdminVerticle extends VerticleBase {
         JsonArray entries = new JsonArray();
         current.entries()
                 .forEach(entry -> entries.add(new JsonObject()
-                        .put("key", entry.key())
-                        .put("value", entry.value())
-                        .put("source", entry.source())));
+                        .put("key", entry.getKey())
+                        .put("value", entry.getValue())
+                        .put("source", entry.getSource())));
         return new JsonObject()
                 .put("file", current.file().orElse(""))
                 .put("digest", current.digest())

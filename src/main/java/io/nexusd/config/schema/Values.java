@@ -1,6 +1,6 @@
 package io.nexusd.config.schema;
 
-import io.nexusd.bus.Configuration.Entry;
+import io.nexusd.proto.admin.ConfigEntry;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -40,9 +40,13 @@ public record Values(KeyTable keys, Map<Key<?>, Value<?>> byKey) {
     }
 
     /** Returns all keys with their values and sources, in the order of the documentation. Secrets are hidden. */
-    public List<Entry> entries() {
+    public List<ConfigEntry> entries() {
         return keys.all().stream()
-                .map(key -> new Entry(key.path(), shown(key), byKey.get(key).source()))
+                .map(key -> ConfigEntry.newBuilder()
+                        .setKey(key.path())
+                        .setValue(shown(key))
+                        .setSource(byKey.get(key).source())
+                        .build())
                 .toList();
     }
 

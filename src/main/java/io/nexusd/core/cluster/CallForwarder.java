@@ -2,12 +2,12 @@ package io.nexusd.core.cluster;
 
 import com.google.protobuf.ByteString;
 import io.nexusd.model.BoundedMap;
-import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire.Call;
 import io.nexusd.proto.notes.Wire.Call.Method;
 import io.nexusd.proto.notes.Wire.CallOutcome;
 import io.nexusd.proto.notes.Wire.CallOutcome.Presence;
+import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package io.nexusd.core.cluster;
 
 import io.nexusd.bus.Links.Prospect;
-import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.HashSet;
 import java.util.OptionalLong;

@@ -2,12 +2,12 @@ package io.nexusd.core.cluster;
 
 import io.nexusd.bus.Routing.Forwarding;
 import io.nexusd.bus.Routing.Receiver;
-import io.nexusd.model.Capability;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.TopicTrie;
+import io.nexusd.proto.notes.Wire.Capability;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

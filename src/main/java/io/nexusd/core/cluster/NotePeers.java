@@ -2,9 +2,9 @@ package io.nexusd.core.cluster;
 
 import io.nexusd.bus.Gossip;
 import io.nexusd.model.BoundedMap;
-import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 package io.nexusd.core.cluster;
 
 import io.nexusd.model.BoundedMap;
-import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
+import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Verdict;
 import java.util.ArrayDeque;

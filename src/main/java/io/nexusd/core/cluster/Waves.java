@@ -2,9 +2,9 @@ package io.nexusd.core.cluster;
 
 import io.nexusd.core.cluster.echo.Echo;
 import io.nexusd.model.BoundedMap;
-import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire;
+import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Echo.Answer;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Wave;

@@ -2,13 +2,13 @@ package io.nexusd.core.jobs;
 
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.BoundedMap;
-import io.nexusd.model.Capability;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobOptions;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.proto.jobs.KeyParcel;
 import io.nexusd.proto.notes.Wire;
+import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Copy;
 import io.nexusd.proto.notes.Wire.Handed;
 import io.nexusd.proto.notes.Wire.Note;

@@ -2,12 +2,12 @@ package io.nexusd.core.jobs;
 
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.Job.State;
-import io.nexusd.model.Capability;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
+import io.nexusd.proto.notes.Wire.Capability;
 
 /** The owner's side of the end of a lease: the job is done, is delivered again, or has failed. Does no I/O. Not thread-safe. */
 final class Attempts {

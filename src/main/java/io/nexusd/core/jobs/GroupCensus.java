@@ -6,11 +6,11 @@ import io.nexusd.codec.GroupFigures;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Polls;
 import io.nexusd.core.jobs.GroupTable.Group;
-import io.nexusd.model.Capability;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobOptions;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire.Action;
+import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Census;
 import io.nexusd.proto.notes.Wire.Counted;
 import io.nexusd.proto.notes.Wire.Figures;
@@ -56,20 +56,15 @@ public final class GroupCensus {
     }
 
     /** Asks every node. An empty name or filter stands for any. */
-    public void take(String name, String filter, Action action, Consumer<GroupTotals> reply) {
+    public void take(Census wanted, Consumer<GroupTotals> reply) {
         // They are known even if this node counts as silent, because its disk fails.
         List<Figures> own = new ArrayList<>();
         polls.ask(
                 peers.members(Capability.JOBS),
                 id -> {
-                    Census census = Census.newBuilder()
-                            .setId(id)
-                            .setName(name)
-                            .setFilter(filter)
-                            .setAction(action)
-                            .build();
+                    Census census = wanted.toBuilder().setId(id).build();
                     own.addAll(apply(census).getGroupsList());
-                    polls.extend(id, action != Action.NONE && disk.isOn() ? TIMEOUT_NS : 0);
+                    polls.extend(id, census.getAction() != Action.NONE && disk.isOn() ? TIMEOUT_NS : 0);
                     whenStored(census, () -> polls.onAnswer(peers.self(), id, List.of()));
                     return Note.newBuilder().setCensus(census).build();
                 },

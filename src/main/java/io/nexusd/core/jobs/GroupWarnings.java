@@ -1,7 +1,6 @@
 package io.nexusd.core.jobs;
 
 import io.nexusd.core.jobs.GroupTable.Group;
-import io.nexusd.model.GroupAdvice;
 import io.nexusd.security.FilterRelations;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -12,7 +12,6 @@ import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.core.memory.Shares;
-import io.nexusd.core.routing.RouteTable;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
@@ -28,6 +27,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,7 +82,8 @@ public final class RetainedMessages implements RetainedPublishes {
     /** The messages that alone exceeded the limit. Their tombstones keep them from being fetched. */
     private final Set<Retention.Version> tooLarge = BoundedMap.newSet(MAX_TOO_LARGE);
 
-    private final RouteTable routes;
+    private final Function<String, List<Long>> subscriptionsOfTopic;
+    private final Supplier<Collection<NodeId>> neighbours;
     private final RetainedStore store;
     private final RetainedSync sync;
     private final RetainedRelay relay;
@@ -117,7 +119,8 @@ public final class RetainedMessages implements RetainedPublishes {
             Vertx vertx,
             Bus bus,
             Meters meters,
-            RouteTable routes,
+            Function<String, List<Long>> subscriptionsOfTopic,
+            Supplier<Collection<NodeId>> neighbours,
             NotePeers peers,
             RetainedStore store,
             long maxEventBytes,
@@ -130,7 +133,8 @@ public final class RetainedMessages implements RetainedPublishes {
         this.bus = bus;
         memory = bus.memory().open(Holder.RETAINED);
         maxStoreBytes = store.maxBytes();
-        this.routes = routes;
+        this.subscriptionsOfTopic = subscriptionsOfTopic;
+        this.neighbours = neighbours;
         this.store = store;
         this.sync = new RetainedSync(bus, store, new FetchLog(meters), this::onFetched);
         relay = new RetainedRelay(
@@ -138,7 +142,7 @@ public final class RetainedMessages implements RetainedPublishes {
                 bus,
                 peers,
                 store,
-                topic -> !routes.route(topic).subscriptions().isEmpty(),
+                topic -> !subscriptionsOfTopic.apply(topic).isEmpty(),
                 this::onFetched);
         meters.gauge(MeterId.RETAINED_MESSAGES, count);
         meters.gauge(MeterId.RETAINED_BYTES, bytes);
@@ -198,7 +202,7 @@ public final class RetainedMessages implements RetainedPublishes {
 
     private void check(long untilNs, Promise<Void> compared) {
         long nowNs = System.nanoTime();
-        if (untilNs - nowNs <= 0 || sync.compareOnce(routes.neighbours(), hash, nowNs)) {
+        if (untilNs - nowNs <= 0 || sync.compareOnce(neighbours.get(), hash, nowNs)) {
             compared.complete();
         } else {
             vertx.setTimer(CHECK_POLL_MS, timer -> check(untilNs, compared));
@@ -421,7 +425,7 @@ public final class RetainedMessages implements RetainedPublishes {
             fetchedIds.add(envelope.messageId());
         }
         List<Long> receivers = new ArrayList<>();
-        for (Long handle : routes.route(envelope.topic()).subscriptions()) {
+        for (Long handle : subscriptionsOfTopic.apply(envelope.topic())) {
             if (wanting.contains(handle)) {
                 receivers.add(handle);
             }

@@ -1,12 +1,12 @@
 package io.nexusd.core.roaming;
 
-import io.nexusd.codec.MessageSlice;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Polls;
-import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
+import io.nexusd.proto.admin.GetDurablesResponse;
 import io.nexusd.proto.admin.GetMqttClientsResponse;
 import io.nexusd.proto.admin.MqttClient;
+import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Roll;
 import io.nexusd.proto.notes.Wire.RollCall;
@@ -48,9 +48,8 @@ final class ClientCensus {
                 ClientCensus::sum,
                 (sum, silent) -> reply.accept(GetMqttClientsResponse.newBuilder()
                         .addAllClients(sum.getFirstList().stream()
-                                .sorted(Comparator.comparing(Roll.Client::getId))
+                                .sorted(Comparator.comparing(MqttClient::getClientId))
                                 .limit(limit)
-                                .map(row -> MessageSlice.of(row.toByteArray()).parsed(MqttClient.parser()))
                                 .toList())
                         .setConnected(sum.getConnected())
                         .setAway(sum.getAway())
@@ -58,6 +57,27 @@ final class ClientCensus {
                         .addAllSilentNodes(
                                 isOfNames(wanted) ? List.of() : olderNodes().toList())
                         .build()));
+    }
+
+    /** The result of a census of names. */
+    static GetDurablesResponse durables(GetMqttClientsResponse found) {
+        GetDurablesResponse.Builder response = GetDurablesResponse.newBuilder()
+                .setConnected(found.getConnected())
+                .setAway(found.getAway())
+                .addAllSilentNodes(found.getSilentNodesList());
+        for (MqttClient named : found.getClientsList()) {
+            response.addDurablesBuilder()
+                    .setName(named.getClientId())
+                    .setNode(named.getNode())
+                    .setPrincipal(named.getPrincipal())
+                    .setAddress(named.getAddress())
+                    .setConnected(named.getConnected())
+                    .setFilters(named.getFilters())
+                    .setQueued(named.getQueued())
+                    .setSinceMs(named.getSinceMs())
+                    .setExpiresInMs(named.getExpiresInMs());
+        }
+        return response.build();
     }
 
     static boolean isOfNames(RollCall call) {

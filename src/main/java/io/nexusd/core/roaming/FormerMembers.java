@@ -2,7 +2,7 @@ package io.nexusd.core.roaming;
 
 import io.nexusd.bus.Roaming;
 import io.nexusd.core.cluster.NotePeers;
-import io.nexusd.model.Capability;
+import io.nexusd.proto.notes.Wire.Capability;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 

@@ -12,7 +12,9 @@ import io.nexusd.core.memory.Holder;
 import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.proto.admin.GetMqttClientsResponse;
 import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.RollCall;
 import io.nexusd.proto.notes.Wire.Title;
 import io.vertx.core.Future;
 import org.slf4j.Logger;
@@ -83,11 +85,16 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
             node.onNameChanged(state);
             notes.wake();
         });
-        bus.answer(Roaming.CENSUS, selection -> notes.ask(reply -> census.take(selection, reply)));
+        bus.answer(Roaming.CENSUS, this::count);
+        bus.answer(Roaming.DURABLES, selection -> count(selection).map(ClientCensus::durables));
         bus.on(Roaming.RELEASED, released -> {
             node.onReleased(released);
             notes.wake();
         });
+    }
+
+    private Future<GetMqttClientsResponse> count(RollCall selection) {
+        return notes.ask(reply -> census.take(selection, reply));
     }
 
     /** Reads what the earlier processes have left. */

@@ -2,8 +2,8 @@ package io.nexusd.core.roaming;
 
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Standby;
-import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
+import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Testament;
 import io.nexusd.proto.notes.Wire.Testaments;

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * The receipts for publishers that wait until every receiver has their message. In: outcomes from the sessions and from the dialer, names
  * and links of the peers. Lives on the event loop of the router.
  */
-public final class Confirmations {
+final class Confirmations {
     private static final long EXPIRY_CHECK_MS = 25;
 
     private final Vertx vertx;
@@ -83,7 +83,7 @@ public final class Confirmations {
     }
 
     /** A job was done or dropped on this node, or was leased to another one. */
-    public void onJobSettled(long receipt, NodeId node, boolean isDelivered) {
+    void onJobSettled(long receipt, NodeId node, boolean isDelivered) {
         if (!node.equals(self)) {
             receipts.move(receipt, self, node);
         }

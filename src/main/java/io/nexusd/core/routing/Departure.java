@@ -7,7 +7,8 @@ import io.nexusd.core.disk.Disk;
 import io.nexusd.core.jobs.service.JobService;
 import io.nexusd.core.replay.ReplayService;
 import io.nexusd.core.roaming.RoamingService;
-import io.nexusd.model.Capability;
+import io.nexusd.proto.admin.RetireResponse;
+import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.Meters.Unplaced;
 import io.vertx.core.Future;
@@ -113,8 +114,11 @@ final class Departure {
             begin(vertx, 0);
             awaitRetirement(vertx, peers.clock().nowNs());
         }
-        return new Retirement.Progress(
-                Optional.empty(), jobs.node().open(), roaming.remaining(), isRetired && isEmpty());
+        RetireResponse.Builder left = RetireResponse.newBuilder()
+                .setJobs(jobs.node().open())
+                .setSessions(roaming.remaining())
+                .setDone(isRetired && isEmpty());
+        return new Retirement.Progress(Optional.empty(), left.build());
     }
 
     private boolean isEmpty() {

@@ -9,7 +9,9 @@ import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.bus.Routing.Refused;
 import io.nexusd.core.cluster.Latecomers;
 import io.nexusd.core.jobs.JobPlan;
+import io.nexusd.core.jobs.service.Backlogs;
 import io.nexusd.core.retained.RetainedPublishes;
+import io.nexusd.core.store.GroupNumbers;
 import io.nexusd.core.store.History;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobHeaders;
@@ -24,12 +26,12 @@ import java.util.function.IntFunction;
  * The routing decisions: which local subscriptions and which peers get a message, and its number on its topic. Does no I/O; the router
  * carries out the decisions. Not thread-safe.
  */
-public final class Dispatch {
+final class Dispatch {
     /** The header of a request. */
     private static final String REPLY_TO = "reply-to";
 
     /** Receives each message after it was routed. */
-    public interface Listener {
+    interface Listener {
         /**
          * A message was routed.
          *
@@ -43,27 +45,6 @@ public final class Dispatch {
     interface Log {
         /** Keeps a publish, and returns it with its number. */
         Envelope append(Envelope envelope, long nowNs);
-    }
-
-    /** The backlogs of the groups whose workers pull jobs. */
-    public interface Backlogs {
-        /** What becomes of a message in the groups of workers, if it is published. */
-        JobPlan plan(Envelope envelope, JobOptions options);
-
-        /** Whether no message is accepted at present, because any might be a job of a group that is not known here. */
-        boolean refusesAll();
-
-        /** The refusal of the message with this index; empty if it may be published. */
-        Optional<Refused> refusal(JobPlan plan, Envelope envelope, JobOptions options, int index);
-
-        /** Makes jobs of the numbered message with this index in the batch. */
-        void add(
-                JobPlan plan,
-                Envelope envelope,
-                JobOptions options,
-                boolean hasOtherReceivers,
-                int index,
-                DispatchBatch batch);
     }
 
     private final Backlogs backlogs;
@@ -208,7 +189,7 @@ public final class Dispatch {
      */
     DispatchBatch peerMessages(PeerMessages received, Spans.Maker spans) {
         DispatchBatch batch = new DispatchBatch(received.messages().size());
-        GroupNumbers numbers = new GroupNumbers(history, routes);
+        GroupNumbers numbers = new GroupNumbers(history, routes::subscriptions);
         IntFunction<String> topics = i -> received.messages().get(i).envelope().topic();
         for (int i = 0; i < received.messages().size(); i++) {
             history.prefetch(topics, i, received.messages().size());

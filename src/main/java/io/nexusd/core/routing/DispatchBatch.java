@@ -12,6 +12,7 @@ import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.bus.Routing.SubscriberCount;
 import io.nexusd.core.jobs.Acceptance;
 import io.nexusd.core.jobs.Intake.Admission;
+import io.nexusd.core.jobs.service.JobBatch;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobId;
 import io.vertx.core.Future;
@@ -29,7 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The decisions of {@link Dispatch} for a burst of messages: deliveries to local subscriptions and forwardings to peers, in order. */
-public final class DispatchBatch {
+final class DispatchBatch implements JobBatch {
     private final List<Delivery> deliveries;
     private final List<Forwarding> forwardings;
     /** By delivery, the index of its message in the burst. */
@@ -94,7 +95,7 @@ public final class DispatchBatch {
         unassigned.add(redelivery);
     }
 
-    /** Adds a job, which its backlog counts as a target. */
+    @Override
     public void addJob(int index, JobId job, Admission admission) {
         jobs.add(job);
         boolean hasDropped = admission == Admission.DROPPED || admission == Admission.DISPLACING;
@@ -111,7 +112,7 @@ public final class DispatchBatch {
         }
     }
 
-    /** Adds the groups that had no room for a message, of which some are named. */
+    @Override
     public void addMissed(int index, List<String> named, int groups) {
         named.forEach(group -> missed.add(new Routing.Missed(index, group)));
         missedJobs += groups;
@@ -123,7 +124,7 @@ public final class DispatchBatch {
         repeats.add(new Routing.Repeat(index, messageId, isDuplicate));
     }
 
-    /** Notes that the jobs of a publish are decided later, and returns what takes the outcome. */
+    @Override
     public Consumer<Acceptance> defer(int index) {
         Promise<Acceptance> outcome = Promise.promise();
         deferred = deferred == null ? new LinkedHashMap<>() : deferred;
@@ -131,7 +132,7 @@ public final class DispatchBatch {
         return outcome::complete;
     }
 
-    /** Completes when the other jobs are confirmed, and the outcomes of the deferred ones are added. */
+    @Override
     public Future<?> withDeferred(Future<?> others) {
         if (deferred == null) {
             return others;
@@ -158,6 +159,7 @@ public final class DispatchBatch {
         }
     }
 
+    @Override
     public int missedJobs() {
         return missedJobs;
     }
@@ -168,7 +170,7 @@ public final class DispatchBatch {
         refused.add(refusal);
     }
 
-    /** Refuses the publishes whose jobs were taken back. */
+    @Override
     public void withdrawJobs(String reason) {
         jobIndexes.forEach(index -> refused.add(new Routing.Refused(index, reason, Routing.Refused.Cause.UNAVAILABLE)));
         jobIndexes.clear();
@@ -202,10 +204,12 @@ public final class DispatchBatch {
                 .forEach(index -> refused.add(new Routing.Refused(index, reason, Routing.Refused.Cause.NO_ROOM)));
     }
 
+    @Override
     public void setCopies(int nodes) {
         copies = nodes;
     }
 
+    @Override
     public List<JobId> jobs() {
         return jobs;
     }
@@ -214,6 +218,7 @@ public final class DispatchBatch {
         return refused;
     }
 
+    @Override
     public long receipt() {
         return receipt;
     }

@@ -6,6 +6,7 @@ import io.nexusd.bus.Routing.Forwarding;
 import io.nexusd.bus.Routing.Receiver;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.core.routing.UnassignedMessages.Waiting;
+import io.nexusd.core.store.GroupNumbers;
 import io.nexusd.core.store.History;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
@@ -72,7 +73,7 @@ final class GroupRedelivery {
      */
     Decisions decide(List<Redelivery> messages, long waitNs, long nowNs) {
         Decisions decisions = new Decisions();
-        GroupNumbers numbers = new GroupNumbers(history, routes);
+        GroupNumbers numbers = new GroupNumbers(history, routes::subscriptions);
         for (Redelivery message : messages) {
             boolean waits = !assign(message, message.hops() + 1, numbers, decisions, nowNs);
             if (waits && (waitNs == 0 || !unassigned.add(new Waiting(message, nowNs + waitNs)))) {
@@ -85,7 +86,7 @@ final class GroupRedelivery {
     /** Decides again about the messages that wait for a member. */
     Decisions retry(long nowNs) {
         Decisions decisions = new Decisions();
-        GroupNumbers numbers = new GroupNumbers(history, routes);
+        GroupNumbers numbers = new GroupNumbers(history, routes::subscriptions);
         for (Waiting waiting : unassigned.takeAll()) {
             boolean waits = !assign(waiting.message(), 0, numbers, decisions, nowNs);
             if (waits && (waiting.untilNs() - nowNs <= 0 || !unassigned.add(waiting))) {

@@ -2,6 +2,7 @@ package io.nexusd.core.routing;
 
 import io.nexusd.bus.Gossip;
 import io.nexusd.bus.Routing.Receiver;
+import io.nexusd.core.jobs.service.JobRoutes;
 import io.nexusd.core.store.Store;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
@@ -17,12 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The routes of topics: the local subscriptions, peers and groups that get a message. Owns the tries of filters and a bounded cache of
  * routes. A change of interest removes only the routes that it may affect. Not thread-safe.
  */
-public final class RouteTable {
+public final class RouteTable implements JobRoutes {
     private final TopicTrie<Long> subscriptions = new TopicTrie<>();
     private final TopicTrie<NodeId> peers = new TopicTrie<>();
     private final GroupAssignment groups = new GroupAssignment();
@@ -218,7 +220,25 @@ public final class RouteTable {
         return interestByPeer.getOrDefault(id, List.of());
     }
 
-    /** Whether the interest of a peer has all of these filters. */
+    @Override
+    public boolean hasNode(String group, Predicate<NodeId> condition) {
+        return groups().hasNode(group, condition);
+    }
+
+    @Override
+    public List<Long> subscriptions(String topic) {
+        return route(topic).subscriptions();
+    }
+
+    @Override
+    public boolean hasReceiversBesides(String topic, List<String> sharedFilters) {
+        Route route = route(topic);
+        return !route.subscriptions().isEmpty()
+                || !route.peers().isEmpty()
+                || !sharedFilters.containsAll(route.sharedFilters());
+    }
+
+    @Override
     public boolean isRouted(NodeId id, List<String> filters) {
         List<String> interest = interestOf(id);
         return filters.stream().allMatch(filter -> Collections.binarySearch(interest, filter, Utf8Order.INSTANCE) >= 0);

@@ -117,7 +117,8 @@ public final class RouterVerticle extends VerticleBase {
                 vertx,
                 bus,
                 meters,
-                routes,
+                routes::subscriptions,
+                routes::neighbours,
                 notes.peers(),
                 retainedStore,
                 EventSize.limit(settings.app().maxPayloadBytes()),
@@ -130,7 +131,14 @@ public final class RouterVerticle extends VerticleBase {
         BookmarkService bookmarking = new BookmarkService(notes, bookmarks, replay.node()::expectsPeers);
         storeMemory = new StoreMemory(bus.memory(), store, history, replay.node(), settings.history());
         JobOutlet outlet = new JobOutlet(
-                bus, meters, notes.peers(), routes, history, replay.node(), confirmations, this::onRouted);
+                bus,
+                meters,
+                notes.peers(),
+                routes,
+                history,
+                replay.node(),
+                confirmations::onJobSettled,
+                job -> onRouted(job, true, 1, 0));
         jobs = new JobService(bus.memory(), notes, disk, routes, outlet, meters, settings, this::redeliver);
         RoamingService roaming = new RoamingService(bus, notes, disk);
         notes.listen(List.of(jobs, replay, bookmarking, roaming, new CallService(bus, notes), retained::onNote));

@@ -5,9 +5,9 @@ import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.codec.MemberCodec;
 import io.nexusd.codec.ProtoFieldWriter;
 import io.nexusd.model.Bytes;
-import io.nexusd.model.Capability;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.MonotonicClock;
+import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.mesh.EnvelopeBatch;
 import io.nexusd.proto.mesh.GroupTarget;
 import io.nexusd.proto.mesh.InterestApplied;
@@ -15,6 +15,7 @@ import io.nexusd.proto.mesh.LinkFrame;
 import io.nexusd.proto.mesh.LinkHeartbeat;
 import io.nexusd.proto.mesh.LinkNote;
 import io.nexusd.proto.mesh.MembersRequest;
+import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.transport.grpc.FrameArrays;
 import io.nexusd.transport.grpc.FrameBuilder;
 import io.nexusd.transport.grpc.GrpcFrames;
@@ -67,8 +68,8 @@ final class LinkFrames {
      * @param nowNs monotonic clock
      */
     static Buffer batch(Outbox.Batch batch, long capabilities, long nowMs, long nowNs, FrameArrays arrays) {
-        boolean ackMayWait = batch.ackMayWait() && Capability.DELAYED_ACKS.isIn(capabilities);
-        byte[] numbers = Capability.REPLAY.isIn(capabilities) ? numbers(batch) : NO_BYTES;
+        boolean ackMayWait = batch.ackMayWait() && NodeIdentity.has(capabilities, Capability.DELAYED_ACKS);
+        byte[] numbers = NodeIdentity.has(capabilities, Capability.REPLAY) ? numbers(batch) : NO_BYTES;
         byte[] targets = groupTargets(batch);
         byte[] receipts = receiptsFor(batch);
         byte[] lifetimes = lifetimes(batch, nowNs);

@@ -27,7 +27,6 @@ import io.nexusd.mesh.gossip.MembershipEvent.MembersFetchDue;
 import io.nexusd.mesh.gossip.MembershipEvent.Removed;
 import io.nexusd.mesh.gossip.MembershipEvent.SuspicionChanged;
 import io.nexusd.model.BoundedMap;
-import io.nexusd.model.Capability;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.Heartbeat;
 import io.nexusd.model.IpAddress;
@@ -359,7 +358,7 @@ public final class GossipVerticle extends VerticleBase {
                 NodeIdentity.PROTOCOL_VERSION,
                 version,
                 startedAtMs,
-                Capability.ALL,
+                NodeIdentity.CAPABILITIES,
                 certificateName,
                 settings.node().zone());
     }

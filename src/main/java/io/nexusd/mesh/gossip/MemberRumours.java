@@ -4,12 +4,12 @@ import io.nexusd.bus.Links.KnownMember;
 import io.nexusd.codec.MemberCodec;
 import io.nexusd.mesh.gossip.MembershipEvent.ConfigStated;
 import io.nexusd.mesh.gossip.MembershipEvent.Located;
-import io.nexusd.model.Capability;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.mesh.GossipFrame.Alive;
 import io.nexusd.proto.mesh.GossipFrame.Left;
 import io.nexusd.proto.mesh.GossipFrame.Rumour;
+import io.nexusd.proto.notes.Wire.Capability;
 import java.util.List;
 
 /** Applies the rumours about members, and relays those that are news. Not thread-safe. */

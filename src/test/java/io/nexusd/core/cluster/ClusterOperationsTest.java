@@ -3,7 +3,6 @@ package io.nexusd.core.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Gossip;
-import io.nexusd.model.Capability;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
@@ -35,8 +34,8 @@ class ClusterOperationsTest {
     @BeforeEach
     void addMembers() {
         for (NodeId id : List.of(NEAR, FAR)) {
-            peers.onUp(
-                    new NodeIdentity(id, "c", id.value(), new Endpoint("127.0.0.1", 1), 0, 2, "", 1, Capability.ALL));
+            peers.onUp(new NodeIdentity(
+                    id, "c", id.value(), new Endpoint("127.0.0.1", 1), 0, 2, "", 1, NodeIdentity.CAPABILITIES));
         }
     }
 

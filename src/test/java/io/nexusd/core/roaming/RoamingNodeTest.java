@@ -9,9 +9,9 @@ import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.model.Bytes;
-import io.nexusd.model.Capability;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.SessionEpochs;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Piece;
@@ -100,7 +100,7 @@ class RoamingNodeTest {
 
     @Test
     void shouldGiveNamesAndTheirCopiesOnlyToNodesThatKnowThem() {
-        NodeId released = TestPeers.add(peers, "released", Capability.ALL & ~NAMES_FLAG);
+        NodeId released = TestPeers.add(peers, "released", NodeIdentity.CAPABILITIES & ~NAMES_FLAG);
         List.of(CLIENT, NAME).forEach(node::onRestored);
         node.onNameChanged(Testament.newBuilder()
                 .setTitle(NAME)
@@ -117,14 +117,14 @@ class RoamingNodeTest {
         assertThat(sentTo(released, Piece.class)).extracting(Piece::getTitle).containsExactly(CLIENT);
         assertThat(sentTo(released, Testaments.class)).isEmpty();
 
-        NodeId current = TestPeers.add(peers, "current", Capability.ALL);
+        NodeId current = TestPeers.add(peers, "current", NodeIdentity.CAPABILITIES);
         pass(1);
         assertThat(sentTo(current, Piece.class)).extracting(Piece::getTitle).containsExactly(NAME);
     }
 
     @Test
     void shouldCountAWillAtItsNodeAndAtOneStandby() {
-        List.of("one", "other").forEach(name -> TestPeers.add(peers, name, Capability.ALL));
+        List.of("one", "other").forEach(name -> TestPeers.add(peers, name, NodeIdentity.CAPABILITIES));
         node.onWillChanged(Testament.newBuilder()
                 .setTitle(CLIENT)
                 .setWill(ByteString.copyFromUtf8("offline"))
@@ -133,7 +133,7 @@ class RoamingNodeTest {
 
         assertThat(sent).hasSize(1);
         NotePeers ofStandby = peers(sent.get(0).to());
-        TestPeers.add(ofStandby, SELF.value(), Capability.ALL);
+        TestPeers.add(ofStandby, SELF.value(), NodeIdentity.CAPABILITIES);
         RoamingNode standby = new RoamingNode(ofStandby, new Frontend());
         standby.onNote(SELF, sent.get(0).note());
         assertThat(standby.willBytes()).isPositive().isEqualTo(node.willBytes());
@@ -141,7 +141,7 @@ class RoamingNodeTest {
 
     @Test
     void shouldForgetTheMessagesOfEarlierMovesWhileOthersKeepArriving() {
-        NodeId from = TestPeers.add(peers, "from", Capability.ALL);
+        NodeId from = TestPeers.add(peers, "from", NodeIdentity.CAPABILITIES);
         Envelope first = arrive(from, "shared");
         assertThat(arrive(from, "shared")).isSameAs(first);
         for (int i = 0; i < 8; i++) {
@@ -155,10 +155,10 @@ class RoamingNodeTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldMoveReplicasToAnotherZoneAndReleaseTheOldStandbyAfterTheAcknowledgement(boolean isName) {
-        TestPeers.place(peers, SELF.value(), "a", Capability.ALL);
-        NodeId near = TestPeers.place(peers, "near", "a", Capability.ALL);
+        TestPeers.place(peers, SELF.value(), "a", NodeIdentity.CAPABILITIES);
+        NodeId near = TestPeers.place(peers, "near", "a", NodeIdentity.CAPABILITIES);
         replicate(isName);
-        NodeId far = TestPeers.place(peers, "far", "b", Capability.ALL);
+        NodeId far = TestPeers.place(peers, "far", "b", NodeIdentity.CAPABILITIES);
         node.tick();
         pass(1);
         assertThat(sentTo(far, Testaments.class))
@@ -167,7 +167,7 @@ class RoamingNodeTest {
         assertThat(sentTo(near, Testaments.class)).hasSize(1);
 
         NotePeers ofStandby = peers(far);
-        TestPeers.add(ofStandby, SELF.value(), Capability.ALL);
+        TestPeers.add(ofStandby, SELF.value(), NodeIdentity.CAPABILITIES);
         new RoamingNode(ofStandby, new Frontend())
                 .onNote(SELF, sent.get(sent.size() - 1).note());
         node.onNote(far, sent.get(sent.size() - 1).note());
@@ -182,7 +182,7 @@ class RoamingNodeTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldReplaceAStandbyThatDoesNotAcknowledge(boolean isName) {
-        List.of("one", "other").forEach(name -> TestPeers.add(peers, name, Capability.ALL));
+        List.of("one", "other").forEach(name -> TestPeers.add(peers, name, NodeIdentity.CAPABILITIES));
         replicate(isName);
         pass(11);
 
@@ -191,7 +191,7 @@ class RoamingNodeTest {
 
     @Test
     void shouldExpectNoAcknowledgementOfAReleasedNode() {
-        NodeId released = TestPeers.add(peers, "released", Capability.ALL & ~REPLICA_ACKS_FLAG);
+        NodeId released = TestPeers.add(peers, "released", NodeIdentity.CAPABILITIES & ~REPLICA_ACKS_FLAG);
         for (int i = 0; i < 20; i++) {
             replicate(true);
         }

@@ -14,6 +14,8 @@ import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.core.cluster.Latecomers;
 import io.nexusd.core.compat.V1Messages;
 import io.nexusd.core.jobs.JobPlan;
+import io.nexusd.core.jobs.service.Backlogs;
+import io.nexusd.core.jobs.service.JobBatch;
 import io.nexusd.core.retained.RetainedPublishes;
 import io.nexusd.core.store.History;
 import io.nexusd.core.store.Store;
@@ -43,7 +45,7 @@ class DispatchTest {
             routes,
             new History(store, 10, 1_000_000),
             (envelope, nowNs) -> envelope,
-            new Dispatch.Backlogs() {
+            new Backlogs() {
                 @Override
                 public JobPlan plan(Envelope envelope, JobOptions options) {
                     return JobPlan.NONE;
@@ -67,7 +69,7 @@ class DispatchTest {
                         JobOptions options,
                         boolean others,
                         int index,
-                        DispatchBatch batch) {
+                        JobBatch batch) {
                     throw new AssertionError("no message is a job");
                 }
             },

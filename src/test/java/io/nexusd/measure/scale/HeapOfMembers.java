@@ -10,7 +10,6 @@ import io.nexusd.measure.Table;
 import io.nexusd.measure.Usage;
 import io.nexusd.measure.Waiting;
 import io.nexusd.mesh.gossip.Rumours;
-import io.nexusd.model.Capability;
 import io.nexusd.model.Crc64;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
@@ -95,7 +94,7 @@ final class HeapOfMembers {
         NodeId id = new NodeId(String.format("00000000-0000-4000-8000-%012d", number));
         Endpoint mesh = new Endpoint("10.0." + number / 250 + "." + (1 + number % 250), 5671);
         return new NodeIdentity(
-                id, "default", "service-7d9c8b6f5-" + number, mesh, 5672, 2, "0.2.0", 1, Capability.ALL);
+                id, "default", "service-7d9c8b6f5-" + number, mesh, 5672, 2, "0.2.0", 1, NodeIdentity.CAPABILITIES);
     }
 
     private static Rumour page(NodeId id) {

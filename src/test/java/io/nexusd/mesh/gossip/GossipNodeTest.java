@@ -13,7 +13,6 @@ import io.nexusd.mesh.gossip.MembershipEvent.Learned;
 import io.nexusd.mesh.gossip.MembershipEvent.Located;
 import io.nexusd.mesh.gossip.MembershipEvent.NeighboursChanged;
 import io.nexusd.mesh.gossip.MembershipEvent.Send;
-import io.nexusd.model.Capability;
 import io.nexusd.model.Crc64;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
@@ -45,7 +44,8 @@ class GossipNodeTest {
     }
 
     private static NodeIdentity identity(String name, String cluster) {
-        return new NodeIdentity(new NodeId(name), cluster, name, new Endpoint(name, 5671), 0, 2, "", 1, Capability.ALL);
+        return new NodeIdentity(
+                new NodeId(name), cluster, name, new Endpoint(name, 5671), 0, 2, "", 1, NodeIdentity.CAPABILITIES);
     }
 
     private static Rumour alive(NodeIdentity identity, long incarnation) {

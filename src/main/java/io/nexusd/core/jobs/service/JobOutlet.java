@@ -8,10 +8,7 @@ import io.nexusd.core.jobs.JobEffects;
 import io.nexusd.core.jobs.Removal;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.replay.ReplayNode;
-import io.nexusd.core.routing.Confirmations;
-import io.nexusd.core.routing.Dispatch;
-import io.nexusd.core.routing.GroupNumbers;
-import io.nexusd.core.routing.RouteTable;
+import io.nexusd.core.store.GroupNumbers;
 import io.nexusd.core.store.History;
 import io.nexusd.core.store.OriginLog.Page;
 import io.nexusd.model.Envelope;
@@ -32,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,14 +42,19 @@ public final class JobOutlet implements JobEffects {
     /** A full group may miss messages for days. */
     private static final int TICKS_BETWEEN_MISSES = 60;
 
+    /** The receipts of publishers that wait for their jobs. */
+    public interface Receipts {
+        void onJobSettled(long receipt, NodeId node, boolean isDelivered);
+    }
+
     private final Bus bus;
     private final Meters meters;
     private final NotePeers peers;
-    private final RouteTable routes;
+    private final JobRoutes routes;
     private final History history;
     private final ReplayNode replay;
-    private final Confirmations confirmations;
-    private final Dispatch.Listener listener;
+    private final Receipts receipts;
+    private final Consumer<Envelope> onArrived;
     private final List<Jobs.Lease> leases = new ArrayList<>();
     /** The jobs that were lost since the last log line, by group and reason. */
     private final Map<Map.Entry<String, Removal>, Long> lost = new LinkedHashMap<>();
@@ -69,23 +72,24 @@ public final class JobOutlet implements JobEffects {
     /** Null while no lease waits to be sent. */
     private GroupNumbers numbers;
 
+    /** Creates the outlet. The messages of other nodes that this one first sees as jobs go to {@code onArrived}. */
     public JobOutlet(
             Bus bus,
             Meters meters,
             NotePeers peers,
-            RouteTable routes,
+            JobRoutes routes,
             History history,
             ReplayNode replay,
-            Confirmations confirmations,
-            Dispatch.Listener listener) {
+            Receipts receipts,
+            Consumer<Envelope> onArrived) {
         this.bus = bus;
         this.meters = meters;
         this.peers = peers;
         this.routes = routes;
         this.history = history;
         this.replay = replay;
-        this.confirmations = confirmations;
-        this.listener = listener;
+        this.receipts = receipts;
+        this.onArrived = onArrived;
         audit = new Audit(meters.security());
         misses = counter(MeterId.JOBS_MISSED);
         Stream.of(Removal.values())
@@ -104,9 +108,9 @@ public final class JobOutlet implements JobEffects {
     public void lease(long id, long handle, JobCopy job) {
         Envelope envelope = job.message().unpack();
         boolean fromPeer = !envelope.source().equals(peers.self().value());
-        boolean mayBeKnown = job.deliveries() > 0
-                || !routes.route(envelope.topic()).subscriptions().isEmpty();
-        numbers = numbers == null ? new GroupNumbers(history, routes) : numbers;
+        boolean mayBeKnown =
+                job.deliveries() > 0 || !routes.subscriptions(envelope.topic()).isEmpty();
+        numbers = numbers == null ? new GroupNumbers(history, routes::subscriptions) : numbers;
         leases.add(new Jobs.Lease(
                 id,
                 handle,
@@ -128,7 +132,7 @@ public final class JobOutlet implements JobEffects {
                             TimeUnit.NANOSECONDS);
         }
         if (fromPeer && !mayBeKnown) {
-            listener.onRouted(envelope, true, 1, 0);
+            onArrived.accept(envelope);
         }
     }
 
@@ -252,13 +256,13 @@ public final class JobOutlet implements JobEffects {
 
     @Override
     public void settled(long receipt, NodeId node, boolean isDelivered) {
-        confirmations.onJobSettled(receipt, node, isDelivered);
+        receipts.onJobSettled(receipt, node, isDelivered);
     }
 
     @Override
     public List<Packed> missedBy(String group, long since) {
         // If its members were known before the group was, the messages have been pushed to them.
-        return routes.groups().hasNode(group, any -> true) ? List.of() : logged(group, since);
+        return routes.hasNode(group, any -> true) ? List.of() : logged(group, since);
     }
 
     @Override

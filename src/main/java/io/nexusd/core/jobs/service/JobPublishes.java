@@ -6,7 +6,6 @@ import io.nexusd.core.jobs.Acceptance;
 import io.nexusd.core.jobs.Intake;
 import io.nexusd.core.jobs.Intake.Admission;
 import io.nexusd.core.jobs.JobNode;
-import io.nexusd.core.routing.DispatchBatch;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobOptions;
@@ -43,7 +42,7 @@ final class JobPublishes {
             JobOptions options,
             boolean hasOtherReceivers,
             int index,
-            DispatchBatch batch) {
+            JobBatch batch) {
         UUID resendId = options.resendId().isEmpty() ? null : node.resends().idOf(envelope, options);
         if (resendId != null && node.resends().isKnown(resendId)) {
             node.resends().repeat(resendId, batch.defer(index));
@@ -72,7 +71,7 @@ final class JobPublishes {
             JobOptions options,
             boolean isSoleReceiver,
             int index,
-            DispatchBatch batch) {
+            JobBatch batch) {
         Packed message = Packed.of(envelope);
         JobStatus status =
                 options.dueMs() == 0 ? JobStatus.NEW : options.status(System.currentTimeMillis(), System.nanoTime());
@@ -89,7 +88,7 @@ final class JobPublishes {
     }
 
     /** Completes when the jobs of a batch are safe. To be called in the turn in which it was routed. */
-    Future<?> confirmed(DispatchBatch batch) {
+    Future<?> confirmed(JobBatch batch) {
         if (batch.jobs().isEmpty()) {
             return batch.withDeferred(NO_JOBS);
         }

@@ -11,6 +11,7 @@ import io.nexusd.bus.Storage;
 import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.disk.Disk;
+import io.nexusd.core.jobs.GroupViews;
 import io.nexusd.core.jobs.Intake;
 import io.nexusd.core.jobs.JobNode;
 import io.nexusd.core.jobs.JobPlan;
@@ -19,10 +20,6 @@ import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.core.memory.Shares;
-import io.nexusd.core.routing.Dispatch;
-import io.nexusd.core.routing.DispatchBatch;
-import io.nexusd.core.routing.RouteTable;
-import io.nexusd.model.Capability;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
@@ -33,6 +30,7 @@ import io.nexusd.model.RetryPolicy;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.BacklogPolicy;
 import io.nexusd.model.SharedFilter;
+import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
@@ -44,7 +42,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Connects the {@link JobNode} to publishers, sessions and the drain. Lives on the event loop of the router. */
-public final class JobService implements NoteExchange.Protocol, Dispatch.Backlogs {
+public final class JobService implements NoteExchange.Protocol, Backlogs {
 
     /** Well within the queue of a subscription. */
     private static final int STRANDED_PER_TICK = 2000;
@@ -58,7 +56,7 @@ public final class JobService implements NoteExchange.Protocol, Dispatch.Backlog
     private final Account groupMemory;
     private final NoteExchange notes;
     private final NotePeers peers;
-    private final RouteTable routes;
+    private final JobRoutes routes;
     private final JobOutlet outlet;
     private final JobMeters meters;
     private final Disk disk;
@@ -76,7 +74,7 @@ public final class JobService implements NoteExchange.Protocol, Dispatch.Backlog
             MemoryBudget budget,
             NoteExchange notes,
             Disk disk,
-            RouteTable routes,
+            JobRoutes routes,
             JobOutlet outlet,
             Meters meters,
             Settings settings,
@@ -154,15 +152,16 @@ public final class JobService implements NoteExchange.Protocol, Dispatch.Backlog
     }
 
     public void listen(Bus bus) {
-        bus.answer(
-                Jobs.CENSUS,
-                asked -> notes.ask(reply -> node.census().take(asked.name(), asked.filter(), asked.action(), reply)));
+        bus.answer(Jobs.CENSUS, asked -> notes.ask(reply -> node.census().take(asked, reply)));
         bus.answer(
                 Jobs.FIGURES,
                 () -> Future.succeededFuture(new Jobs.GroupTotals(node.census().here(), List.of())));
         bus.answer(Jobs.COMMAND, command -> notes.ask(reply -> node.operations().submit(command, reply)));
+        bus.answer(Jobs.ROWS, totals -> Future.succeededFuture(GroupViews.rows(totals)));
         bus.answer(
-                Jobs.MAY_MISS_NODES, () -> Future.succeededFuture(node.members().mayMissNodes()));
+                Jobs.LOAD,
+                totals -> Future.succeededFuture(
+                        GroupViews.load(totals, node.members().mayMissNodes())));
         bus.on(Lifecycle.STARTED, () -> {
             node.restoration().onStarted();
             notes.wake();
@@ -203,7 +202,7 @@ public final class JobService implements NoteExchange.Protocol, Dispatch.Backlog
     }
 
     private boolean hasOlderMembers(String group) {
-        return routes.groups().hasNode(group, id -> !peers.has(id, Capability.JOBS));
+        return routes.hasNode(group, id -> !peers.has(id, Capability.JOBS));
     }
 
     /** Whether the messages for an element of an interest are jobs. */
@@ -245,11 +244,7 @@ public final class JobService implements NoteExchange.Protocol, Dispatch.Backlog
     }
 
     private boolean hasOtherReceivers(Envelope envelope, List<String> pulling) {
-        RouteTable.Route route = routes.route(envelope.topic());
-        return envelope.retain()
-                || !route.subscriptions().isEmpty()
-                || !route.peers().isEmpty()
-                || !pulling.containsAll(route.sharedFilters());
+        return envelope.retain() || routes.hasReceiversBesides(envelope.topic(), pulling);
     }
 
     @Override
@@ -284,12 +279,7 @@ public final class JobService implements NoteExchange.Protocol, Dispatch.Backlog
 
     @Override
     public void add(
-            JobPlan plan,
-            Envelope envelope,
-            JobOptions options,
-            boolean hasOtherReceivers,
-            int index,
-            DispatchBatch batch) {
+            JobPlan plan, Envelope envelope, JobOptions options, boolean hasOtherReceivers, int index, JobBatch batch) {
         if (!plan.takers().isEmpty()) {
             publishes.add(plan.takers(), envelope, options, hasOtherReceivers, index, batch);
         }
@@ -306,7 +296,7 @@ public final class JobService implements NoteExchange.Protocol, Dispatch.Backlog
     }
 
     /** Reports the outcomes of the jobs of a batch under its receipt. */
-    public void track(DispatchBatch batch) {
+    public void track(JobBatch batch) {
         for (int i = 0; i < batch.missedJobs(); i++) {
             outlet.settled(batch.receipt(), peers.self(), false);
         }
@@ -318,7 +308,7 @@ public final class JobService implements NoteExchange.Protocol, Dispatch.Backlog
     }
 
     /** Completes when the jobs of a batch are safe, and its outcome says how safe. To be called in the turn in which it was routed. */
-    public Future<?> confirmed(DispatchBatch batch) {
+    public Future<?> confirmed(JobBatch batch) {
         Future<?> copied = publishes.confirmed(batch);
         if (!peers.joining().isSettled(true) && awaitsGroups()) {
             // A node that its peers have only just found may still learn that these messages are jobs.

@@ -5,10 +5,8 @@ import static io.nexusd.security.Requirement.INSPECT;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Jobs;
-import io.nexusd.bus.Jobs.CountGroups;
 import io.nexusd.bus.Jobs.GroupTotals;
 import io.nexusd.bus.Membership;
-import io.nexusd.codec.GroupFigures;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.frontend.admin.inspect.SurveyResults;
 import io.nexusd.frontend.admin.inspect.VisibleTopics;
@@ -22,6 +20,7 @@ import io.nexusd.proto.admin.JobGroup;
 import io.nexusd.proto.admin.PurgeGroupRequest;
 import io.nexusd.proto.admin.PurgeGroupResponse;
 import io.nexusd.proto.notes.Wire.Action;
+import io.nexusd.proto.notes.Wire.Census;
 import io.nexusd.proto.notes.Wire.Figures;
 import io.nexusd.proto.survey.SurveyWire.Subject;
 import io.nexusd.security.Audit;
@@ -31,8 +30,6 @@ import io.vertx.grpc.common.GrpcStatus;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /** The operations on acknowledged groups. A group that the access rules hide from a caller does not exist for it. */
 record GroupCalls(Bus bus, Audit audit) {
@@ -43,11 +40,7 @@ record GroupCalls(Bus bus, Audit audit) {
             .reversed();
 
     void declare(Operations all) {
-        all.add(
-                "GetGroups",
-                INSPECT,
-                GetGroupsRequest.getDefaultInstance(),
-                (call, request) -> list(call, count(), groups -> groups));
+        all.add("GetGroups", INSPECT, GetGroupsRequest.getDefaultInstance(), (call, request) -> list(call, count()));
         all.add("PurgeGroup", ADMINISTER, PurgeGroupRequest.getDefaultInstance(), this::purge);
         all.add("DeleteGroup", ADMINISTER, DeleteGroupRequest.getDefaultInstance(), this::delete);
         CachedAnswer<GroupTotals> cached = new CachedAnswer<>(this::count);
@@ -55,64 +48,75 @@ record GroupCalls(Bus bus, Audit audit) {
                 "/api/v1/groups",
                 INSPECT,
                 "JobGroups",
-                (call, request) -> list(call, cached.get(), groups -> groups.sorted(FULLEST_FIRST)));
+                (call, request) -> list(call, cached.get()).map(GroupCalls::fullestFirst));
     }
 
     private Future<GroupTotals> count() {
         return bus.request(Membership.PEERS)
                 .compose(own -> own.canCallEach(MeshCalls.MAX_ASKED)
-                        ? bus.request(Jobs.CENSUS, new CountGroups("", "", Action.NONE))
+                        ? bus.request(Jobs.CENSUS, Census.getDefaultInstance())
                         : MeshCalls.survey(bus, Subject.SUBJECT_GROUPS).map(SurveyResults::groups));
     }
 
-    private static Future<GetGroupsResponse> list(
-            Call call, Future<GroupTotals> counted, UnaryOperator<Stream<JobGroup>> order) {
-        return counted.map(call.visible()::ofGroups)
-                .map(totals -> GetGroupsResponse.newBuilder()
-                        .addAllGroups(order.apply(render(totals).stream()).toList())
-                        .addAllSilentNodes(totals.silent())
-                        .build());
+    static Census census(String name, String filter, Action action) {
+        return Census.newBuilder()
+                .setName(name)
+                .setFilter(filter)
+                .setAction(action)
+                .build();
+    }
+
+    private Future<GetGroupsResponse> list(Call call, Future<GroupTotals> counted) {
+        return counted.compose(totals -> bus.request(Jobs.ROWS, call.visible().ofGroups(totals)));
+    }
+
+    private static GetGroupsResponse fullestFirst(GetGroupsResponse rows) {
+        List<JobGroup> sorted =
+                rows.getGroupsList().stream().sorted(FULLEST_FIRST).toList();
+        return rows.toBuilder().clearGroups().addAllGroups(sorted).build();
     }
 
     private Future<PurgeGroupResponse> purge(Call call, PurgeGroupRequest request) {
-        return change(call, new CountGroups(request.getName(), request.getFilter(), Action.PURGE))
-                .map(totals -> PurgeGroupResponse.newBuilder()
-                        .addAllGroups(render(totals))
-                        .addAllSilentNodes(totals.silent())
+        return change(call, census(request.getName(), request.getFilter(), Action.PURGE))
+                .map(rows -> PurgeGroupResponse.newBuilder()
+                        .addAllGroups(rows.getGroupsList())
+                        .addAllSilentNodes(rows.getSilentNodesList())
                         .build());
     }
 
     private Future<DeleteGroupResponse> delete(Call call, DeleteGroupRequest request) {
-        return change(call, new CountGroups(request.getName(), request.getFilter(), Action.DELETE))
-                .map(totals -> DeleteGroupResponse.newBuilder()
-                        .addAllGroups(render(totals))
-                        .addAllSilentNodes(totals.silent())
+        return change(call, census(request.getName(), request.getFilter(), Action.DELETE))
+                .map(rows -> DeleteGroupResponse.newBuilder()
+                        .addAllGroups(rows.getGroupsList())
+                        .addAllSilentNodes(rows.getSilentNodesList())
                         .build());
     }
 
-    private Future<GroupTotals> change(Call call, CountGroups order) {
+    private Future<GetGroupsResponse> change(Call call, Census order) {
         // An empty name would select every group.
-        GrpcStatusException.refuseIf(SharedFilter.problemWithGroup(order.name()));
-        if (!order.filter().isEmpty()) {
-            GrpcStatusException.refuseIf(Topic.problemWithFilter(order.filter()));
+        GrpcStatusException.refuseIf(SharedFilter.problemWithGroup(order.getName()));
+        if (!order.getFilter().isEmpty()) {
+            GrpcStatusException.refuseIf(Topic.problemWithFilter(order.getFilter()));
         }
         Future<GroupTotals> changed = call.access().rights(call.caller()).isEmpty()
                 ? apply(call.caller(), order)
                 : applyToVisible(call.caller(), order, call.visible());
         return changed.compose(totals -> totals.groups().isEmpty()
                 ? Future.failedFuture(unknown(order, totals.silent()))
-                : Future.succeededFuture(totals));
+                : bus.request(Jobs.ROWS, totals));
     }
 
     /** Other nodes do not know the rights of the caller, so each visible filter gets an order of its own. */
-    private Future<GroupTotals> applyToVisible(Caller caller, CountGroups order, VisibleTopics visible) {
-        return bus.request(Jobs.CENSUS, new CountGroups(order.name(), order.filter(), Action.NONE))
+    private Future<GroupTotals> applyToVisible(Caller caller, Census order, VisibleTopics visible) {
+        return bus.request(Jobs.CENSUS, census(order.getName(), order.getFilter(), Action.NONE))
                 .compose(found -> {
                     List<Future<GroupTotals>> each = visible.ofGroups(found).groups().stream()
                             .map(group -> apply(
                                     caller,
-                                    new CountGroups(
-                                            order.name(), SharedFilter.filterOf(group.getGroup()), order.action())))
+                                    census(
+                                            order.getName(),
+                                            SharedFilter.filterOf(group.getGroup()),
+                                            order.getAction())))
                             .toList();
                     return Future.all(each)
                             .map(all -> new GroupTotals(
@@ -128,56 +132,27 @@ record GroupCalls(Bus bus, Audit audit) {
                 });
     }
 
-    private Future<GroupTotals> apply(Caller caller, CountGroups order) {
+    private Future<GroupTotals> apply(Caller caller, Census order) {
         return bus.request(Jobs.CENSUS, order).onSuccess(totals -> {
             for (Figures group : totals.groups()) {
                 long jobs = group.getWaiting()
-                        + (order.action() == Action.DELETE ? group.getRunning() + group.getFailed() : 0);
+                        + (order.getAction() == Action.DELETE ? group.getRunning() + group.getFailed() : 0);
                 audit.droppedJobs(
                         caller,
-                        order.action().name().toLowerCase(Locale.ROOT),
-                        order.name(),
+                        order.getAction().name().toLowerCase(Locale.ROOT),
+                        order.getName(),
                         SharedFilter.filterOf(group.getGroup()),
                         jobs);
             }
         });
     }
 
-    private static GrpcStatusException unknown(CountGroups order, List<String> silent) {
+    private static GrpcStatusException unknown(Census order, List<String> silent) {
         return new GrpcStatusException(
                 GrpcStatus.NOT_FOUND,
-                "there is no acknowledged group '" + order.name() + "'"
-                        + (order.filter().isEmpty() ? "" : " with the filter '" + order.filter() + "'")
+                "there is no acknowledged group '" + order.getName() + "'"
+                        + (order.getFilter().isEmpty() ? "" : " with the filter '" + order.getFilter() + "'")
                         + (silent.isEmpty() ? "" : " (no answer from " + String.join(", ", silent) + ")")
                         + "; GROUPS lists the names and filters");
-    }
-
-    private static List<JobGroup> render(GroupTotals totals) {
-        return totals.groups().stream()
-                .map(group -> render(group, totals.warnings(group)))
-                .toList();
-    }
-
-    private static JobGroup render(Figures figures, List<String> warnings) {
-        SharedFilter shared = SharedFilter.of(figures.getGroup()).orElseThrow();
-        return JobGroup.newBuilder()
-                .setName(shared.group())
-                .setFilter(shared.filter())
-                .setBacklog(figures.getWaiting())
-                .setWaiting(GroupFigures.waiting(figures))
-                .setDelayed(figures.getDelayed())
-                .setFailed(figures.getFailed())
-                .setDone(figures.getDone())
-                .addAllWarnings(warnings)
-                .setPausedMs(figures.getPausedMs())
-                .setOldestAgeMs(figures.getOldestAgeMs())
-                .setRunning(figures.getRunning())
-                .setRedelivered(figures.getRedelivered())
-                .setDeadLetters(figures.getDeadLetters())
-                .setWorkers(figures.getWorkers())
-                .setBytes(figures.getBytes())
-                .setSingleCopy(figures.getSingleCopy())
-                .setDeclared(figures.getDeclared())
-                .build();
     }
 }

@@ -6,7 +6,6 @@ import static io.nexusd.security.Requirement.VIEW;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Jobs;
-import io.nexusd.codec.GroupFigures;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.proto.jobs.ActionResult;
@@ -88,30 +87,14 @@ final class JobCalls {
     private Future<GroupLoad> load(Call call, GetGroupLoadRequest request) {
         return find(call, request.getGroup())
                 .map(Seen::totals)
-                .compose(totals -> bus.request(Jobs.MAY_MISS_NODES).map(mayMiss -> {
-                    Figures sum =
-                            totals.groups().stream().reduce(GroupFigures::sum).orElseThrow();
-                    long work = totals.groups().stream()
-                            .mapToLong(
-                                    one -> one.getRunning() + (one.getPausedMs() > 0 ? 0 : GroupFigures.waiting(one)))
-                            .sum();
-                    boolean isPartial = mayMiss || !totals.silent().isEmpty();
-                    if (isPartial && work == 0) {
+                .compose(totals -> bus.request(Jobs.LOAD, totals).map(load -> {
+                    if (load.getPartial() && load.getWork() == 0) {
                         throw new GrpcStatusException(
                                 GrpcStatus.UNAVAILABLE,
                                 "no work was found for '" + request.getGroup() + "', but nodes are missing"
                                         + without(totals.silent()) + "; ask again later");
                     }
-                    return GroupLoad.newBuilder()
-                            .setWork(work)
-                            .setWaiting(GroupFigures.waiting(sum))
-                            .setDelayed(sum.getDelayed())
-                            .setRunning(sum.getRunning())
-                            .setFailed(sum.getFailed())
-                            .setWorkers(sum.getWorkers())
-                            .setPaused(sum.getPausedMs() > 0)
-                            .setPartial(isPartial)
-                            .build();
+                    return load;
                 }));
     }
 
@@ -259,7 +242,7 @@ final class JobCalls {
 
     private Future<Seen> find(Call call, String stated) {
         SharedFilter group = JobRequests.group(stated);
-        return bus.request(Jobs.CENSUS, new Jobs.CountGroups(group.group(), group.filter(), Action.NONE))
+        return bus.request(Jobs.CENSUS, GroupCalls.census(group.group(), group.filter(), Action.NONE))
                 .map(all -> {
                     Seen seen = visible(call, all);
                     if (seen.keys().isEmpty()) {

@@ -188,11 +188,7 @@ record NodeCalls(Inspector inspector, Bus bus, Audit audit) {
                         GrpcStatus.FAILED_PRECONDITION, progress.refusal().get()));
             }
             audit.retired(call.caller());
-            return Future.succeededFuture(RetireResponse.newBuilder()
-                    .setJobs(progress.jobs())
-                    .setSessions(progress.sessions())
-                    .setDone(progress.isDone())
-                    .build());
+            return Future.succeededFuture(progress.left());
         });
     }
 }

@@ -15,7 +15,6 @@ import io.nexusd.proto.admin.GetDurablesRequest;
 import io.nexusd.proto.admin.GetDurablesResponse;
 import io.nexusd.proto.admin.GetMqttClientsRequest;
 import io.nexusd.proto.admin.GetMqttClientsResponse;
-import io.nexusd.proto.admin.MqttClient;
 import io.nexusd.proto.notes.Wire.RollCall;
 import io.nexusd.security.Audit;
 import io.nexusd.telemetry.SafeText;
@@ -63,7 +62,8 @@ record RoamingCalls(Bus bus, Audit audit) {
     }
 
     private Future<GetMqttClientsResponse> listClients(Call call, GetMqttClientsRequest request) {
-        return list(clients(orAll(request.getPattern())), request.getAwayOnly(), request.getAfter());
+        RollCall.Builder selection = clients(orAll(request.getPattern()));
+        return bus.request(Roaming.CENSUS, page(selection, request.getAwayOnly(), request.getAfter()));
     }
 
     private Future<EndMqttClientsResponse> endClients(Call call, EndMqttClientsRequest request) {
@@ -84,25 +84,7 @@ record RoamingCalls(Bus bus, Audit audit) {
 
     private Future<GetDurablesResponse> listDurables(Call call, GetDurablesRequest request) {
         RollCall.Builder selection = names(orAll(request.getPattern()), request.getPrincipal());
-        return list(selection, request.getAwayOnly(), request.getAfter()).map(found -> {
-            GetDurablesResponse.Builder response = GetDurablesResponse.newBuilder()
-                    .setConnected(found.getConnected())
-                    .setAway(found.getAway())
-                    .addAllSilentNodes(found.getSilentNodesList());
-            for (MqttClient named : found.getClientsList()) {
-                response.addDurablesBuilder()
-                        .setName(named.getClientId())
-                        .setNode(named.getNode())
-                        .setPrincipal(named.getPrincipal())
-                        .setAddress(named.getAddress())
-                        .setConnected(named.getConnected())
-                        .setFilters(named.getFilters())
-                        .setQueued(named.getQueued())
-                        .setSinceMs(named.getSinceMs())
-                        .setExpiresInMs(named.getExpiresInMs());
-            }
-            return response.build();
-        });
+        return bus.request(Roaming.DURABLES, page(selection, request.getAwayOnly(), request.getAfter()));
     }
 
     private Future<DeleteDurablesResponse> deleteDurables(Call call, DeleteDurablesRequest request) {
@@ -132,9 +114,9 @@ record RoamingCalls(Bus bus, Audit audit) {
         return RollCall.newBuilder().setNamePattern(pattern).setPrincipal(principal);
     }
 
-    private Future<GetMqttClientsResponse> list(RollCall.Builder selection, boolean isAwayOnly, String after) {
+    private static RollCall page(RollCall.Builder selection, boolean isAwayOnly, String after) {
         selection.setAwayOnly(isAwayOnly).setAfter(SafeText.excerpt(after)).setLimit(Roaming.MAX_LISTED);
-        return bus.request(Roaming.CENSUS, selection.build());
+        return selection.build();
     }
 
     private Future<GetMqttClientsResponse> end(

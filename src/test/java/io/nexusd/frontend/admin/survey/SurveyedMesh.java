@@ -8,7 +8,6 @@ import io.nexusd.bus.Membership.State;
 import io.nexusd.bus.Surveys.Lost;
 import io.nexusd.bus.Surveys.Result;
 import io.nexusd.codec.SurveyRules;
-import io.nexusd.model.Capability;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
@@ -72,7 +71,7 @@ final class SurveyedMesh {
             NodeId id = new NodeId(new UUID(random.nextLong(), i).toString());
             Endpoint mesh = new Endpoint("10.0." + i / 250 + "." + (i % 250 + 1), 5671);
             nodes.add(new NodeIdentity(
-                    id, "plant", "node-" + i, mesh, 5672, 2, "0.2.0", 1_800_000_000_000L, Capability.ALL));
+                    id, "plant", "node-" + i, mesh, 5672, 2, "0.2.0", 1_800_000_000_000L, NodeIdentity.CAPABILITIES));
             indexes.put(id, i);
             neighbours.add(new HashSet<>(size <= 32 ? ring : List.of()));
             neighbours.get(i).remove(i);
@@ -212,7 +211,7 @@ final class SurveyedMesh {
         summary.getSelfBuilder()
                 .setName(nodes.get(index).name())
                 .setRpcHost(nodes.get(index).mesh().host())
-                .setCapabilities(Capability.ALL);
+                .setCapabilities(NodeIdentity.CAPABILITIES);
         if (index == 7) {
             summary.mergeFrom(parse(NodeSummary.class, """
     losses { dropped: 1200 gaps: 1 last_ago_ms: 500 dropped_since_start: 5000

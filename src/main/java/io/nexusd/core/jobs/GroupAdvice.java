@@ -1,5 +1,6 @@
-package io.nexusd.model;
+package io.nexusd.core.jobs;
 
+import io.nexusd.model.SharedFilter;
 import io.nexusd.proto.notes.Wire.Figures;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,11 +8,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The warnings about groups, which the log and the views of operators share. */
-public final class GroupAdvice {
+final class GroupAdvice {
     private GroupAdvice() {}
 
     /** The warnings about a group. They name only the other groups that are visible. */
-    public static List<String> of(Figures figures, Predicate<String> isVisible) {
+    static List<String> of(Figures figures, Predicate<String> isVisible) {
         SharedFilter group = SharedFilter.of(figures.getGroup()).orElseThrow();
         List<String> warnings = new ArrayList<>();
         List<String> overlaps = figures.getOverlapsList();
@@ -25,14 +26,14 @@ public final class GroupAdvice {
         return warnings;
     }
 
-    public static String overlap(SharedFilter group, String otherFilter) {
+    static String overlap(SharedFilter group, String otherFilter) {
         List<String> filters = Stream.of(group.filter(), otherFilter).sorted().toList();
         return "the filters '" + filters.get(0) + "' and '" + filters.get(1) + "' of the group '" + group.group()
                 + "' overlap, so a job that matches both runs twice; give all workers the same filters, then end the unused one with GROUPS DELETE "
                 + group.group() + " FILTER";
     }
 
-    public static String plainMember(SharedFilter group, String member) {
+    static String plainMember(SharedFilter group, String member) {
         return member + " is in the group '" + group.group() + "' on '" + group.filter()
                 + "' without acknowledgements: it gets no waiting job, and new messages are not kept as jobs while it stays; let it acknowledge, or take it out of the group";
     }

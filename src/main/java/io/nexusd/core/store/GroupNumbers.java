@@ -1,9 +1,10 @@
-package io.nexusd.core.routing;
+package io.nexusd.core.store;
 
-import io.nexusd.core.store.History;
 import io.nexusd.model.Envelope;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * The sequence numbers of messages that this node receives for group members only. The numbers of a topic count the messages for
@@ -13,7 +14,7 @@ import java.util.Map;
  */
 public final class GroupNumbers {
     private final History history;
-    private final RouteTable routes;
+    private final Function<String, List<Long>> subscriptionsOfTopic;
     private final Map<String, KnownNumbers> numbersByTopic = new HashMap<>();
 
     /** The numbers of a topic by message id, as far as they have been read from the history. */
@@ -22,9 +23,9 @@ public final class GroupNumbers {
         long readUpTo;
     }
 
-    public GroupNumbers(History history, RouteTable routes) {
+    public GroupNumbers(History history, Function<String, List<Long>> subscriptionsOfTopic) {
         this.history = history;
-        this.routes = routes;
+        this.subscriptionsOfTopic = subscriptionsOfTopic;
     }
 
     /**
@@ -37,7 +38,7 @@ public final class GroupNumbers {
         if (known != null) {
             return known;
         }
-        boolean membersOnly = routes.route(envelope.topic()).subscriptions().isEmpty();
+        boolean membersOnly = subscriptionsOfTopic.apply(envelope.topic()).isEmpty();
         return membersOnly ? history.record(envelope) : 0;
     }
 

@@ -1,0 +1,22 @@
+package io.nexusd.core.jobs.service;
+
+import io.nexusd.bus.Routing.Refused;
+import io.nexusd.core.jobs.JobPlan;
+import io.nexusd.model.Envelope;
+import io.nexusd.model.JobOptions;
+import java.util.Optional;
+
+/** The backlogs of the groups whose workers pull jobs. */
+public interface Backlogs {
+    /** What becomes of a message in the groups of workers, if it is published. */
+    JobPlan plan(Envelope envelope, JobOptions options);
+
+    /** Whether no message is accepted at present, because any might be a job of a group that is not known here. */
+    boolean refusesAll();
+
+    /** The refusal of the message with this index; empty if it may be published. */
+    Optional<Refused> refusal(JobPlan plan, Envelope envelope, JobOptions options, int index);
+
+    /** Makes jobs of the numbered message with this index in the batch. */
+    void add(JobPlan plan, Envelope envelope, JobOptions options, boolean hasOtherReceivers, int index, JobBatch batch);
+}

@@ -1,0 +1,34 @@
+package io.nexusd.core.jobs.service;
+
+import io.nexusd.core.jobs.Acceptance;
+import io.nexusd.core.jobs.Intake.Admission;
+import io.nexusd.model.JobId;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Collects the outcomes of the jobs in a burst of publishes, each of which has an index. */
+public interface JobBatch {
+    /** Adds a job, which its backlog counts as a target. */
+    void addJob(int index, JobId job, Admission admission);
+
+    /** Adds the groups that had no room for a message, of which some are named. */
+    void addMissed(int index, List<String> named, int groups);
+
+    /** Notes that the jobs of a publish are decided later, and returns what takes the outcome. */
+    Consumer<Acceptance> defer(int index);
+
+    /** Completes when the other jobs are confirmed, and the outcomes of the deferred ones are added. */
+    Future<?> withDeferred(Future<?> others);
+
+    int missedJobs();
+
+    /** Refuses the publishes whose jobs were taken back. */
+    void withdrawJobs(String reason);
+
+    void setCopies(int nodes);
+
+    List<JobId> jobs();
+
+    long receipt();
+}
