@@ -8,14 +8,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.nexusd.sim.load.Simulated;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which node publishes the will of an MQTT client, and when. The payload of a will is the id of its client. */
 @Simulated
 class MqttWillsSimulationTest {
+    /** Large enough to tell by the memory of a node whether it has a replica. */
+    private static final int WILL_BYTES = 4000;
+
     private Simulation sim;
     private GrpcSubscription wills;
 
@@ -30,6 +36,7 @@ class MqttWillsSimulationTest {
     private MqttDevice insured(String id, int delayS) {
         MqttProperties properties = new MqttProperties();
         properties.add(new MqttProperties.IntegerProperty(MqttProperties.WILL_DELAY_INTERVAL, delayS));
+        properties.add(new MqttProperties.UserProperty("padding", "x".repeat(WILL_BYTES)));
         MqttDevice device = sim.mqtt(0);
         device.connect(MqttDevice.session(id, ofHours(1))
                 .willFlag(true)
@@ -71,6 +78,47 @@ class MqttWillsSimulationTest {
         assertThat(wills.payloads()).containsExactly("spent");
         assertThat(spent.isOpen()).isFalse();
         assertThat(withoutWill.isOpen()).isTrue();
+    }
+
+    /** Kills node 0 when nodes 2 and 3 have its wills: the first has missed that the second replaces it. */
+    private void killWhileTheStandbyChanges(long seed, int nodes) {
+        sim = new Simulation(seed, nodes).set("mqtt.port", 1883).set("mesh.full-mesh-limit", 4);
+        sim.nodes().forEach(node -> node.set("node.zone", "a"));
+        sim.node(2).set("node.zone", "");
+        sim.node(3).set("node.zone", "b");
+        sim.up(IntStream.range(0, nodes).filter(index -> index != 3).toArray());
+        wills = sim.node(1).client().subscribe(awaiting("wills"));
+        insured("gone", 0);
+        insured("delayed", 40);
+        sim.slow(sim.select(0, 2), sim.select(3), Duration.ofMillis(300));
+        SimNode next = sim.node(3).start();
+        sim.await("the start", next::isStarted);
+        sim.await(
+                "the replicas",
+                () -> next.metric("nexusd_memory_held_bytes", "holder", "subscriptions") > 2 * WILL_BYTES);
+        sim.node(0).vanish();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 4", "2, 4", "3, 4", "4, 7", "5, 7"})
+    void shouldPublishAWillOnceIfItsNodeIsKilledWhileTheStandbyChanges(long seed, int nodes) {
+        killWhileTheStandbyChanges(seed, nodes);
+
+        sim.run(ofSeconds(90));
+
+        assertThat(wills.payloads()).containsExactly("gone", "delayed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void shouldPublishAWillIfOneOfTwoStandbysIsKilledToo(int standby) {
+        killWhileTheStandbyChanges(1, 4);
+        sim.run(ofSeconds(25));
+
+        sim.node(standby).vanish();
+        sim.run(ofSeconds(65));
+
+        assertThat(wills.payloads()).containsExactly("gone", "delayed");
     }
 
     @Test

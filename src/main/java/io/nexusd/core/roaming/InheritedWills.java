@@ -7,6 +7,7 @@ import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.model.SessionEpochs;
+import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Testament;
 import io.nexusd.proto.notes.Wire.Testaments;
@@ -16,10 +17,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * The wills whose clients may have connected elsewhere: the copies of other nodes, and those that this node has postponed. Each is published
  * when it is due, unless a later connection with its client id is known. Does no I/O. Not thread-safe.
+ *
+ * <p>A node that dies while its standby changes leaves its wills at two nodes. A standby therefore tells all members which wills it has
+ * taken over, and later which it has published. The one with the higher id waits longer, and publishes only what the other has not.
  */
 final class InheritedWills {
     /** The time for the clients of a dead node to reconnect, besides the time until its removal. */
@@ -47,6 +52,9 @@ final class InheritedWills {
     private final Map<Long, Long> latest = BoundedMap.leastRecentlyUsed(REMEMBERED_CLAIMS);
     /** What was published for each holder, which learns of it if it returns. */
     private final Map<NodeId, List<Title>> executed = new BoundedMap<>(REMEMBERED_HOLDERS);
+
+    /** When a standby with a lower id took over a will that this node has too, by the same hashes. */
+    private final Map<Long, Long> takenOverNs = new BoundedMap<>(REMEMBERED_CLAIMS);
 
     private long tickedNs;
     private long doubtEndsNs;
@@ -88,10 +96,20 @@ final class InheritedWills {
     }
 
     void onCopies(NodeId from, Testaments note) {
-        if (peers.isMember(from)) {
+        if (!note.getFirst() && note.getSerial() == 0 && peers.has(from, Capability.REPLICA_ACKS)) {
+            note.getChangesList().forEach(will -> onTakenOver(from, will.getTitle()));
+        } else if (peers.isMember(from)) {
             copies.apply(from, note);
         } else if (note.getFirst()) {
             copies.take(from);
+        }
+    }
+
+    private void onTakenOver(NodeId standby, Title epoch) {
+        boolean isHere = waiting.containsKey(epoch.getKey())
+                || copies.byHolder().values().stream().anyMatch(kept -> kept.containsKey(epoch.getKey()));
+        if (isHere && standby.compareTo(peers.self()) < 0) {
+            takenOverNs.put(hash(epoch), peers.clock().nowNs());
         }
     }
 
@@ -106,7 +124,32 @@ final class InheritedWills {
         if (reason == RemovalReason.DEAD || reason == RemovalReason.REPLACED) {
             wills.forEach(will ->
                     await(will, holder, Math.max(GRACE_NS, Math.min(will.getDelayMs(), MAX_DELAY_MS) * 1_000_000)));
+            tellAll(
+                    wills.stream()
+                            .filter(will -> !isOutdated(will))
+                            .map(Testament::getTitle)
+                            .toList(),
+                    InheritedWills::takeoverNote);
         }
+    }
+
+    private void tellAll(List<Title> epochs, Function<List<Title>, Note> note) {
+        if (!epochs.isEmpty()) {
+            Parts.of(epochs, epoch -> 1, EPOCHS_PER_NOTE)
+                    .forEach(part -> peers.waves().tell(Capability.REPLICA_ACKS, note.apply(part)));
+        }
+    }
+
+    private static Note takeoverNote(List<Title> epochs) {
+        Testaments.Builder wills = Testaments.newBuilder();
+        epochs.forEach(epoch -> wills.addChangesBuilder().setTitle(epoch));
+        return Note.newBuilder().setTestaments(wills).build();
+    }
+
+    private static Note publishedNote(List<Title> epochs) {
+        return Note.newBuilder()
+                .setExecuted(Titles.newBuilder().addAllTitles(epochs))
+                .build();
     }
 
     /** A node that returns has its wills still, and copies them again. */
@@ -137,7 +180,7 @@ final class InheritedWills {
         }
     }
 
-    /** The standby of this node has published these wills. */
+    /** A standby, of this node or another, has published these wills. */
     void onExecuted(Titles note) {
         for (Title epoch : note.getTitlesList()) {
             // As if the client had connected again, which also stops a will that is about to be postponed.
@@ -152,27 +195,39 @@ final class InheritedWills {
         doubtEndsNs = nowNs - tickedNs > PAUSE_NS ? nowNs + DOUBT_NS : doubtEndsNs;
         tickedNs = nowNs;
         if (nowNs - doubtEndsNs >= 0) {
-            waiting.values().stream()
-                    .filter(one -> one.dueNs() - nowNs <= 0)
-                    .toList()
-                    .forEach(this::execute);
+            publish(waiting.values().stream().filter(one -> isDue(one, nowNs)).toList());
         }
         executed.entrySet().removeIf(entry -> {
             boolean hasReturned = peers.isReachable(entry.getKey());
             if (hasReturned) {
                 Parts.of(entry.getValue(), epoch -> 1, EPOCHS_PER_NOTE)
-                        .forEach(part -> peers.send(
-                                entry.getKey(),
-                                Note.newBuilder()
-                                        .setExecuted(Titles.newBuilder().addAllTitles(part))));
+                        .forEach(part -> peers.send(entry.getKey(), publishedNote(part)));
             }
             return hasReturned;
         });
     }
 
+    private boolean isDue(Waiting one, long nowNs) {
+        if (one.dueNs() - nowNs > 0) {
+            return false;
+        }
+        Long otherSinceNs = takenOverNs.get(hash(one.will().getTitle()));
+        return otherSinceNs == null || nowNs - otherSinceNs >= one.dueNs() - one.sinceNs() + DOUBT_NS;
+    }
+
     /** Publishes the waiting wills, early rather than never, because this node drains. */
     void executeAll() {
-        List.copyOf(waiting.values()).forEach(this::execute);
+        publish(List.copyOf(waiting.values()));
+    }
+
+    private void publish(List<Waiting> due) {
+        due.forEach(this::execute);
+        tellAll(
+                due.stream()
+                        .filter(one -> !one.holder().equals(peers.self()))
+                        .map(one -> one.will().getTitle())
+                        .toList(),
+                InheritedWills::publishedNote);
     }
 
     private void execute(Waiting one) {
