@@ -631,12 +631,11 @@
         <plugins>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <excludes>
-                <exclude>io/nexusd/bridge/**</exclude>
-              </excludes>
-            </configuration>
             <executions>
+              <execution>
+                <id>default-compile</id>
+                <phase>none</phase>
+              </execution>
               <execution>
                 <id>default-testCompile</id>
                 <phase>none</phase>
@@ -656,10 +655,35 @@
             <artifactId>maven-antrun-plugin</artifactId>
             <executions>
               <execution>
+                <id>compile-daemon</id>
+                <phase>compile</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <ant antfile="src/build/build.xml" target="compile-daemon" inheritRefs="true"/>
+                  </target>
+                </configuration>
+              </execution>
+              <execution>
                 <id>prepare-tests</id>
                 <phase>none</phase>
               </execution>
+              <execution>
+                <id>build-console</id>
+                <phase>none</phase>
+              </execution>
             </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-jar-plugin</artifactId>
+            <configuration>
+              <!-- Shading compresses it. -->
+              <archive>
+                <compress>false</compress>
+              </archive>
+            </configuration>
           </plugin>
           <plugin>
             <artifactId>maven-shade-plugin</artifactId>

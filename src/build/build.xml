@@ -11,6 +11,34 @@
   </target>
 
   <!-- With the machine's npm, into the folder console of the jar. Where it cannot be built, the daemon goes without. -->
+  <!-- For the profile daemon-only. javac has one thread, and two thirds of the source are generated, so two compilers share the work. -->
+  <target name="compile-daemon">
+    <property name="generated" location="${out}/generated-sources/protobuf"/>
+    <!-- Without the output directory, so that neither compiler reads what the other is writing. -->
+    <path id="libraries">
+      <restrict>
+        <path refid="maven.compile.classpath"/>
+        <type type="file"/>
+      </restrict>
+    </path>
+    <pathconvert property="libraries" refid="libraries"/>
+    <presetdef name="compile">
+      <javac destdir="${out}/classes" sourcepath="${generated}" classpath="${libraries}" includeDestClasses="false" includeAntRuntime="false"
+             release="${maven.compiler.release}" encoding="${project.build.sourceEncoding}" debug="true" nowarn="true">
+        <!-- The first two are those of maven-compiler-plugin in pom.xml. -->
+        <compilerarg line="-parameters -XDstringConcat=inline -proc:none -implicit:none"/>
+      </javac>
+    </presetdef>
+    <delete dir="${out}/classes" includes="**/*.class"/>
+    <parallel>
+      <compile srcdir="src/main/java" excludes="io/nexusd/bridge/**"/>
+      <sequential>
+        <compile srcdir="${generated}"/>
+        <antcall target="build-console"/>
+      </sequential>
+    </parallel>
+  </target>
+
   <target name="build-console">
     <exec executable="sh" failifexecutionfails="false" timeout="600000">
       <arg file="src/main/console/build.sh"/>

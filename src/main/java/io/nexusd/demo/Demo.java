@@ -50,6 +50,7 @@ public final class Demo {
     private final long startedNs = System.nanoTime();
 
     private int received;
+    private Optional<DemoJobs> jobs = Optional.empty();
 
     private Demo(Vertx vertx, DemoNode.Starter starter, Optional<DemoSecurity> security, PrintStream out) {
         this.vertx = vertx;
@@ -76,13 +77,15 @@ public final class Demo {
         return demo.mesh
                 .start()
                 .compose(v -> demo.step("subscribing failed", demo.subscribe()))
+                .compose(v -> tools.map(demo::prepareJobs).orElseGet(Future::succeededFuture))
                 .compose(v -> demo.step("not all messages arrived", demo.publish()))
                 .map(v -> demo.summarize())
                 .compose(complete -> security.isEmpty()
                         ? Future.succeededFuture(complete)
                         : demo.showSecurity(security.get()).map(complete))
                 .compose(complete -> demo.showRestart().map(isExact -> complete && isExact))
-                .compose(complete -> tools.map(demo::showJobs)
+                .compose(complete -> demo.jobs
+                        .map(demo::showJobs)
                         .orElseGet(Future::succeededFuture)
                         .map(complete))
                 .transform(result -> demo.stop()
@@ -204,9 +207,16 @@ public final class Demo {
                 .eventually(() -> Future.fromCompletionStage(subscriber.closeAsync()));
     }
 
-    private Future<Void> showJobs(DemoTools tools) {
+    private Future<Void> prepareJobs(DemoTools tools) {
         return vertx.executeBlocking(() -> {
-            new DemoJobs(mesh, tools, this::print).run();
+            jobs = Optional.of(new DemoJobs(mesh, tools, this::print));
+            return null;
+        });
+    }
+
+    private Future<Void> showJobs(DemoJobs prepared) {
+        return vertx.executeBlocking(() -> {
+            prepared.run();
             return null;
         });
     }

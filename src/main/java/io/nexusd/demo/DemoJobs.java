@@ -3,6 +3,7 @@ package io.nexusd.demo;
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.client.NexusdException;
+import io.nexusd.client.Receipt;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscribe;
 import io.nexusd.client.Subscription;
@@ -12,11 +13,13 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** The step of the demo that kills a node with waiting jobs, and then finds and retries a failed job. Blocks its thread. */
 final class DemoJobs {
@@ -35,12 +38,16 @@ final class DemoJobs {
     private final DemoTools tools;
     private final Consumer<String> output;
     private final Set<String> done = ConcurrentHashMap.newKeySet();
+    private final Process node;
     private volatile boolean isFixed;
 
-    DemoJobs(DemoMesh mesh, DemoTools tools, Consumer<String> output) {
+    /** Starts the node that {@link #run} kills, so that it can join the mesh during other steps. */
+    DemoJobs(DemoMesh mesh, DemoTools tools, Consumer<String> output) throws IOException {
         this.mesh = mesh;
         this.tools = tools;
         this.output = output;
+        output.accept("starting node 4 in a process of its own, to be killed later");
+        this.node = tools.spawn(mesh.flagsOfGuest());
     }
 
     /** Returns when every job is done. */
@@ -67,8 +74,7 @@ final class DemoJobs {
     }
 
     private void publishAndKill() throws IOException, InterruptedException, TimeoutException {
-        output.accept("starting node 4 in a process of its own");
-        Process node = tools.spawn(mesh.flagsOfGuest());
+
         int replicated = 0;
         try (BufferedReader lines = node.inputReader(StandardCharsets.UTF_8)) {
             String port = lines.lines()
@@ -77,9 +83,13 @@ final class DemoJobs {
                     .orElseThrow(() -> new IOException("node 4 did not start"));
             try (NexusdClient publisher = NexusdClient.connect("127.0.0.1:" + port)) {
                 await("node 4 did not join the mesh", () -> hasJoined(publisher));
-                for (int number = 1; number <= JOBS; number++) {
-                    Message job = Message.of("demo/mail", "mail " + number).requireJob();
-                    replicated += publisher.publish(job).copies() - 1;
+                List<CompletableFuture<Receipt>> receipts = IntStream.rangeClosed(1, JOBS)
+                        .mapToObj(number ->
+                                Message.of("demo/mail", "mail " + number).requireJob())
+                        .map(job -> publisher.publishAsync(job).toCompletableFuture())
+                        .toList();
+                for (CompletableFuture<Receipt> receipt : receipts) {
+                    replicated += receipt.join().copies() - 1;
                 }
             }
             output.accept(

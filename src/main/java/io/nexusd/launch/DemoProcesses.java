@@ -33,6 +33,7 @@ final class DemoProcesses implements DemoTools {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                "-XX:CompileThresholdScaling=4",
                 "-XX:-UsePerfData",
                 "-jar",
                 System.getProperty("java.class.path"),

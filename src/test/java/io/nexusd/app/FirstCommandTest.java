@@ -30,10 +30,8 @@ class FirstCommandTest {
 
     @Test
     void shouldBuildOnceAndThenWarnOfNewerSources() throws IOException {
-        program(
-                "mvn",
-                "echo '[INFO] --- compiler:3:compile (default-compile)'; touch target/nexusd.jar; echo BUILD SUCCESS");
-        assertThat(launch()).containsSubsequence("[1/5]", "[3/5] compiling", "built", "running");
+        program("mvn", "echo '[INFO] --- antrun:3:run (compile-daemon)'; touch target/nexusd.jar; echo BUILD SUCCESS");
+        assertThat(launch()).containsSubsequence("[1/4]", "[3/4] compiling", "built", "running");
         assertThat(launch().strip()).isEqualTo("running");
 
         Files.setLastModifiedTime(home.resolve("target/nexusd.jar"), FileTime.fromMillis(0));
