@@ -447,8 +447,8 @@ jobs:
   undeclared-when-full:
 
 data:
-  # Directory in which retained messages, jobs, MQTT sessions and named subscriptions survive a restart. Each node needs its own.
-  # A change takes effect at the next start.
+  # Directory in which retained messages, jobs, MQTT sessions and durable subscriptions survive a restart. Each node needs its
+  # own. A change takes effect at the next start.
   # Value: a path; empty for none. Not set: none.
   dir:
   # Size of the stored data from which publishes that need the disk are refused.

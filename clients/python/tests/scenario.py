@@ -1,4 +1,4 @@
-"""The common part of the two scenario programs. docs/reference/client-contract.md describes their commands."""
+"""The common part of the two scenario programs. clients/go/internal/application defines their commands."""
 
 import os
 import signal

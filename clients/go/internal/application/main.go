@@ -1,4 +1,4 @@
-// The program of the shared scenarios. docs/reference/client-contract.md describes its commands.
+// The program of the shared scenarios. It reads lines "ROLE COMMAND key=value..." and prints lines "ROLE EVENT value".
 package main
 
 import (

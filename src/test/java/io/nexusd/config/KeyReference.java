@@ -26,7 +26,7 @@ final class KeyReference {
                 if (ConfFile.SECTIONS.containsKey(section)) {
                     text.append(ConfFile.SECTIONS.get(section)).append("\n\n");
                 }
-                text.append("| key, other names | default | effect | values |\n|---|---|---|---|\n");
+                text.append("| key, other names | default | effect |\n|---|---|---|\n");
             }
             text.append(row(key));
         }
@@ -41,18 +41,18 @@ final class KeyReference {
         return Stream.of(
                         names,
                         key.defaultNote().isEmpty() ? code(key.defaultText()) : key.defaultNote(),
-                        plain((key.effect() + " " + key.detail()).strip()),
-                        plain(brief(key.type().rule())))
+                        plain((key.effect() + " " + key.detail()).strip()
+                                + choices(key.type().rule())))
                 .collect(Collectors.joining(" | ", "| ", " |\n"))
                 .replace("|  |", "| |");
     }
 
-    /** The page explains sizes and files once. */
-    private static String brief(String rule) {
-        return rule.replaceFirst("^an integer from ", "")
-                .replaceFirst("^one of ", "")
-                .replace("the path of a file; empty for none", "file")
-                .replaceFirst(" or a size such as .*", " bytes");
+    /** Ranges and lengths are left to the sample file, to which the page links. */
+    private static String choices(String rule) {
+        if (rule.startsWith("one of ") || rule.startsWith("host:port")) {
+            return " Value: " + rule.replaceFirst("^one of ", "") + ".";
+        }
+        return rule.startsWith("the path of a file;") ? " A file." : "";
     }
 
     private static String plain(String text) {

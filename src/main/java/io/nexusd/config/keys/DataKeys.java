@@ -12,7 +12,7 @@ public final class DataKeys {
                     "data.dir",
                     ValueTypes.file("a path"),
                     "core.routing, frontend.grpc, launch, storage",
-                    "Directory in which retained messages, jobs, MQTT sessions and named subscriptions survive a restart.")
+                    "Directory in which retained messages, jobs, MQTT sessions and durable subscriptions survive a restart.")
             .defaultIs("none")
             .explained("Each node needs its own. A change takes effect at the next start.");
 

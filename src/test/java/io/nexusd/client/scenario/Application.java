@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * A process that uses one of the clients with its default settings. It reads lines {@code ROLE COMMAND key=value...}, and prints lines
- * {@code ROLE EVENT value}. Each role has a client of its own. docs/reference/client-contract.md describes the commands.
+ * {@code ROLE EVENT value}. Each role has a client of its own. {@link JavaApplication} has the commands.
  */
 final class Application implements AutoCloseable {
     static final Duration LIMIT = Duration.ofMinutes(3);
