@@ -24,7 +24,8 @@
     <pathconvert property="libraries" refid="libraries"/>
     <presetdef name="compile">
       <javac destdir="${out}/classes" sourcepath="${generated}" classpath="${libraries}" includeDestClasses="false" includeAntRuntime="false"
-             release="${maven.compiler.release}" encoding="${project.build.sourceEncoding}" debug="true" nowarn="true">
+             release="${maven.compiler.release}" encoding="${project.build.sourceEncoding}" debug="true" nowarn="true"
+             createMissingPackageInfoClass="false">
         <!-- The first two are those of maven-compiler-plugin in pom.xml. -->
         <compilerarg line="-parameters -XDstringConcat=inline -proc:none -implicit:none"/>
       </javac>
@@ -32,10 +33,8 @@
     <delete dir="${out}/classes" includes="**/*.class"/>
     <parallel>
       <compile srcdir="src/main/java" excludes="io/nexusd/bridge/**"/>
-      <sequential>
-        <compile srcdir="${generated}"/>
-        <antcall target="build-console"/>
-      </sequential>
+      <compile srcdir="${generated}"/>
+      <antcall target="build-console"/>
     </parallel>
   </target>
 

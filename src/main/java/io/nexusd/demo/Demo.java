@@ -45,7 +45,7 @@ public final class Demo {
 
     private Promise<Void> allReceived = Promise.promise();
     /** Whether to publish another message after the given number has arrived. */
-    private IntPredicate isMore = count -> count < MESSAGES;
+    private IntPredicate isMore = count -> false;
 
     private final long startedNs = System.nanoTime();
 
@@ -136,7 +136,7 @@ public final class Demo {
         }
         if (isMore.test(received)) {
             publishNext();
-        } else {
+        } else if (received >= MESSAGES) {
             allReceived.tryComplete();
         }
     }
@@ -144,13 +144,17 @@ public final class Demo {
     private Future<Void> publish() {
         publisher = connect(PUBLISHER, mesh.node(1));
         print("an application at node 1 publishes " + MESSAGES + " messages on " + TOPIC);
-        publishNext();
+        for (int number = 1; number <= MESSAGES; number++) {
+            send(number);
+        }
         return allReceived.future();
     }
 
-    /** Publishes the next message after the previous one has arrived, so that messages do not delay each other. */
     private void publishNext() {
-        int number = received + 1;
+        send(received + 1);
+    }
+
+    private void send(int number) {
         Message message = Message.of(TOPIC, "hello number " + number);
 
         publisher.publishAsync(message).whenComplete((receipt, failure) -> {
