@@ -407,7 +407,7 @@ retained:
   # Value: an integer from 0 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
   max-bytes: 67108864
 
-# Messages for acknowledged groups.
+# Messages for consumer groups of workers.
 jobs:
   # Maximum size of the open jobs that were published on this node; at most a third of the memory limit.
   # Value: an integer from 1024 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).

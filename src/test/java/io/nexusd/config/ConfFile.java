@@ -29,7 +29,7 @@ final class ConfFile {
                             + " certificate of the connection or the user behind a unix socket identifies the caller."),
             entry("history", "Recent messages, kept for subscriptions that resume."),
             entry("retained", "The last retained message of each topic, for later subscribers."),
-            entry("jobs", "Messages for acknowledged groups."),
+            entry("jobs", "Messages for consumer groups of workers."),
             entry("tracing", "OpenTelemetry spans (publish, route, forward, deliver)."));
 
     /** Keys that act differently when they are set, or whose default a copy of the file must not pin. */
