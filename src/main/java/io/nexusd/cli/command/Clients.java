@@ -2,9 +2,7 @@ package io.nexusd.cli.command;
 
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.client.DaemonClient;
-import io.nexusd.cli.render.Cell;
-import io.nexusd.cli.render.Fields;
-import io.nexusd.cli.render.Table;
+import io.nexusd.cli.render.Layout;
 import io.nexusd.cli.render.Text;
 import io.nexusd.proto.admin.Client;
 import io.nexusd.proto.admin.GetClientsRequest;
@@ -34,44 +32,16 @@ final class Clients implements CommandGroup {
                 .toList();
     }
 
+    private static Layout<Client> layout(String shape) {
+        return new Layout<Client>(shape).with("age_ms", client -> client.getNowMs() - client.getCreatedMs());
+    }
+
     /** Lists the subscriptions. */
     @Command(name = "LIST", description = "Lists the subscriptions with their queues, losses and ages.")
     static final class ListAll extends Subcommand {
         @Override
         void run() {
-            Table table = new Table(
-                    "id~",
-                    "state",
-                    "topics",
-                    "group",
-                    "queue_depth=queue",
-                    "queue_limit=limit",
-                    "delivered",
-                    "dropped",
-                    "expired",
-                    "missed",
-                    "in_flight",
-                    "redelivered",
-                    "age_ms=age",
-                    "address");
-            for (Client client : fetch(daemon())) {
-                table.row(
-                        client.getSubscriptionId(),
-                        Cell.state(client.getState()),
-                        List.copyOf(client.getTopicsList()),
-                        client.getGroup(),
-                        client.getQueueDepth(),
-                        client.getQueueLimit(),
-                        client.getDelivered(),
-                        client.getDropped(),
-                        client.getExpired(),
-                        client.getMissed(),
-                        client.getInFlight(),
-                        client.getRedelivered(),
-                        Cell.duration(client.getNowMs() - client.getCreatedMs()),
-                        client.getAddress());
-            }
-            output().table(table);
+            output().rows(layout("Client"), fetch(daemon()));
         }
     }
 
@@ -100,27 +70,7 @@ final class Clients implements CommandGroup {
                                 : Text.count(found.size(), "subscription") + " have ids with '" + id
                                         + "'; enter a longer part");
             }
-            show(found.get(0));
-        }
-
-        private void show(Client client) {
-            output().fields(new Fields()
-                    .add("id", client.getSubscriptionId())
-                    .add("state", Cell.state(client.getState()))
-                    .add("topics", List.copyOf(client.getTopicsList()))
-                    .add("group", client.getGroup())
-                    .add("address", client.getAddress())
-                    .add("age_ms", Cell.duration(client.getNowMs() - client.getCreatedMs()))
-                    .add("queue_depth", client.getQueueDepth())
-                    .add("queue_limit", client.getQueueLimit())
-                    .add("delivered", client.getDelivered())
-                    .add("dropped", client.getDropped())
-                    .add("expired", client.getExpired())
-                    .add("missed", client.getMissed())
-                    .add("in_flight", client.getInFlight())
-                    .add("redelivered", client.getRedelivered())
-                    .add("batches", client.getBatches())
-                    .add("retained", client.getRetained()));
+            output().fields(layout("ClientDetails").fields(found.get(0)));
         }
     }
 }

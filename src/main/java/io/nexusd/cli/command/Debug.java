@@ -1,14 +1,14 @@
 package io.nexusd.cli.command;
 
-import io.nexusd.cli.render.Cell;
 import io.nexusd.cli.render.Fields;
-import io.nexusd.cli.render.Table;
+import io.nexusd.cli.render.Layout;
 import io.nexusd.proto.admin.GetObjectRequest;
 import io.nexusd.proto.admin.GetObjectResponse;
 import io.nexusd.proto.admin.LogLevelRequest;
 import io.nexusd.proto.admin.LogLevelResponse;
 import io.nexusd.proto.admin.SleepRequest;
 import io.nexusd.proto.admin.SleepResponse;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -36,7 +36,7 @@ final class Debug {
                             "LogLevel",
                             LogLevelRequest.newBuilder().setLevel(level).build(),
                             LogLevelResponse.parser());
-            output().table(new Table("level", "configured").row(response.getLevel(), response.getConfigured()));
+            output().rows(new Layout<>("LogLevel"), List.of(response));
         }
     }
 
@@ -74,7 +74,7 @@ final class Debug {
                             "Sleep",
                             SleepRequest.newBuilder().setDurationMs(durationMs).build(),
                             SleepResponse.parser());
-            output().table(new Table("slept_ms=slept").row(Cell.duration(response.getSleptMs())));
+            output().rows(new Layout<>("Sleep"), List.of(response));
         }
     }
 }

@@ -1,13 +1,13 @@
 package io.nexusd.cli.command;
 
-import io.nexusd.cli.render.Cell;
-import io.nexusd.cli.render.Fields;
-import io.nexusd.cli.render.Table;
+import io.nexusd.cli.render.Layout;
 import io.nexusd.proto.admin.DeleteDurablesRequest;
 import io.nexusd.proto.admin.DeleteDurablesResponse;
 import io.nexusd.proto.admin.Durable;
 import io.nexusd.proto.admin.GetDurablesRequest;
 import io.nexusd.proto.admin.GetDurablesResponse;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
@@ -48,47 +48,25 @@ final class Durables implements CommandGroup {
 
         @Override
         void run() {
-            Table table = new Table(
-                    "name",
-                    "state",
-                    "node",
-                    "principal",
-                    "filters",
-                    "queued",
-                    "since_ms=since",
-                    "expires_in_ms=expires",
-                    "address");
+            Layout<Durable> layout =
+                    new Layout<Durable>("Durable").with("state", named -> named.getConnected() ? "connected" : "away");
             Set<String> silent = new TreeSet<>();
             GetDurablesRequest.Builder request = GetDurablesRequest.newBuilder()
                     .setPattern(pattern == null ? "" : pattern)
                     .setPrincipal(scope.principal)
                     .setAwayOnly(scope.isAwayOnly);
-            int rows = 0;
+            List<Durable> rows = new ArrayList<>();
             GetDurablesResponse page;
             do {
                 page = daemon().admin("GetDurables", request.build(), GetDurablesResponse.parser());
                 silent.addAll(page.getSilentNodesList());
                 for (Durable named : page.getDurablesList()) {
-                    add(named, table);
+                    rows.add(named);
                     request.setAfter(named.getName());
-                    rows++;
                 }
-            } while (page.getDurablesCount() > 0 && rows < page.getConnected() + page.getAway());
-            output().table(table, "There is no such name.");
+            } while (page.getDurablesCount() > 0 && rows.size() < page.getConnected() + page.getAway());
+            output().rows(layout, rows, "There is no such name.");
             noteSilent(silent, "the names there are not listed");
-        }
-
-        private static void add(Durable named, Table table) {
-            table.row(
-                    named.getName(),
-                    named.getConnected() ? "connected" : "away",
-                    named.getNode(),
-                    named.getPrincipal(),
-                    named.getFilters(),
-                    named.getQueued(),
-                    Cell.duration(named.getSinceMs()),
-                    named.getConnected() ? null : Cell.duration(named.getExpiresInMs()),
-                    named.getAddress());
         }
     }
 
@@ -109,9 +87,9 @@ final class Durables implements CommandGroup {
                     .setAwayOnly(scope.isAwayOnly)
                     .build();
             DeleteDurablesResponse deleted = daemon().admin("DeleteDurables", request, DeleteDurablesResponse.parser());
-            output().fields(new Fields()
-                    .add("deleted", deleted.getConnected() + deleted.getAway())
-                    .add("disconnected", deleted.getConnected()));
+            Layout<DeleteDurablesResponse> layout = new Layout<DeleteDurablesResponse>("DeletedDurables")
+                    .with("deleted", all -> all.getConnected() + all.getAway());
+            output().fields(layout.fields(deleted));
             requireAnswers(deleted.getSilentNodesList(), "the names there may remain, so check DURABLES LIST later");
         }
     }

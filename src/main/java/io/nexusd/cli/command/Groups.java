@@ -1,8 +1,7 @@
 package io.nexusd.cli.command;
 
 import io.nexusd.cli.CliException;
-import io.nexusd.cli.render.Cell;
-import io.nexusd.cli.render.Table;
+import io.nexusd.cli.render.Layout;
 import io.nexusd.cli.render.Text;
 import io.nexusd.proto.admin.DeleteGroupRequest;
 import io.nexusd.proto.admin.DeleteGroupResponse;
@@ -39,41 +38,8 @@ final class Groups implements CommandGroup {
         void run() {
             GetGroupsResponse response =
                     daemon().admin("GetGroups", GetGroupsRequest.getDefaultInstance(), GetGroupsResponse.parser());
-            Table table = new Table(
-                    "group",
-                    "filter",
-                    "backlog",
-                    "oldest_age_ms=oldest",
-                    "running",
-                    "workers",
-                    "redelivered",
-                    "dead_letters",
-                    "single_copy",
-                    "bytes=size",
-                    "declared",
-                    "waiting",
-                    "delayed",
-                    "failed",
-                    "paused");
-            for (JobGroup group : response.getGroupsList()) {
-                table.row(
-                        group.getName(),
-                        group.getFilter(),
-                        group.getBacklog(),
-                        Cell.duration(group.getOldestAgeMs()),
-                        group.getRunning(),
-                        group.getWorkers(),
-                        group.getRedelivered(),
-                        group.getDeadLetters(),
-                        group.getSingleCopy(),
-                        Cell.bytes(group.getBytes()),
-                        group.getDeclared(),
-                        group.getWaiting(),
-                        group.getDelayed(),
-                        group.getFailed(),
-                        group.getPausedMs() > 0);
-            }
-            output().table(table, "There is no acknowledged group.");
+            Layout<JobGroup> layout = new Layout<JobGroup>("Group").with("paused", group -> group.getPausedMs() > 0);
+            output().rows(layout, response.getGroupsList(), "There is no acknowledged group.");
             response.getGroupsList().stream()
                     .flatMap(group -> group.getWarningsList().stream())
                     .distinct()
@@ -125,11 +91,7 @@ final class Groups implements CommandGroup {
                     .setFilter(filter())
                     .build();
             PurgeGroupResponse response = daemon().admin("PurgeGroup", request, PurgeGroupResponse.parser());
-            Table table = new Table("group", "filter", "dropped", "running");
-            response.getGroupsList()
-                    .forEach(group ->
-                            table.row(group.getName(), group.getFilter(), group.getBacklog(), group.getRunning()));
-            output().table(table);
+            output().rows(new Layout<>("PurgedGroup"), response.getGroupsList());
             requireAnswers(response.getSilentNodesList());
         }
     }
@@ -144,18 +106,15 @@ final class Groups implements CommandGroup {
                     .setFilter(filter())
                     .build();
             DeleteGroupResponse response = daemon().admin("DeleteGroup", request, DeleteGroupResponse.parser());
-            Table table = new Table("group", "filter", "dropped", "ended");
-            for (JobGroup group : response.getGroupsList()) {
-                boolean remains = group.getWorkers() > 0 || group.getDeclared();
-                // A node that did not answer may have workers.
-                boolean isKnown = remains || response.getSilentNodesCount() == 0;
-                table.row(
-                        group.getName(),
-                        group.getFilter(),
-                        group.getBacklog() + group.getRunning() + group.getFailed(),
-                        isKnown ? !remains : null);
-            }
-            output().table(table);
+            Layout<JobGroup> layout = new Layout<JobGroup>("DeletedGroup")
+                    .with("dropped", group -> group.getBacklog() + group.getRunning() + group.getFailed())
+                    .with("ended", group -> {
+                        boolean remains = group.getWorkers() > 0 || group.getDeclared();
+                        // A node that did not answer may have workers.
+                        boolean isKnown = remains || response.getSilentNodesCount() == 0;
+                        return isKnown ? !remains : null;
+                    });
+            output().rows(layout, response.getGroupsList());
             for (JobGroup group : response.getGroupsList()) {
                 String remains = Text.safe(
                         "'" + group.getName() + "' on '" + group.getFilter() + "' remains and gets new jobs: ");

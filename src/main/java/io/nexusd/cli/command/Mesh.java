@@ -4,7 +4,7 @@ import io.nexusd.cli.CliException;
 import io.nexusd.cli.render.AnsiStyle;
 import io.nexusd.cli.render.Cell;
 import io.nexusd.cli.render.Fields;
-import io.nexusd.cli.render.Table;
+import io.nexusd.cli.render.Layout;
 import io.nexusd.cli.render.Text;
 import io.nexusd.cli.render.Topology;
 import io.nexusd.proto.admin.GetInfoRequest;
@@ -15,7 +15,6 @@ import io.nexusd.proto.admin.GetPeersRequest;
 import io.nexusd.proto.admin.GetPeersResponse;
 import io.nexusd.proto.admin.Peer;
 import io.nexusd.proto.sidecar.PeerInfo;
-import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -46,45 +45,14 @@ final class Mesh implements CommandGroup {
 
         @Override
         void run() {
-            Table table = new Table(
-                    "name",
-                    "endpoint",
-                    "state",
-                    "linked",
-                    "latency_us=latency",
-                    "clock_ahead_ms=clock",
-                    "heard_ms=heard",
-                    "waiting",
-                    "topics",
-                    "version",
-                    "id~");
             long nowMs = System.currentTimeMillis();
-            List<Peer> peers = fetch().stream().sorted(BY_NAME).toList();
-            for (Peer peer : peers) {
-                table.row(
-                        peer.getName(),
-                        peer.getEndpoint(),
-                        Cell.state(peer.getState()),
-                        peer.getProtocolVersion() == 0 ? null : linked(peer),
-                        latency(peer),
-                        clock(peer),
-                        ago(nowMs - peer.getLastSeenMs()),
-                        peer.getProtocolVersion() == 0 ? null : peer.getWaiting(),
-                        peer.getTopicsCount(),
-                        peer.getVersion(),
-                        peer.getInstanceUuid());
-            }
-            if (output().isJson()) {
-                List<JsonObject> objects = table.objects();
-                for (int i = 0; i < peers.size(); i++) {
-                    output().object(
-                                    peers.get(i).getOnDemand()
-                                            ? objects.get(i).put("on_demand", true)
-                                            : objects.get(i));
-                }
-            } else {
-                output().table(table);
-            }
+            Layout<Peer> layout = new Layout<Peer>("Peer")
+                    .with("linked", peer -> peer.getProtocolVersion() == 0 ? null : linked(peer))
+                    .with("latency_us", Peers::latency)
+                    .with("clock_ahead_ms", Peers::clock)
+                    .with("heard_ms", peer -> ago(nowMs - peer.getLastSeenMs()))
+                    .with("topics", Peer::getTopicsCount);
+            output().rows(layout, fetch().stream().sorted(BY_NAME).toList());
         }
 
         /** Returns the peers from the AdminService, or if that is refused, the subset of data that every application may read. */

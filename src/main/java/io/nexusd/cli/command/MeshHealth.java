@@ -1,6 +1,7 @@
 package io.nexusd.cli.command;
 
 import io.nexusd.cli.render.HealthReport;
+import io.nexusd.cli.render.Layout;
 import io.nexusd.proto.admin.GetMeshHealthRequest;
 import io.nexusd.proto.admin.GetMeshHealthResponse;
 import picocli.CommandLine.Command;
@@ -31,7 +32,7 @@ final class MeshHealth extends Subcommand {
                         .getNodesList(),
                 wanted == 0 ? Integer.MAX_VALUE : wanted);
         if (output().isJson()) {
-            output().table(report.everyField());
+            output().rows(new Layout<>("Health"), report.listed());
         } else {
             output().fields(report.totals());
             output().line("");

@@ -1,13 +1,13 @@
 package io.nexusd.cli.command;
 
-import io.nexusd.cli.render.Cell;
-import io.nexusd.cli.render.Fields;
-import io.nexusd.cli.render.Table;
+import io.nexusd.cli.render.Layout;
 import io.nexusd.proto.admin.EndMqttClientsRequest;
 import io.nexusd.proto.admin.EndMqttClientsResponse;
 import io.nexusd.proto.admin.GetMqttClientsRequest;
 import io.nexusd.proto.admin.GetMqttClientsResponse;
 import io.nexusd.proto.admin.MqttClient;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
@@ -39,50 +39,24 @@ final class Mqtt implements CommandGroup {
 
         @Override
         void run() {
-            Table table = new Table(
-                    "client_id=client",
-                    "state",
-                    "node",
-                    "principal",
-                    "version",
-                    "filters",
-                    "queued",
-                    "published",
-                    "since_ms=since",
-                    "expires_in_ms=expires",
-                    "address");
+            Layout<MqttClient> layout = new Layout<MqttClient>("MqttClient")
+                    .with("state", client -> client.getConnected() ? "connected" : "away");
             Set<String> silent = new TreeSet<>();
             GetMqttClientsRequest.Builder request = GetMqttClientsRequest.newBuilder()
                     .setPattern(pattern == null ? "" : pattern)
                     .setAwayOnly(isAwayOnly);
-            int rows = 0;
+            List<MqttClient> rows = new ArrayList<>();
             GetMqttClientsResponse page;
             do {
                 page = daemon().admin("GetMqttClients", request.build(), GetMqttClientsResponse.parser());
                 silent.addAll(page.getSilentNodesList());
                 for (MqttClient client : page.getClientsList()) {
-                    add(client, table);
+                    rows.add(client);
                     request.setAfter(client.getClientId());
-                    rows++;
                 }
-            } while (page.getClientsCount() > 0 && rows < page.getConnected() + page.getAway());
-            output().table(table, "There is no such MQTT session.");
+            } while (page.getClientsCount() > 0 && rows.size() < page.getConnected() + page.getAway());
+            output().rows(layout, rows, "There is no such MQTT session.");
             noteSilent(silent, "the sessions there are not listed");
-        }
-
-        private static void add(MqttClient client, Table table) {
-            table.row(
-                    client.getClientId(),
-                    client.getConnected() ? "connected" : "away",
-                    client.getNode(),
-                    client.getPrincipal(),
-                    client.getVersion(),
-                    client.getFilters(),
-                    client.getQueued(),
-                    client.getPublished(),
-                    Cell.duration(client.getSinceMs()),
-                    client.getConnected() ? null : Cell.duration(client.getExpiresInMs()),
-                    client.getAddress());
         }
     }
 
@@ -102,9 +76,9 @@ final class Mqtt implements CommandGroup {
                     .setAwayOnly(isAwayOnly)
                     .build();
             EndMqttClientsResponse ended = daemon().admin("EndMqttClients", request, EndMqttClientsResponse.parser());
-            output().fields(new Fields()
-                    .add("ended", ended.getConnected() + ended.getAway())
-                    .add("disconnected", ended.getConnected()));
+            Layout<EndMqttClientsResponse> layout = new Layout<EndMqttClientsResponse>("EndedMqttClients")
+                    .with("ended", all -> all.getConnected() + all.getAway());
+            output().fields(layout.fields(ended));
             requireAnswers(ended.getSilentNodesList(), "the sessions there may remain, so check MQTT LIST later");
         }
     }

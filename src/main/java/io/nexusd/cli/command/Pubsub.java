@@ -2,6 +2,7 @@ package io.nexusd.cli.command;
 
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.render.Cell;
+import io.nexusd.cli.render.Layout;
 import io.nexusd.cli.render.Table;
 import io.nexusd.proto.admin.ExplainRequest;
 import io.nexusd.proto.admin.ExplainResponse;
@@ -9,9 +10,7 @@ import io.nexusd.proto.admin.GetRetainedRequest;
 import io.nexusd.proto.admin.GetRetainedResponse;
 import io.nexusd.proto.admin.GetTopicsRequest;
 import io.nexusd.proto.admin.GetTopicsResponse;
-import io.nexusd.proto.admin.RetainedInfo;
 import io.nexusd.proto.admin.TopicInterest;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,29 +36,27 @@ final class Pubsub implements CommandGroup {
     static final class Topics extends Subcommand {
         @Override
         void run() {
-            Table table = new Table("topic", "group", "subscriptions", "peers", "messages", "retained");
+            Layout<TopicInterest> layout = new Layout<TopicInterest>("Topic").with("retained", Topics::retained);
+            Table table;
             try {
                 GetTopicsResponse topics =
                         daemon().admin("GetTopics", GetTopicsRequest.getDefaultInstance(), GetTopicsResponse.parser());
-                for (TopicInterest topic : topics.getTopicsList()) {
-                    table.row(
-                            topic.getFilter(),
-                            topic.getGroup(),
-                            topic.getSubscriptions(),
-                            topic.getPeers(),
-                            topic.hasMessages() ? topic.getMessages() : null,
-                            topic.hasRetained()
-                                    ? Cell.of(topic.getRetained(), topic.getRetained() ? "yes" : "no")
-                                    : null);
-                }
+                table = layout.table(topics.getTopicsList());
             } catch (CliException e) {
                 if (!e.isRefused()) {
                     throw e;
                 }
-                publicCounts().forEach((topic, count) -> table.row(topic, null, count, null, null, null));
+                table = layout.table(List.of());
+                for (Map.Entry<String, Integer> count : publicCounts().entrySet()) {
+                    table.row(count.getKey(), null, count.getValue(), null, null, null);
+                }
                 output().note("limited to what every application may read: " + e.getMessage());
             }
             output().table(table);
+        }
+
+        private static Cell retained(TopicInterest topic) {
+            return topic.hasRetained() ? Cell.of(topic.getRetained(), topic.getRetained() ? "yes" : "no") : null;
         }
 
         /** Returns subscriptions by filter, which every application may read. */
@@ -127,27 +124,7 @@ final class Pubsub implements CommandGroup {
                     .setLimit(limit)
                     .build();
             GetRetainedResponse retained = daemon().admin("GetRetained", request, GetRetainedResponse.parser());
-            Table table = new Table(
-                    "topic",
-                    "bytes=size",
-                    "content_type",
-                    "timestamp_ms=published",
-                    "ttl_ms=expires in",
-                    "id~",
-                    "source~");
-            for (RetainedInfo message : retained.getMessagesList()) {
-                table.row(
-                        message.getTopic(),
-                        Cell.bytes(message.getPayloadBytes()),
-                        message.getContentType(),
-                        Cell.of(
-                                message.getTimestampMs(),
-                                Instant.ofEpochMilli(message.getTimestampMs()).toString()),
-                        message.getRemainingMs() == 0 ? null : Cell.duration(message.getRemainingMs()),
-                        message.getMessageId(),
-                        message.getSourceNodeId());
-            }
-            output().table(table);
+            output().rows(new Layout<>("Retained"), retained.getMessagesList());
             if (retained.getMore()) {
                 output().note("more messages exist; see --limit");
             }

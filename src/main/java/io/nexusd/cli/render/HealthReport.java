@@ -65,7 +65,7 @@ public record HealthReport(List<NodeHealth> nodes, int limit) {
         return nodes.size() - listed().size();
     }
 
-    private List<NodeHealth> listed() {
+    public List<NodeHealth> listed() {
         return nodes.subList(0, Math.min(limit, nodes.size()));
     }
 
@@ -102,57 +102,6 @@ public record HealthReport(List<NodeHealth> nodes, int limit) {
             lines.add(0, "");
         }
         return lines;
-    }
-
-    /** All fields, for JSON. */
-    public Table everyField() {
-        Table table = new Table(
-                "name",
-                "id",
-                "endpoint",
-                "version",
-                "started_at_ms",
-                "state",
-                "level",
-                "findings",
-                "inbound",
-                "dropped",
-                "gaps",
-                "dropped_since_start",
-                "backlog",
-                "subscriptions",
-                "slow_subscriptions",
-                "cpu_percent",
-                "heap_used_bytes",
-                "heap_max_bytes",
-                "resident_bytes",
-                "app_connections",
-                "mesh_connections");
-        for (NodeHealth node : listed()) {
-            table.row(
-                    node.getName(),
-                    node.getInstanceUuid(),
-                    node.getEndpoint(),
-                    node.getVersion(),
-                    node.getStartedAtMs(),
-                    node.getState(),
-                    node.getLevel(),
-                    List.copyOf(node.getFindingsList()),
-                    node.getInbound(),
-                    figure(node, NodeFigures::getDropped),
-                    figure(node, NodeFigures::getGaps),
-                    figure(node, NodeFigures::getDroppedSinceStart),
-                    figure(node, NodeFigures::getBacklog),
-                    figure(node, NodeFigures::getSubscriptions),
-                    figure(node, NodeFigures::getSlowSubscriptions),
-                    figure(node, NodeFigures::getCpuPercent),
-                    figure(node, NodeFigures::getHeapUsedBytes),
-                    figure(node, NodeFigures::getHeapMaxBytes),
-                    figure(node, NodeFigures::getResidentBytes),
-                    figure(node, NodeFigures::getAppConnections),
-                    figure(node, NodeFigures::getMeshConnections));
-        }
-        return table;
     }
 
     private static Cell figure(NodeHealth node, Function<NodeFigures, Object> figure) {

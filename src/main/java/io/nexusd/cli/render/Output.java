@@ -1,5 +1,6 @@
 package io.nexusd.cli.render;
 
+import com.google.protobuf.Message;
 import io.nexusd.cli.CliException;
 import io.nexusd.security.Secrets;
 import io.vertx.core.json.JsonObject;
@@ -66,10 +67,19 @@ public final class Output {
         }
     }
 
+    /** Prints messages as a table, or a JSON object for each. */
+    public <M extends Message> void rows(Layout<M> layout, List<M> messages) {
+        if (json) {
+            messages.forEach(message -> fields(layout.fields(message)));
+        } else {
+            table(layout.table(messages));
+        }
+    }
+
     /** The same, with a sentence for people in place of an empty table. */
-    public void table(Table table, String ifEmpty) {
-        if (json || !table.isEmpty()) {
-            table(table);
+    public <M extends Message> void rows(Layout<M> layout, List<M> messages, String ifEmpty) {
+        if (json || !messages.isEmpty()) {
+            rows(layout, messages);
         } else {
             line(ifEmpty);
         }

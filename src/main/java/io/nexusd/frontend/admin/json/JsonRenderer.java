@@ -1,17 +1,19 @@
 package io.nexusd.frontend.admin.json;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
+import io.nexusd.codec.Shape;
 import io.nexusd.transport.http.ProtoJson;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 
 /** Renders one message in a {@link Shape}. */
 public final class JsonRenderer {
+    static final Map<String, Shape> SHAPES = Shape.load(JsonRenderer.class);
+
     private int entriesLeft;
 
     private JsonRenderer(int maxEntries) {
@@ -29,41 +31,17 @@ public final class JsonRenderer {
 
     private JsonObject object(String shape, Message message) {
         JsonObject json = new JsonObject();
-        for (Shape.Member member : Shape.BY_NAME.get(shape).members()) {
-            if (holds(member.condition(), message)) {
-                put(json, member, message, member.path());
+        for (Shape.Member member : SHAPES.get(shape).members()) {
+            Object value = member.read(message);
+            if (value instanceof Map<?, ?> map) {
+                putEntries(json, member, List.copyOf(map.entrySet()), true);
+            } else if (value instanceof List<?> list) {
+                putEntries(json, member, list, false);
+            } else if (value != null) {
+                putSingle(json, member, value);
             }
         }
         return json;
-    }
-
-    private static boolean holds(String condition, Message message) {
-        if (condition.isEmpty()) {
-            return true;
-        }
-        FieldDescriptor field = message.getDescriptorForType().findFieldByName(condition.replace("!", ""));
-        boolean isSet = field.isRepeated() ? message.getRepeatedFieldCount(field) > 0 : message.hasField(field);
-        return isSet != condition.startsWith("!");
-    }
-
-    private void put(JsonObject json, Shape.Member member, Message message, String path) {
-        if (path.equals(Shape.SELF)) {
-            putSingle(json, member, message);
-            return;
-        }
-        String[] steps = path.split("\\.", 2);
-        FieldDescriptor field = message.getDescriptorForType().findFieldByName(steps[0]);
-        if (field.hasPresence() && !message.hasField(field)) {
-            return;
-        }
-        Object value = message.getField(field);
-        if (steps.length > 1) {
-            put(json, member, (Message) value, steps[1]);
-        } else if (value instanceof List<?> entries) {
-            putEntries(json, member, entries, field.isMapField());
-        } else {
-            putSingle(json, member, value);
-        }
     }
 
     private void putSingle(JsonObject json, Shape.Member member, Object value) {
@@ -83,7 +61,7 @@ public final class JsonRenderer {
         JsonObject map = new JsonObject();
         JsonArray list = new JsonArray();
         for (Object one : all.subList(0, shown)) {
-            if (one instanceof MapEntry<?, ?> entry) {
+            if (one instanceof Map.Entry<?, ?> entry) {
                 map.put(entry.getKey().toString(), value(member, entry.getValue()));
             } else {
                 list.add(value(member, one));

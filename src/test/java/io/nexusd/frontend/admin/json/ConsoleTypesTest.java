@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Descriptors.FileDescriptor;
+import io.nexusd.codec.Shape;
 import io.nexusd.frontend.admin.inspect.Inspector;
 import io.nexusd.frontend.admin.operation.Operations;
 import io.nexusd.proto.admin.Admin;
@@ -38,7 +39,8 @@ class ConsoleTypesTest {
         for (FileDescriptor file : List.of(Admin.getDescriptor(), Views.getDescriptor())) {
             file.getMessageTypes().forEach(this::index);
         }
-        Shape.BY_NAME.forEach((name, shape) -> interfaces.put(name, members(shape, messages.get(shape.message()))));
+        JsonRenderer.SHAPES.forEach(
+                (name, shape) -> interfaces.put(name, members(shape, messages.get(shape.message()))));
         plain(HistorySample.getDescriptor());
         for (String method : methodsInTheApi()) {
             plain(Admin.getDescriptor()
@@ -82,9 +84,9 @@ class ConsoleTypesTest {
         FieldDescriptor field = member.path().equals(Shape.SELF) ? null : field(message, member.path());
         String type = member.shape();
         if (!type.isEmpty()) {
-            assertThat(Shape.BY_NAME).containsKey(type);
+            assertThat(JsonRenderer.SHAPES).containsKey(type);
             String nested = members(
-                    Shape.BY_NAME.get(type),
+                    JsonRenderer.SHAPES.get(type),
                     field == null ? message : element(field).getMessageType());
             if (member.name().equals(Shape.INLINE)) {
                 return nested;
@@ -119,7 +121,7 @@ class ConsoleTypesTest {
                 members.append(line(field.getName() + ProtoJson.BASE64, true, type));
             }
         }
-        String name = message.getName() + (Shape.BY_NAME.containsKey(message.getName()) ? "Message" : "");
+        String name = message.getName() + (JsonRenderer.SHAPES.containsKey(message.getName()) ? "Message" : "");
         interfaces.put(name, members.toString());
         return name;
     }
