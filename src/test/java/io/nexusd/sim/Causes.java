@@ -39,9 +39,7 @@ final class Causes {
 
     /** The log with the message was lost before the subscriber could read it, the subscriber was away too long, or the log was full. */
     boolean explainLoss(Receiver subscriber, Publication message) {
-        List<Period> hindered = timeline.periods(onPath(subscriber, message.origin), Checker.SETTLE.toNanos());
-        LongPredicate isHinderedUntil = untilNs ->
-                hindered.stream().anyMatch(period -> period.contains(message.answeredNs) && period.contains(untilNs));
+        LongPredicate isHinderedUntil = isHindered(subscriber, message);
         return excuses.apply(
                         "lost message: the last holder of its log ended",
                         lossesOfLog(message.origin).stream()
@@ -67,6 +65,13 @@ final class Causes {
                                 .anyMatch(held -> last.endNs - held.sentNs < IN_TRANSIT_NS
                                         || !reach.hasHadCompany(
                                                 last, last.endNs - Checker.SETTLE.toNanos(), last.endNs))));
+    }
+
+    /** Whether faults on its path have held a message up, from its confirmation until a given time. */
+    private LongPredicate isHindered(Receiver subscriber, Publication message) {
+        List<Period> hindered = timeline.periods(onPath(subscriber, message.origin), Checker.SETTLE.toNanos());
+        return untilNs ->
+                hindered.stream().anyMatch(period -> period.contains(message.answeredNs) && period.contains(untilNs));
     }
 
     /** The faults of a subscriber, of its nodes, and of the daemons that have held the log of an origin. In a sparse mesh, others relay for them. */
@@ -153,30 +158,48 @@ final class Causes {
                         source.endNs);
     }
 
-    /** Whether a message was published during an MQTT session, and no fault kept it from there until the session ended. */
+    /** Whether a message was published during an MQTT session. */
     boolean isDueWithin(Period session, Publication message) {
         boolean mayPrecedeInterest = message.sentNs - session.fromNs() < REDIAL_NS
-                && timeline.any(span -> span.kind == Kind.SLOW, session.fromNs(), message.sentNs);
-        return session.contains(message.sentNs)
-                && !mayPrecedeInterest
-                && message.answeredNs + IN_TRANSIT_NS < session.toNs()
-                && !reach.isSamePeriod(message.answeredNs, session.toNs());
+                && timeline.any(
+                        span -> span.kind == Kind.SLOW && (sim.isSparse() || span.touches(message.origin.ip)),
+                        session.fromNs(),
+                        message.sentNs);
+        return session.contains(message.sentNs) && !mayPrecedeInterest;
+    }
+
+    /** The session ended while the message was on its way there. {@link #explainEnd} judges that end. */
+    boolean explainLoss(MqttSubscriber device, Period session, Publication message) {
+        return excuses.apply(
+                        "lost message: its MQTT session ended before it could arrive",
+                        session.toNs() != Timeline.OPEN
+                                && (message.answeredNs + IN_TRANSIT_NS >= session.toNs()
+                                        || isHindered(device, message).test(session.toNs())))
+                || explainLoss(device, message);
     }
 
     /** An MQTT session has one copy. A client that cannot get it from the node that has it gets a new one. */
     boolean explainEnd(MqttSubscriber.Loss loss) {
-        Predicate<Daemon> mayHold = daemon -> loss.holders().stream()
-                .anyMatch(holder -> daemon == holder
-                        || (holder.stopNs <= loss.noticedNs() && !holder.wasKilled() && daemon.endNs >= holder.stopNs));
-        return daemons.stream()
-                .filter(mayHold)
-                .anyMatch(daemon -> (daemon.wasKilled() && daemon.endNs <= loss.noticedNs())
-                        || (daemon.stopNs <= loss.noticedNs() && reach.hasDrainedAlone(daemon))
-                        || reach.hasLostFirstDial(loss.successor(), daemon, loss.noticedNs())
-                        || timeline.any(
-                                span -> span.separates(daemon.ip, loss.successor().ip),
-                                loss.noticedNs() - Checker.SETTLE.toNanos(),
-                                loss.noticedNs()));
+        return excuses.apply(
+                        "new MQTT session: its holder ended",
+                        loss.holders().stream().anyMatch(holder -> hasEndedWith(holder, loss)))
+                || excuses.apply(
+                        "new MQTT session: its holder was out of reach",
+                        loss.holders().stream()
+                                .anyMatch(holder -> reach.hasLostFirstDial(loss.successor(), holder, loss.noticedNs())
+                                        || timeline.any(
+                                                span -> span.separates(holder.ip, loss.successor().ip),
+                                                loss.noticedNs() - Checker.SETTLE.toNanos(),
+                                                loss.noticedNs())));
+    }
+
+    private boolean hasEndedWith(Daemon holder, MqttSubscriber.Loss loss) {
+        boolean hasItsDisk = holder.hasDisk
+                && holder.ip.equals(loss.successor().ip)
+                && loss.holders().size() == 1;
+        return !hasItsDisk
+                && ((holder.wasKilled() && holder.endNs <= loss.noticedNs())
+                        || (holder.stopNs <= loss.noticedNs() && reach.hasDrainedAlone(holder)));
     }
 
     /** A publisher that leaves a node which is frozen, cut off or killed can overtake the messages that wait there, on a slow link or for its dial. */

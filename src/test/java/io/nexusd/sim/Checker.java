@@ -68,9 +68,7 @@ final class Checker {
             report("duplicates on one connection of " + device.name(), device.repeated.stream());
             report(
                     "sessions lost without a cause for " + device.name(),
-                    device.losses.stream()
-                            .filter(loss -> !excuses.apply(
-                                    "new MQTT session: its node ended or was out of reach", causes.explainEnd(loss))));
+                    device.losses.stream().filter(loss -> !causes.explainEnd(loss)));
         }
         sim.ledger.groups.values().forEach(this::checkRepetitions);
         report(
@@ -132,8 +130,9 @@ final class Checker {
                 sim.ledger
                         .absent(device)
                         .filter(message -> message.isConfirmed()
-                                && device.sessions.stream().anyMatch(session -> causes.isDueWithin(session, message))
-                                && !causes.explainLoss(device, message)));
+                                && device.sessions.stream()
+                                        .anyMatch(session -> causes.isDueWithin(session, message)
+                                                && !causes.explainLoss(device, session, message))));
     }
 
     /** All nodes have the same retained messages, and one for each topic on which one was confirmed. */

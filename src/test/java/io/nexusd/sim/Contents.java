@@ -18,9 +18,10 @@ import java.util.stream.Stream;
  *
  * @param messages its jobs, its copies of jobs, and its retained messages
  * @param logs the origins whose logs it has
+ * @param sessions the keys of its sessions, also of those whose handover is not confirmed
  */
-record Contents(Set<Publication> messages, Set<Daemon> logs) {
-    static final Contents NONE = new Contents(Set.of(), Set.of());
+record Contents(Set<Publication> messages, Set<Daemon> logs, Set<Object> sessions) {
+    static final Contents NONE = new Contents(Set.of(), Set.of(), Set.of());
 
     private static final int TEXT_BYTES = 32;
 
@@ -46,13 +47,22 @@ record Contents(Set<Publication> messages, Set<Daemon> logs) {
                 sim.daemons.values().stream()
                         .filter(origin ->
                                 origin == daemon || inherited.stream().anyMatch(id -> origin.hasId((String) id)))
-                        .collect(Collectors.toSet()));
+                        .collect(Collectors.toSet()),
+                sessions(daemon));
+    }
+
+    static Set<Object> sessions(Daemon daemon) {
+        return Stores.of(daemon.host, "Holdings").stream()
+                .flatMap(store -> Stream.of(map(store, "held"), map(store, "leaving")))
+                .flatMap(byKey -> byKey.keySet().stream())
+                .collect(Collectors.toSet());
     }
 
     Contents with(Contents other) {
-        Contents union = new Contents(new HashSet<>(messages), new HashSet<>(logs));
+        Contents union = new Contents(new HashSet<>(messages), new HashSet<>(logs), new HashSet<>(sessions));
         union.messages.addAll(other.messages);
         union.logs.addAll(other.logs);
+        union.sessions.addAll(other.sessions);
         return union;
     }
 
@@ -60,6 +70,7 @@ record Contents(Set<Publication> messages, Set<Daemon> logs) {
         Contents rest = with(NONE);
         rest.messages.removeAll(other.messages);
         rest.logs.removeAll(other.logs);
+        rest.sessions.removeAll(other.sessions);
         return rest;
     }
 

@@ -22,6 +22,8 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         description = "Runs random simulations of whole nodes.")
 public final class Explore implements Callable<Integer> {
+    private static final int SEEDS_PER_REPORT = 50;
+
     @Option(names = "--seed", description = "The first seed; by default a random one.")
     private long seed = new SplittableRandom().nextLong(1_000_000_000_000L);
 
@@ -66,6 +68,11 @@ public final class Explore implements Callable<Integer> {
             } catch (Throwable failure) {
                 failures++;
                 System.out.println("FAILED seed " + (seed + runs) + ": " + failure.getMessage() + "\n");
+            }
+            if ((runs + 1) % SEEDS_PER_REPORT == 0) {
+                System.err.printf(
+                        "%d seeds, %d failed, %d s%n",
+                        runs + 1, failures, (System.nanoTime() - startNs) / 1_000_000_000);
             }
         }
         excuses.forEach((excuse, counts) ->

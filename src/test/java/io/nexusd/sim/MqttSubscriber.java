@@ -13,12 +13,14 @@ import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttSubAckMessage;
+import io.nexusd.security.Sha256;
 import io.nexusd.sim.Timeline.Period;
 import io.nexusd.sim.world.World;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -37,8 +39,8 @@ final class MqttSubscriber extends Receiver {
     /** A SUBACK does not wait until the other nodes know the filter. */
     private static final long INTEREST_NS = 100 * World.MS;
 
-    /** A session that has ended, between its last packet and the CONNACK of another daemon. */
-    record Loss(List<Daemon> holders, Daemon successor, long lastHeardNs, long noticedNs) {}
+    /** A session that another daemon has not continued, with those that had it in memory while the device connected, or at their end. */
+    record Loss(List<Daemon> holders, Daemon successor, long noticedNs) {}
 
     final List<Loss> losses = new ArrayList<>();
 
@@ -59,8 +61,10 @@ final class MqttSubscriber extends Receiver {
 
     private long heldNs;
 
-    /** The daemons that have got a CONNECT since the last accepted one. The session may have moved to any of them. */
-    private final List<Daemon> asked = new ArrayList<>();
+    private long acceptedNs;
+
+    /** The daemons that had the session at a CONNECT since the last accepted one. */
+    private final Set<Daemon> holders = new LinkedHashSet<>();
 
     MqttSubscriber(Simulation sim, String filter, List<SimNode> nodes) {
         super(sim, sim.newHost("mqtt"), filter);
@@ -110,7 +114,7 @@ final class MqttSubscriber extends Receiver {
                 new SimpleChannelInboundHandler<MqttMessage>() {
                     @Override
                     public void channelActive(ChannelHandlerContext context) {
-                        asked.add(node.daemon());
+                        findHolders();
                         context.writeAndFlush(
                                 MqttDevice.session(name(), Duration.ofDays(1)).build());
                     }
@@ -154,19 +158,29 @@ final class MqttSubscriber extends Receiver {
     private void onAccepted(Daemon daemon, boolean isPresent) {
         sim.world.journal().add(name(), (isPresent ? "continues its session at " : "has a new session at ") + daemon);
         if (!isPresent && holder != null) {
-            asked.removeIf(daemon::equals);
-            asked.add(holder);
-            losses.add(new Loss(List.copyOf(asked), daemon, heldNs, heardNs));
+            findHolders();
+            holders.remove(daemon);
+            losses.add(new Loss(List.copyOf(holders), daemon, heardNs));
             sessions.add(new Period(sessions.remove(sessions.size() - 1).fromNs(), heldNs));
             holder = null;
         }
-        asked.clear();
+        holders.clear();
+        acceptedNs = heardNs;
         if (holder == null) {
             channel.writeAndFlush(MqttMessageBuilders.subscribe()
                     .messageId(1)
                     .addSubscription(MqttQoS.AT_LEAST_ONCE, filter)
                     .build());
         }
+    }
+
+    private void findHolders() {
+        String key = Sha256.hex(name()).substring(0, 32);
+        sim.daemons.values().stream()
+                .filter(daemon -> daemon.endNs >= acceptedNs || daemon.equals(holder))
+                .filter(daemon ->
+                        (daemon.end == null ? Contents.sessions(daemon) : daemon.held.sessions()).contains(key))
+                .forEach(holders::add);
     }
 
     private void onMessage(MqttPublishMessage message) {

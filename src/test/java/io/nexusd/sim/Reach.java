@@ -149,8 +149,4 @@ final class Reach {
     private long redialNs(String ip, long fromNs, long toNs) {
         return (timeline.any(span -> span.kind == Kind.SLOW && span.touches(ip), fromNs, toNs) ? 3 : 1) * REDIAL_NS;
     }
-
-    boolean isSamePeriod(long oneNs, long otherNs) {
-        return disturbed.stream().anyMatch(period -> period.contains(oneNs) && period.contains(otherNs));
-    }
 }

@@ -108,8 +108,8 @@ final class Rewriter {
             Set.of("java/lang/Object", "java/util/concurrent/CompletableFuture");
 
     /** The classes whose instances the checker reads. */
-    private static final Pattern STORES =
-            Pattern.compile("io/nexusd/core/(jobs/Backlog|jobs/StandbyCopies|replay/LogStore|retained/RetainedStore)");
+    private static final Pattern STORES = Pattern.compile(
+            "io/nexusd/core/(jobs/Backlog|jobs/StandbyCopies|replay/LogStore|retained/RetainedStore|roaming/Holdings)");
 
     private final ClassNode type = new ClassNode();
 
