@@ -291,4 +291,22 @@ class OutageSimulationTest {
         sim.up();
         assertThat(visits.come(0).leave().ofName).isEqualTo(visits.ofDevice).isEqualTo(numbers(0, 200));
     }
+
+    @Test
+    void shouldDeliverOnceWhatBothALogAndAnotherCopyHaveAfterALongPartition() {
+        Simulation sim = Visits.mesh(1, 2).up();
+        Visits visits = new Visits(sim).come(0).leave();
+        sim.isolate(0);
+        sim.run(ofSeconds(10));
+        visits.come(1).leave().come(0);
+        sim.node(1).client().publishNumbers("t/a", 0, 10);
+        sim.run(ofMinutes(4));
+
+        sim.heal();
+        sim.awaitMesh();
+        visits.leave();
+
+        assertThat(visits.ofName).isEqualTo(numbers(0, 10));
+        assertThat(visits.ofDevice).isEqualTo(numbers(0, 10));
+    }
 }

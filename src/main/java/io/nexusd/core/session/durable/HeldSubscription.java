@@ -92,16 +92,12 @@ public final class HeldSubscription {
         }
         Mailbox mailbox = session.mailbox();
         Journal journal = mailbox.journal();
-        Optional<Position> position = position();
         long nowNs = System.nanoTime();
         for (Envelope envelope : messages) {
             QueuedMessage own = new QueuedMessage(envelope, 0, QueuedMessage.Kind.LIVE, true, nowNs);
-            QueuedMessage message = journal.isOn() ? journal.share(own) : own;
-            if (position.filter(at -> !at.precedes(envelope)).isPresent()) {
-                mailbox.addPassed(message);
-            } else {
-                mailbox.addEarly(message);
-            }
+            // Even a message behind the position may come again: the log of an origin that returns is read from its
+            // absence on.
+            mailbox.addEarly(journal.isOn() ? journal.share(own) : own);
         }
         SubscriberSink sink = session.sink();
         mailbox.sortPassed(Comparator.comparingLong(

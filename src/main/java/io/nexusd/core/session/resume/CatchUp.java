@@ -426,7 +426,8 @@ public final class CatchUp {
     public void anticipate(Envelope message) {
         anticipated = anticipated == null ? new HashSet<>() : anticipated;
         anticipated.add(message.messageId());
-        anticipatedThrough = Math.max(anticipatedThrough, message.number());
+        // An old one waits for its origin, which may be about to return.
+        anticipatedThrough = Math.max(anticipatedThrough, Math.max(message.number(), floor() + YOUNG_NS));
     }
 
     /** Arranges that a message for which the queue has no room is read from its log; false if it is in none. */
