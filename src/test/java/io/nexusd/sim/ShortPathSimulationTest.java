@@ -10,6 +10,7 @@ import io.nexusd.sim.load.Simulated;
 import io.nexusd.sim.world.Host;
 import java.time.Duration;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The work for a message that has no others to share it with. */
@@ -46,6 +47,20 @@ class ShortPathSimulationTest {
         sim.run(ofSeconds(5));
         assertThat(subscription.payloads()).isEqualTo(numbers(0, 5));
         assertThat(sim.node(0).metric("nexusd_messages_dropped_total")).isZero();
+    }
+
+    @Test
+    void shouldAnnounceTheNewTopicsOfABurstTogether() {
+        Simulation sim = new Simulation(1, 2).up();
+        sim.subscriber("new/#", 1);
+        Publisher publisher = sim.publisher(0).publish("new/first", 1).awaitConfirmed();
+        long tasks = sum(sim, Host::tasks);
+
+        IntStream.range(0, 200).forEach(topic -> publisher.publish("new/" + topic, 1));
+        publisher.awaitConfirmed();
+
+        assertThat(sum(sim, Host::tasks) - tasks).isLessThan(200);
+        sim.checkNothingLost();
     }
 
     private static Work workForEach(Simulation sim, Duration interval) {

@@ -10,6 +10,7 @@ import io.nexusd.proto.notes.Wire.Fact.Whereabouts;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Status;
 import io.nexusd.proto.notes.Wire.Status.Occasion;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,6 +31,11 @@ final class OriginNews {
     private final MeshClock clock;
     private final Origins origins;
 
+    /** The topics that wait for the end of a burst. Bounded like the briefings. */
+    private final List<String> newTopics = new ArrayList<>();
+
+    private boolean isInBurst;
+
     OriginNews(NotePeers peers, Origins origins) {
         this.peers = peers;
         this.clock = peers.clock();
@@ -45,9 +51,25 @@ final class OriginNews {
 
     /** Announces a topic of this node, which also precedes the next message to each member. */
     void announceTopic(String filter) {
-        briefings.addLasting(origins.own(), List.of(filter));
-        spread.announce(status(Occasion.NEWS, List.of(fact(origins.own(), List.of(filter)))));
-        witnesses.onAnnounced();
+        newTopics.add(filter);
+        if (!isInBurst) {
+            announceNewTopics();
+        }
+    }
+
+    void setInBurst(boolean lasts) {
+        isInBurst = lasts;
+        announceNewTopics();
+    }
+
+    private void announceNewTopics() {
+        if (!newTopics.isEmpty()) {
+            List<String> filters = List.copyOf(newTopics);
+            newTopics.clear();
+            briefings.addLasting(origins.own(), filters);
+            spread.announce(status(Occasion.NEWS, List.of(fact(origins.own(), filters))));
+            witnesses.onAnnounced();
+        }
     }
 
     /** Announces the seal of an origin whose publishers may come to this node next. It precedes their messages on every link. */

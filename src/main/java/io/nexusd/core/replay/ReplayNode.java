@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The part of a node in the recovery of messages: it numbers and keeps what is published here, serves the logs that it holds, and reads
@@ -130,7 +131,17 @@ public final class ReplayNode {
         return numbered;
     }
 
-    /** The number of topics that this node has announced. */
+    /** Runs code that appends messages but forwards none, and announces their new topics in one note. */
+    public <T> T inBurst(Supplier<T> appending) {
+        news.setInBurst(true);
+        try {
+            return appending.get();
+        } finally {
+            news.setInBurst(false);
+        }
+    }
+
+    /** How often this node has announced topics. */
     public long announcements() {
         return news.witnesses.announced();
     }

@@ -300,8 +300,9 @@ public final class RouterVerticle extends VerticleBase {
     }
 
     private DispatchBatch route(List<Envelope> envelopes) {
-        DispatchBatch batch =
-                dispatch.publishes(envelopes, System.nanoTime(), bus.spans().maker());
+        DispatchBatch batch = replay.node()
+                .inBurst(() -> dispatch.publishes(
+                        envelopes, System.nanoTime(), bus.spans().maker()));
         tap.flush();
         balanceIfDue();
         countPublishes(envelopes, batch.refused());
