@@ -40,8 +40,20 @@ final class JobCauses {
                                 || excuses.apply(
                                         "lost job: the mesh had no room for its copy",
                                         endsSince(job) >= job.receipt.copies() && lacksRoomForCopies(last))
-                        : excuses.apply("lost job: its last holder drained alone", reach.hasDrainedAlone(last))
+                        : excuses.apply(
+                                        "lost job: its last holder drained alone",
+                                        reach.hasDrainedAlone(last) || wasLeftAlone(last, ended))
                                 || excuses.apply("lost job: no heir had room", lacksRoom(last)));
+    }
+
+    /** The other holder was killed during the drain, and was the only heir. */
+    private boolean wasLeftAlone(Daemon last, List<Daemon> holders) {
+        return heirs(last) == 0
+                && holders.stream()
+                        .anyMatch(other -> other.wasKilled()
+                                && other.endNs >= last.stopNs
+                                && other.endNs <= last.endNs
+                                && reach.isAloneFrom(other.endNs, last));
     }
 
     private boolean couldNotCopy(Daemon last) {
