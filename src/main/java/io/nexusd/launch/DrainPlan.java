@@ -21,8 +21,8 @@ final class DrainPlan {
     /** Time for messages that peers have sent before the drain, and again before they learned of the departure. */
     private static final int PEERS_NOTICE_MS = 100;
 
-    /** The longest time for each of the two steps during which publishers can neither publish here nor move. */
-    private static final int SEAL_MS = 250;
+    /** The longest wait for the links, during which publishers can neither publish here nor move. */
+    private static final int LINKS_MS = 250;
 
     /** The share of the whole time that the steps before the handover leave, since only the handover saves what they cannot deliver. */
     private static final double RESERVED = 0.3;
@@ -54,7 +54,9 @@ final class DrainPlan {
         return logged("publishes", bus.request(Lifecycle.FLUSH_PUBLISHES, share(0.35, handoverNs)))
                 .compose(v -> logged("routes", bus.request(Lifecycle.FLUSH_ROUTES, share(0.35, handoverNs))))
                 .compose(v -> bus.request(Lifecycle.FLUSH_LINKS, brief()).otherwiseEmpty())
-                .compose(v -> bus.request(Lifecycle.SEAL, brief()).otherwiseEmpty())
+                // A publisher that moved before the members know the seal could overtake its own messages.
+                .compose(v ->
+                        bus.request(Lifecycle.SEAL, share(0.35, handoverNs)).otherwiseEmpty())
                 .andThen(v -> bus.publish(Lifecycle.SEALED))
                 .compose(v -> vertx.timer(PEERS_NOTICE_MS, TimeUnit.MILLISECONDS))
                 // Without a member to take them over, jobs are done here while there is time.
@@ -79,7 +81,7 @@ final class DrainPlan {
     }
 
     private Flush brief() {
-        return new Flush(Math.min(SEAL_MS, share(0.15, handoverNs).withinMs()));
+        return new Flush(Math.min(LINKS_MS, share(0.15, handoverNs).withinMs()));
     }
 
     /** A share, up to 1, of the time that remains until a moment. */

@@ -167,4 +167,20 @@ class HandoverSimulationTest {
 
         assertThat(sim.now().minus(began)).isLessThan(ofSeconds(1));
     }
+
+    @Test
+    void shouldKeepTheOrderOfAPublisherThatADrainMovesAcrossASlowLink() {
+        Simulation sim = new Simulation(9, 2).up();
+        sim.run(ofSeconds(30));
+        sim.subscriber("m", 1);
+        Publisher publisher = sim.publisher(0, 1).every(ofMillis(20), "m");
+        sim.run(ofSeconds(1));
+        sim.slow(sim.select(0), sim.select(1), ofMillis(900));
+        sim.run(ofMillis(200));
+
+        sim.node(0).stop();
+        publisher.stop();
+
+        sim.checkNothingLost();
+    }
 }
