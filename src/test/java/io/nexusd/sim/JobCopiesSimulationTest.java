@@ -7,6 +7,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.client.Subscribe;
+import io.nexusd.core.memory.Heap;
 import io.nexusd.sim.load.Simulated;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -149,5 +150,27 @@ class JobCopiesSimulationTest {
 
         assertThat(flood.isAnswered()).as("the subscriber has caught up").isFalse();
         assertThat(sim.now().minus(began)).isLessThan(ofMillis(400));
+    }
+
+    @Test
+    void shouldHaveRoomForTheCopiesOfANodeThatJoinedLast() {
+        Simulation sim = new Simulation(6, 3)
+                .memory(Heap.MIN_LIMIT_BYTES)
+                .declare("w", "j")
+                .up(0, 1);
+        Worker first = sim.worker("w", "j", 0);
+        List.of(0, 1).forEach(node -> sim.publisher(node).publish("j", 1).awaitConfirmed());
+        sim.up(2).run(ofSeconds(3));
+        first.application().close();
+        sim.run(ofSeconds(1));
+        int jobs = (int) (sim.node(0).daemon().backlogBytes() * 0.98 / 66_000);
+
+        List.of(0, 1, 2)
+                .forEach(node -> sim.publisher(node).publish("j", jobs, 65_536).awaitConfirmed());
+        sim.node(2).kill();
+        sim.run(ofSeconds(10));
+        sim.worker("w", "j", 0);
+
+        sim.checkNothingLost();
     }
 }

@@ -119,6 +119,15 @@ public final class Standby {
         }
     }
 
+    /** Changes to the member whose turn it is. Otherwise older members serve each other, and have no room for the replicas of a new one. */
+    public void rebalance() {
+        if (exists() && !isBehind() && !peers.isDraining(peers.self())) {
+            candidate()
+                    .filter(member -> !member.equals(node) && rank(member) == rank(node))
+                    .ifPresent(this::change);
+        }
+    }
+
     /** Sends what the window allows. */
     public void flush() {
         while (exists() && unacknowledged.size() < WINDOW && (isFirst || source.hasUnsent())) {

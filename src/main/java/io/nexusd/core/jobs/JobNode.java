@@ -369,7 +369,7 @@ public final class JobNode {
         members.tick();
         backlog.removeExpired();
         backlog.spill().tick();
-        backlog.replication().standby().reconsider();
+        backlog.replication().tick();
         pauses.tick();
         retention.tick(rules);
         room.tick();

@@ -33,6 +33,8 @@ final class Replication implements Standby.Source {
     /** Most leases end sooner, and cost the standby nothing. */
     private static final long LEASE_NS = 20_000_000L;
 
+    private static final int FEW_JOBS = 256;
+
     private record Waiter(long through, IntConsumer proceed) {}
 
     private record Lease(Job job, long dueNs) {}
@@ -304,6 +306,15 @@ final class Replication implements Standby.Source {
             mark = new Mark(queued, lastRow.getAsLong());
         }
         return reached == null ? 0 : reached.row();
+    }
+
+    /** To be called about once a second. Publishers wait for a snapshot, so only a small one is sent for the sake of balance. */
+    void tick() {
+        standby.reconsider();
+        if (jobs.size() <= FEW_JOBS
+                && ids.bytes() + jobs.stream().mapToLong(Job::noteBytes).sum() <= Standby.NOTE_BYTES) {
+            standby.rebalance();
+        }
     }
 
     Standby standby() {
