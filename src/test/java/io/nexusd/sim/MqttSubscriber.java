@@ -50,6 +50,9 @@ final class MqttSubscriber extends Receiver {
     /** QoS 1 allows a message again on a later connection, but not on the same one. */
     final List<Publication> repeated = new ArrayList<>();
 
+    /** When a CONNACK has told it of a new session. */
+    private final List<Long> startsNs = new ArrayList<>();
+
     private final List<SimNode> nodes;
     private final Set<Publication> onThisConnection = new HashSet<>();
     private Channel channel;
@@ -79,7 +82,7 @@ final class MqttSubscriber extends Receiver {
 
     @Override
     boolean hasStartedOver(long fromNs, long toNs) {
-        return losses.stream().anyMatch(loss -> fromNs <= loss.noticedNs() && loss.noticedNs() <= toNs);
+        return startsNs.stream().skip(1).anyMatch(startNs -> fromNs <= startNs && startNs <= toNs);
     }
 
     /** Closes the connection without a DISCONNECT, and goes to the next node. */
@@ -157,6 +160,9 @@ final class MqttSubscriber extends Receiver {
 
     private void onAccepted(Daemon daemon, boolean isPresent) {
         sim.world.journal().add(name(), (isPresent ? "continues its session at " : "has a new session at ") + daemon);
+        if (!isPresent) {
+            startsNs.add(heardNs);
+        }
         if (!isPresent && holder != null) {
             findHolders();
             holders.remove(daemon);
