@@ -37,7 +37,10 @@ enum PlantedFault {
     STANDBY_DROPS_NAMES(
             "core/roaming/InheritedNames", "copies.take(holder).stream()", "copies.take(holder).stream().skip(1)"),
     SESSION_MOVES_WITHOUT_MESSAGES("core/roaming/Parcels", "state, messages,", "state, List.of(),"),
-    DRAIN_DROPS_SESSIONS("core/routing/Departure", "roaming.handOver();", ""),
+    DRAIN_DROPS_SESSIONS(
+            "core/roaming/Holdings",
+            "transfers.place(suits, waiting.getValue()::poll);",
+            "leaving.clear(); waiting.getValue().clear();"),
 
     JOB_IS_CONFIRMED_BEFORE_ITS_COMMIT(
             "core/jobs/Intake",
