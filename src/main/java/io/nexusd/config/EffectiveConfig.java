@@ -29,6 +29,7 @@ public final class EffectiveConfig {
     private final Optional<String> file;
     private final boolean emptyFile;
     private final String digest;
+    private final List<String> namedPaths;
 
     private EffectiveConfig(ConfigSources sources, Values values, Snapshot files, SecuritySettings security) {
         this.security = security;
@@ -39,6 +40,7 @@ public final class EffectiveConfig {
         emptyFile = files.isEmpty();
         settings = SettingsFactory.from(values);
         digest = values.digest();
+        namedPaths = SecurityKeys.paths(values);
     }
 
     static EffectiveConfig of(ConfigSources sources, Values values, Snapshot files, SecuritySettings security) {
@@ -99,7 +101,7 @@ public final class EffectiveConfig {
 
     /** Returns the paths of the files of certificates, keys, tokens and access rules. */
     public List<String> namedPaths() {
-        return SecurityKeys.paths(values);
+        return namedPaths;
     }
 
     /** Returns the content of the file that the value of a key names; empty if it names none. */

@@ -106,7 +106,16 @@ final class HeapTrimmer implements Runnable {
         }
     }
 
+    /** The management server that {@link #trimNativeHeap} needs takes memory, and its start stalls a pod with a CPU limit. */
+    private static boolean isTrimmedByJvm() {
+        return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .anyMatch(option -> option.startsWith("-XX:TrimNativeHeapInterval="));
+    }
+
     private static void trimNativeHeap() {
+        if (isTrimmedByJvm()) {
+            return;
+        }
         try {
             ManagementFactory.getPlatformMBeanServer()
                     .invoke(

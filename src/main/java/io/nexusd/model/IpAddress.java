@@ -62,7 +62,10 @@ public final class IpAddress {
 
     /** The canonical text of an address; a host name is returned unchanged. */
     public static String canonical(String host) {
-        return parse(host).map(IpAddress::toString).orElse(host);
+        // IPv4 has one spelling, and each heartbeat comes here.
+        return host.indexOf(':') < 0
+                ? host
+                : parse(host).map(IpAddress::toString).orElse(host);
     }
 
     /** The host without the brackets of an IPv6 address. */
@@ -79,7 +82,12 @@ public final class IpAddress {
 
     /** The host without a zone, which has a meaning on this host only. */
     public static String withoutZone(String host) {
-        return parse(host).map(IpAddress::withoutZone).map(IpAddress::toString).orElse(host);
+        return host.indexOf(':') < 0
+                ? host
+                : parse(host)
+                        .map(IpAddress::withoutZone)
+                        .map(IpAddress::toString)
+                        .orElse(host);
     }
 
     public boolean isIpv6() {
