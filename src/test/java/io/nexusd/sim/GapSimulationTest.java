@@ -6,6 +6,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -210,5 +211,21 @@ class GapSimulationTest {
 
         sim.check();
         assertThat(subscriber.gaps()).isEmpty();
+    }
+
+    @Test
+    void shouldReportWhatAMemberCouldNotSendWhileOnlyItsDialsWereBlocked() {
+        Simulation sim = new Simulation(1, 2).up();
+        sim.subscriber("m", 1);
+        Publisher publisher = sim.publisher(0).publish("m", 1);
+        sim.run(Duration.ofSeconds(15));
+        sim.blockDials(sim.select(0), sim.select(1));
+
+        sim.node(1).pause().endAfter(Duration.ofSeconds(7));
+        sim.run(Duration.ofSeconds(10));
+        publisher.publish("m", 5).awaitConfirmed();
+        sim.run(Duration.ofMinutes(4));
+
+        sim.check();
     }
 }

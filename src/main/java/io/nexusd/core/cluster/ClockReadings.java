@@ -3,7 +3,7 @@ package io.nexusd.core.cluster;
 /** When this node has to announce a reading of its {@link MeshClock}. Not thread-safe. */
 public final class ClockReadings {
     /** Monotonic clocks drift by a few milliseconds in this time at most. */
-    private static final long INTERVAL_NS = 30_000_000_000L;
+    public static final long INTERVAL_NS = 30_000_000_000L;
 
     private static final long JUMP_NS = 20_000_000L;
 

@@ -33,6 +33,9 @@ final class Origin {
     /** When its log was last out of reach. */
     long absentNs;
 
+    /** When it last sent a note, or was not expected to. */
+    long heardNs;
+
     long endedNs;
     /** When it last gained or lost a holder. */
     long changedNs;
@@ -71,6 +74,7 @@ final class Origin {
     Origin(String id, long nowNs) {
         this.id = id;
         absentNs = nowNs;
+        heardNs = nowNs;
         changedNs = nowNs;
         expectedUntilNs = nowNs;
         checkedUntilNs = nowNs;

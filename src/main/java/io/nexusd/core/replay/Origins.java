@@ -2,6 +2,7 @@ package io.nexusd.core.replay;
 
 import io.nexusd.bus.Recovery.Interrupted;
 import io.nexusd.bus.Recovery.Surveyed;
+import io.nexusd.core.cluster.ClockReadings;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.NodeId;
@@ -88,6 +89,7 @@ final class Origins {
         Origin origin = origins.get(id.value());
         if (origin != null) {
             origin.isMute = isMute;
+            origin.heardNs = isMute ? origin.heardNs : clock.nowNs();
         }
     }
 
@@ -278,15 +280,24 @@ final class Origins {
 
     /** Remembers since when messages may be missing, until the origin has had the time to greet this node and to name its topics. */
     private void noteAbsence(Origin origin, long sinceTickNs) {
+        NodeId id = new NodeId(origin.id);
+        if (origin.isOlder || !peers.isReachable(id) || peers.isOnDemand(id)) {
+            origin.heardNs = clock.nowNs();
+        }
+        // A member that cannot dial this node still answers on the link from here, but its messages and notes stay
+        // away.
+        long unheardNs = clock.nowNs() - origin.heardNs;
+        long awayNs = Math.max(
+                sinceTickNs, unheardNs > ClockReadings.INTERVAL_NS + ReplayLimits.DETECTION_NS ? unheardNs : 0);
         // Members remove a node that was stopped for long.
-        boolean isInReach = sinceTickNs < NotePeers.PATIENCE_NS
+        boolean isInReach = awayNs < NotePeers.PATIENCE_NS
                 && !origin.isMute
                 && (origin.holders.contains(peers.self())
                         || origin.holders.stream().anyMatch(peers::isReachable));
         if (!isInReach) {
             origin.absentNs = clock.nowNs();
             if (origin.sealedAt == 0) {
-                origin.absentSince = Math.min(origin.absentSince, clock.ago(sinceTickNs + ReplayLimits.DETECTION_NS));
+                origin.absentSince = Math.min(origin.absentSince, clock.ago(awayNs + ReplayLimits.DETECTION_NS));
             }
         } else if (clock.nowNs() - origin.absentNs > 2 * NotePeers.PATIENCE_NS) {
             origin.absentSince = Long.MAX_VALUE;
