@@ -6,11 +6,13 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Interests;
 import io.nexusd.core.routing.RouterVerticle;
+import io.nexusd.core.session.AcknowledgementRules;
 import io.nexusd.core.session.EndReason;
 import io.nexusd.core.session.MemorySink;
 import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.core.session.durable.HeldSubscription;
 import io.nexusd.core.session.storage.Journal;
+import io.nexusd.model.Envelopes;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
 import io.nexusd.security.Access;
@@ -26,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Filters that a client adds, as by an MQTT SUBSCRIBE, before its frontend has learned that the subscription is no longer routed. */
+/** What reaches a subscription late: filters after the end of its routing, and the messages of its other copies. */
 class HeldSubscriptionTest {
     private final Vertx vertx = Vertx.vertx();
     private final Bus bus = new Bus(vertx);
@@ -80,6 +82,30 @@ class HeldSubscriptionTest {
         })));
 
         assertThat(routedFilters()).isEmpty();
+    }
+
+    @Test
+    void shouldDeliverOnceWhatTwoOtherCopiesHave() throws Exception {
+        SubscribeOptions options = new SubscribeOptions(
+                "device",
+                List.of("t"),
+                "",
+                0,
+                false,
+                true,
+                Optional.of(new AcknowledgementRules(10, 0, 0, "")),
+                Optional.empty(),
+                0);
+        HeldSubscription stored = MemoryRun.await(frontend.call(sessions -> sessions.hold(
+                Caller.anonymous("", true), options, new MemorySink(), HeldSubscription.Remainder.NONE, Journal.NONE)));
+
+        int waiting = MemoryRun.await(frontend.call(sessions -> {
+            stored.merge(List.of(Envelopes.of("first", "t")));
+            stored.merge(List.of(Envelopes.of("first", "t"), Envelopes.of("second", "t")));
+            return stored.waiting();
+        }));
+
+        assertThat(waiting).isEqualTo(2);
     }
 
     private Set<String> routedFilters() throws Exception {

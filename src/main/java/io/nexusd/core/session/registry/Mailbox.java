@@ -135,10 +135,12 @@ public final class Mailbox {
         acknowledged.inFlight.park(message);
     }
 
-    /** As {@link #addPassed}, for a message that may yet come from a log or a link. */
+    /** As {@link #addPassed}, for a message that may yet come from a log, a link or a further copy of the session. */
     public void addEarly(QueuedMessage message) {
-        catchUp.anticipate(message.envelope());
-        addPassed(message);
+        if (!catchUp.anticipates(message.envelope())) {
+            catchUp.anticipate(message.envelope());
+            addPassed(message);
+        }
     }
 
     /** Orders the passed messages that wait for their first delivery. */

@@ -430,6 +430,11 @@ public final class CatchUp {
         anticipatedThrough = Math.max(anticipatedThrough, Math.max(message.number(), floor() + YOUNG_NS));
     }
 
+    /** Whether the subscription has got a message by {@link #anticipate}, and the position has not passed it since. */
+    public boolean anticipates(Envelope message) {
+        return anticipated != null && anticipated.contains(message.messageId());
+    }
+
     /** Arranges that a message for which the queue has no room is read from its log; false if it is in none. */
     public boolean recovers(QueuedMessage message) {
         Envelope envelope = message.envelope();
