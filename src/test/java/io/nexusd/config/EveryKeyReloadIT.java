@@ -73,6 +73,7 @@ class EveryKeyReloadIT {
                 .set("tls.cert", Samples.second(Keys.BY_PATH.get("tls.cert")))
                 .set("tls.key", Samples.second(Keys.BY_PATH.get("tls.key")))
                 .set("tls.ca", Samples.second(Keys.BY_PATH.get("tls.ca")))
+                .set("jobs.groups", "workers/jobs/1")
                 .set("auth.jwt.issuer", "issuer")
                 .set("auth.jwt.audience", "audience")
                 .write();
