@@ -164,6 +164,15 @@ class ArchitectureRulesTest {
     }
 
     @Test
+    void shouldFindAFeatureThatKnowsRoutingAndARowOutsideOfItsFeature() throws ClassNotFoundException {
+        assertViolated(ArchitectureTest.FEATURES_DO_NOT_KNOW_ROUTING, "core.session.KnowsRouting");
+        assertThat(ArchitectureTest.FEATURES_BUILD_THEIR_ROWS
+                        .evaluate(classes("io.nexusd.frontend.admin.fixture.BuildsARow"))
+                        .hasViolation())
+                .isTrue();
+    }
+
+    @Test
     void shouldFindACycleOfCliPackages() throws ClassNotFoundException {
         assertViolated(ArchitectureTest.CLI_PACKAGES_HAVE_NO_CYCLES, "cli.one.KnowsTwo", "cli.two.KnowsOne");
     }
