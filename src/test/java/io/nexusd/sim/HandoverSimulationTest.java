@@ -9,6 +9,8 @@ import io.nexusd.sim.load.Simulated;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a draining node has confirmed reaches other nodes, or is reported. */
 @Simulated
@@ -168,14 +170,19 @@ class HandoverSimulationTest {
         assertThat(sim.now().minus(began)).isLessThan(ofSeconds(1));
     }
 
-    @Test
-    void shouldKeepTheOrderOfAPublisherThatADrainMovesAcrossASlowLink() {
-        Simulation sim = new Simulation(9, 2).up();
+    @ParameterizedTest(name = "while it is dialed again: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldKeepTheOrderOfAPublisherThatADrainMovesAcrossASlowLink(boolean isReset) {
+        Simulation sim = new Simulation(9, 3).up();
         sim.run(ofSeconds(30));
         sim.subscriber("m", 1);
         Publisher publisher = sim.publisher(0, 1).every(ofMillis(20), "m");
         sim.run(ofSeconds(1));
-        sim.slow(sim.select(0), sim.select(1), ofMillis(900));
+        sim.slow(sim.select(0, 2), sim.select(1), ofMillis(isReset ? 560 : 900));
+        if (isReset) {
+            sim.resetConnections(sim.node(0), sim.node(1));
+            sim.run(ofSeconds(3));
+        }
         sim.run(ofMillis(200));
 
         sim.node(0).stop();

@@ -53,7 +53,7 @@ class LimitsSimulationTest {
     }
 
     @Test
-    void shouldKnowThatMessagesAreLateAtANodeThatIsStillDialingTheirOrigin() {
+    void shouldKeepTheOrderAtANodeThatIsStillDialingADrainingOrigin() {
         Simulation sim = new Simulation(1, 3).up(0, 1);
         sim.publisher(0, 1).every(ofMillis(70), "m");
         sim.slow(sim.select(0), sim.select(1, 2), ofMillis(468));
@@ -67,7 +67,7 @@ class LimitsSimulationTest {
         sim.checkNothingLost();
         List<Integer> numbers =
                 subscriber.messages().stream().map(message -> message.number).toList();
-        assertThat(numbers).isNotEqualTo(numbers.stream().sorted().toList());
+        assertThat(numbers).isNotEmpty().isSorted();
     }
 
     @Test

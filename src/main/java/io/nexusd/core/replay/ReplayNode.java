@@ -16,6 +16,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Position;
 import io.nexusd.model.RemovalReason;
+import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Fetch;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Status.Occasion;
@@ -338,14 +339,17 @@ public final class ReplayNode {
         peers.onDraining(peers.self());
         origins.seal();
         if (!origins.own().topics.isEmpty()) {
-            unaware.addAll(peers.reachable());
+            unaware.addAll(peers.members(Capability.REPLAY));
             peers.waves().confirmAnnouncement(() -> news.ownStatus(Occasion.SEAL), unaware::contains);
         }
     }
 
     /** The number of members on which a publisher of this node could still overtake its own messages. */
     public long unaware() {
-        return unaware.stream().filter(peers::isReachable).count();
+        return unaware.stream()
+                .filter(id ->
+                        peers.isReachable(id) || (peers.isMember(id) && !peers.isRefused(id) && !peers.isDraining(id)))
+                .count();
     }
 
     /** Begins to hand the logs and their attachment to other members. */
