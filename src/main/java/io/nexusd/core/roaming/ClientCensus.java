@@ -1,5 +1,6 @@
 package io.nexusd.core.roaming;
 
+import io.nexusd.codec.MessageSlice;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Polls;
 import io.nexusd.model.NodeId;
@@ -48,8 +49,9 @@ final class ClientCensus {
                 ClientCensus::sum,
                 (sum, silent) -> reply.accept(GetMqttClientsResponse.newBuilder()
                         .addAllClients(sum.getFirstList().stream()
-                                .sorted(Comparator.comparing(MqttClient::getClientId))
+                                .sorted(Comparator.comparing(Roll.Client::getId))
                                 .limit(limit)
+                                .map(row -> MessageSlice.of(row.toByteArray()).parsed(MqttClient.parser()))
                                 .toList())
                         .setConnected(sum.getConnected())
                         .setAway(sum.getAway())

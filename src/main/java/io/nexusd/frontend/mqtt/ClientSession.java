@@ -4,7 +4,7 @@ import io.nexusd.bus.Roaming;
 import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.core.session.storage.Journal;
-import io.nexusd.proto.admin.MqttClient;
+import io.nexusd.proto.notes.Wire.Roll;
 import io.nexusd.proto.notes.Wire.Testament;
 import io.nexusd.proto.notes.Wire.Title;
 import io.nexusd.security.Access;
@@ -244,9 +244,9 @@ final class ClientSession {
     }
 
     /** The session as operators see it. */
-    MqttClient view(long nowNs) {
-        return MqttClient.newBuilder()
-                .setClientId(clientId)
+    Roll.Client view(long nowNs) {
+        return Roll.Client.newBuilder()
+                .setId(clientId)
                 .setNode(node.settings().node().name())
                 .setPrincipal(caller.principal())
                 .setAddress(caller.address())

@@ -10,7 +10,6 @@ import io.nexusd.core.session.storage.Journal;
 import io.nexusd.core.session.storage.SessionStore;
 import io.nexusd.model.ClientIdPattern;
 import io.nexusd.model.SessionEpochs;
-import io.nexusd.proto.admin.MqttClient;
 import io.nexusd.proto.notes.Wire.Roll;
 import io.nexusd.proto.notes.Wire.RollCall;
 import io.nexusd.proto.notes.Wire.Testament;
@@ -73,7 +72,7 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
                 .filter(session -> session.connection() != null)
                 .count();
         long nowNs = System.nanoTime();
-        List<MqttClient> first = matching.stream()
+        List<Roll.Client> first = matching.stream()
                 .filter(session -> session.clientId().compareTo(selection.getAfter()) > 0)
                 .sorted(Comparator.comparing(ClientSession::clientId))
                 .limit(selection.getLimit())

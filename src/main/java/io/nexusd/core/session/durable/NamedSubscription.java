@@ -21,8 +21,8 @@ import io.nexusd.model.NameTexts;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Position;
 import io.nexusd.model.Topic;
-import io.nexusd.proto.admin.MqttClient;
 import io.nexusd.proto.mqtt.Stored;
+import io.nexusd.proto.notes.Wire.Roll;
 import io.nexusd.proto.notes.Wire.Testament;
 import io.nexusd.proto.notes.Wire.Title;
 import io.nexusd.security.Caller;
@@ -529,9 +529,9 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
     }
 
     /** The name as operators see it. */
-    MqttClient view(String node, long keptMs) {
-        return MqttClient.newBuilder()
-                .setClientId(SafeText.excerpt(name))
+    Roll.Client view(String node, long keptMs) {
+        return Roll.Client.newBuilder()
+                .setId(SafeText.excerpt(name))
                 .setNode(node)
                 .setPrincipal(principal())
                 .setAddress(subscription.caller().address())

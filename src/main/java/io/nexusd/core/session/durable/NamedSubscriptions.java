@@ -10,7 +10,6 @@ import io.nexusd.core.session.storage.Journal;
 import io.nexusd.model.ClientIdPattern;
 import io.nexusd.model.SessionEpochs;
 import io.nexusd.model.Settings;
-import io.nexusd.proto.admin.MqttClient;
 import io.nexusd.proto.notes.Wire.Roll;
 import io.nexusd.proto.notes.Wire.RollCall;
 import io.nexusd.proto.notes.Wire.Title;
@@ -326,11 +325,11 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
         int connected =
                 (int) matching.stream().filter(NamedSubscription::hasHolder).count();
         Settings present = settings.get();
-        List<MqttClient> first = matching.stream()
+        List<Roll.Client> first = matching.stream()
                 .map(named ->
                         named.view(present.node().name(), present.history().durableSubscriptionTtlMs()))
-                .filter(view -> view.getClientId().compareTo(selection.getAfter()) > 0)
-                .sorted(Comparator.comparing(MqttClient::getClientId))
+                .filter(view -> view.getId().compareTo(selection.getAfter()) > 0)
+                .sorted(Comparator.comparing(Roll.Client::getId))
                 .limit(selection.getLimit())
                 .toList();
         if (selection.getEnds()) {
