@@ -108,8 +108,9 @@ class LiveEditsPodIT {
                 .getData()
                 .get(YAML);
         ConfigMaps.settings(yaml).forEach(file::set);
-        // Unless it is set, it follows another key.
-        file.set("history.durable-subscription-ttl-ms", KeyValues.defaultText("history.durable-subscription-ttl-ms"));
+        // Unless they are set, they follow other keys.
+        List.of("history.durable-subscription-ttl-ms", "jobs.undeclared-when-full")
+                .forEach(key -> file.set(key, KeyValues.defaultText(key)));
         editAndAwaitReading(old -> ConfigMaps.withFiles(old, yaml(file)));
         load.awaitFlow();
         load.assertNothingLost("at the beginning");
