@@ -61,11 +61,12 @@ public record FileSource(KeyTable keys, String named, String namedBy, List<Path>
     /** Reads the files. Failures are reported as problems of the snapshot. */
     public Snapshot read() {
         if (named == null) {
-            return defaults.stream()
-                    .filter(Files::exists)
-                    .findFirst()
-                    .map(path -> read(path.toAbsolutePath().normalize()))
-                    .orElseGet(Snapshot::none);
+            for (Path path : defaults) {
+                if (Files.exists(path)) {
+                    return read(path.toAbsolutePath().normalize());
+                }
+            }
+            return Snapshot.none();
         }
         if (UndecodableText.isIn(named)) {
             return Snapshot.failed(problem(named, UndecodableText.PATH_RULE));

@@ -1,6 +1,7 @@
 package io.nexusd.config.source;
 
 import io.vertx.config.ConfigStoreOptions;
+import io.vertx.config.spi.ConfigProcessor;
 import io.vertx.config.spi.ConfigStore;
 import io.vertx.config.spi.ConfigStoreFactory;
 import io.vertx.core.Future;
@@ -10,16 +11,32 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.Shareable;
 import java.util.function.Supplier;
 
-/** Gives the stores of a {@link ConfigStores} to its retriever, which creates stores by name through a service loader. */
-public final class SourceStoreFactory implements ConfigStoreFactory {
+/**
+ * Gives the stores of a {@link ConfigStores} to its retriever, which finds stores and formats by name through a service loader. Their content
+ * passes by reference, or else each scan would encode and parse all files and the environment.
+ */
+public final class SourceStoreFactory implements ConfigStoreFactory, ConfigProcessor {
     private static final String TYPE = "nexusd-source";
     private static final String STORE = "store";
+    private static final Buffer NO_BYTES = Buffer.buffer(0);
 
     /** Shareable, so that options can hold it. */
-    private record Store(String section, Supplier<Future<JsonObject>> content) implements ConfigStore, Shareable {
+    private static final class Store implements ConfigStore, Shareable {
+        private final String section;
+        private final Supplier<Future<JsonObject>> content;
+        private JsonObject latest;
+
+        Store(String section, Supplier<Future<JsonObject>> content) {
+            this.section = section;
+            this.content = content;
+        }
+
         @Override
         public Future<Buffer> get() {
-            return content.get().map(json -> JsonObject.of(section, json).toBuffer());
+            return content.get().map(json -> {
+                latest = JsonObject.of(section, json);
+                return NO_BYTES;
+            });
         }
 
         @Override
@@ -36,7 +53,10 @@ public final class SourceStoreFactory implements ConfigStoreFactory {
 
     /** Returns the options of a store whose content is one section of the retrieved configuration. */
     static ConfigStoreOptions store(String section, Supplier<Future<JsonObject>> content) {
-        return new ConfigStoreOptions().setType(TYPE).setConfig(JsonObject.of(STORE, new Store(section, content)));
+        return new ConfigStoreOptions()
+                .setType(TYPE)
+                .setFormat(TYPE)
+                .setConfig(JsonObject.of(STORE, new Store(section, content)));
     }
 
     @Override
@@ -47,5 +67,10 @@ public final class SourceStoreFactory implements ConfigStoreFactory {
     @Override
     public ConfigStore create(Vertx vertx, JsonObject configuration) {
         return (ConfigStore) configuration.getValue(STORE);
+    }
+
+    @Override
+    public Future<JsonObject> process(Vertx vertx, JsonObject configuration, Buffer noBytes) {
+        return Future.succeededFuture(((Store) configuration.getValue(STORE)).latest);
     }
 }

@@ -91,7 +91,11 @@ public record StoreContent(Map<String, String> environment, Snapshot files) {
     }
 
     private static <T> JsonArray array(List<T> elements, Function<T, JsonArray> row) {
-        return new JsonArray(elements.stream().map(row).toList());
+        JsonArray rows = new JsonArray();
+        for (T element : elements) {
+            rows.add(row.apply(element));
+        }
+        return rows;
     }
 
     private static <T> List<T> list(JsonArray rows, Function<JsonArray, T> element) {
