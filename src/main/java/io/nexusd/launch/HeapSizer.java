@@ -21,8 +21,10 @@ final class HeapSizer {
     /** The same for G1, which needs further memory of its own and divides the heap as the load requires. */
     private static final long LOADED_G1_BYTES = 136L << 20;
 
-    /** From this number of collections in a second on, the serial collector gets the heap of a loaded daemon. */
+    /** From this number of collections within {@link #COUNTED_NS} on, the serial collector gets the heap of a loaded daemon. */
     private static final int FREQUENT_COLLECTIONS = 3;
+
+    private static final long COUNTED_NS = 3_000_000_000L;
 
     /** G1 is left alone while more is in use, since full collections then take long and gain little. */
     private static final long MAX_KEPT_BYTES = 128L << 20;
@@ -33,7 +35,6 @@ final class HeapSizer {
     /** The serial collector returns 0, 10, 40 and 100% of what it could in successive full collections. */
     private static final int SHRINK_STEPS = 4;
 
-    private static final long SECOND_NS = 1_000_000_000L;
     private static final String MIN_FREE = "MinHeapFreeRatio";
     private static final String MAX_FREE = "MaxHeapFreeRatio";
 
@@ -106,7 +107,7 @@ final class HeapSizer {
 
     private boolean areCollectionsFrequent() {
         long nowNs = System.nanoTime();
-        if (nowNs - countedNs > SECOND_NS) {
+        if (nowNs - countedNs > COUNTED_NS) {
             countedNs = nowNs;
             counted = collections();
         }
