@@ -337,7 +337,7 @@ peers:
   # Number of failed dials at the fixed interval before a warning is logged and the interval grows.
   # Value: an integer from 0 to 1000000.
   retry-count: 10
-  # Interval of the first retry-count dials of a peer.
+  # Interval of the first retry-count dials of a peer, and of all dials of a member.
   # Value: an integer from 10 to 3600000.
   retry-interval-ms: 2000
   # Maximum interval of later dials, which never stop; at least the retry interval.

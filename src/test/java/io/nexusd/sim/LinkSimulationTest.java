@@ -228,4 +228,18 @@ class LinkSimulationTest {
         assertThat(after.payloads()).isEqualTo(numbers(10, 31));
         assertThat(after.messages()).extracting(Message::getSequenceNumber).startsWith(1L, 2L);
     }
+
+    @Test
+    void shouldDialAMemberAtTheFixedIntervalHoweverOftenThatFails() {
+        Simulation sim = new Simulation(1, 2).up(0);
+        Fault firewall = sim.blockDials(sim.select(0), sim.select(1));
+        sim.node(1).start();
+        sim.run(ofSeconds(300));
+        assertThat(sim.node(0).metric("nexusd_mesh_links")).isZero();
+
+        firewall.last(ofSeconds(1));
+        sim.run(ofSeconds(7));
+
+        assertThat(sim.node(0).metric("nexusd_mesh_links")).isOne();
+    }
 }

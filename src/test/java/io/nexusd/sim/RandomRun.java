@@ -118,13 +118,7 @@ final class RandomRun {
 
     /** After the recovery, each node confirms publishes, and the old subscribers and workers get them. Nothing excuses a failure. */
     private List<String> standstills() {
-        // After a long fault, dials are up to peers.retry-max-interval-ms apart.
-        sim.await(
-                "all links",
-                () -> sim.isSparse()
-                        || sim.nodes().stream()
-                                .filter(SimNode::isUp)
-                                .allMatch(node -> node.metric("nexusd_mesh_links") == node.members()));
+
         List<Publisher> all = new ArrayList<>(publishers.subList(0, 2));
         IntStream.range(0, sim.nodes().size()).filter(i -> sim.node(i).isUp()).forEach(i -> all.add(sim.publisher(i)));
         long sinceNs = sim.world.nowNs();

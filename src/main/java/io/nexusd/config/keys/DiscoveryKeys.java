@@ -118,7 +118,7 @@ public final class DiscoveryKeys {
                     "peers.retry-interval-ms",
                     integer(10, HOUR),
                     "mesh.dialer",
-                    "Interval of the first retry-count dials of a peer.")
+                    "Interval of the first retry-count dials of a peer, and of all dials of a member.")
             .defaultsTo(2 * SECOND)
             .flag("--peer-retry-interval")
             .in("ms");

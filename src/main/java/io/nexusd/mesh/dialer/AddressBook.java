@@ -222,6 +222,13 @@ final class AddressBook {
         return candidates.get(candidate.endpoint()) == candidate;
     }
 
+    /** The attempt to reach a member failed. It runs and messages wait for it, so the waits do not grow and its endpoint stays. */
+    Failure failedAtMember(Candidate candidate, long nowMonoMs) {
+        candidate.attemptFailed(backoff, nowMonoMs);
+        candidate.limitWait(backoff.nextAtFixedInterval(candidate.attemptStartedMonoMs(), nowMonoMs));
+        return kindOfFailure(candidate);
+    }
+
     /** The attempt failed. */
     Failure failed(Candidate candidate, long nowMonoMs) {
         candidate.attemptFailed(backoff, nowMonoMs);
@@ -230,6 +237,10 @@ final class AddressBook {
             candidates.remove(candidate.endpoint(), candidate);
             return Failure.FORGOTTEN;
         }
+        return kindOfFailure(candidate);
+    }
+
+    private Failure kindOfFailure(Candidate candidate) {
         if (backoff.endsFixedInterval(candidate.failures())) {
             return Failure.LAST_AT_FIXED_INTERVAL;
         }
@@ -308,9 +319,12 @@ final class AddressBook {
 
     /** Whether the configuration names an endpoint at which another node than this one may answer. */
     boolean namesOthers(Predicate<Endpoint> isOwn) {
-        return candidates.values().stream()
-                .anyMatch(candidate ->
-                        candidate.isConfigured() && !candidate.isSelf() && !isOwn.test(candidate.endpoint()));
+        for (Candidate candidate : candidates.values()) {
+            if (candidate.isConfigured() && !candidate.isSelf() && !isOwn.test(candidate.endpoint())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean hasAnyFrom(Source source) {

@@ -29,9 +29,13 @@ final class DialSchedule {
      */
     long nextAttemptMonoMs(int failures, long startedMonoMs, long nowMonoMs) {
         if (failures < retryCount) {
-            return Math.max(nowMonoMs, startedMonoMs + intervalMs);
+            return nextAtFixedInterval(startedMonoMs, nowMonoMs);
         }
         return nowMonoMs + random.nextLong(ceilingMs(failures) + 1);
+    }
+
+    long nextAtFixedInterval(long startedMonoMs, long nowMonoMs) {
+        return Math.max(nowMonoMs, startedMonoMs + intervalMs);
     }
 
     /** Whether exactly this number of failures ends the fixed interval. */

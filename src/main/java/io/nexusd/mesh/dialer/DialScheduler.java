@@ -290,7 +290,9 @@ final class DialScheduler {
             return;
         }
         reportRefusal(candidate.endpoint(), e);
-        Failure failure = book.failed(candidate, MonotonicClock.nowMs());
+        Failure failure = candidate.peer().filter(plan::isMember).isPresent()
+                ? book.failedAtMember(candidate, MonotonicClock.nowMs())
+                : book.failed(candidate, MonotonicClock.nowMs());
         if (plan.isSparse() && !candidate.isConfigured()) {
             book.forget(candidate);
             failure = Failure.REPEATED;
