@@ -153,7 +153,7 @@ final class Causes {
                                 && span.fromNs <= source.stopNs
                                 && span.toNs >= source.endNs
                                 && span.toNs - span.fromNs > Checker.SETTLE.toNanos() / 2
-                                && (span.toNs <= gap.atNs() || !source.wasKilled()),
+                                && span.toNs <= gap.atNs(),
                         source.stopNs,
                         source.endNs);
     }

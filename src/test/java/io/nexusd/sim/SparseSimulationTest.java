@@ -106,6 +106,42 @@ class SparseSimulationTest {
         awaitIdle();
     }
 
+    @Test
+    void shouldTellAMemberOfADrainWhenNoNeighbourCanRelayIt() {
+        int draining = 1;
+        Subscriber subscriber = sim.subscriber("news/#", 0);
+        awaitIdle();
+        String id = sim.node(draining).daemon().node().id().value();
+        Fault cut = sim.cutOneWay(
+                sim.select(0, draining),
+                sim.select(IntStream.range(1, NODES).filter(i -> i != draining).toArray()));
+        sim.run(ofSeconds(3));
+
+        sim.node(draining).drain();
+        sim.run(ofSeconds(20));
+        cut.last(ofSeconds(1));
+        sim.run(ofSeconds(90));
+
+        assertThat(subscriber.reported).noneMatch(gap -> gap.source().equals(id));
+    }
+
+    @Test
+    void shouldReportWhatAMemberCouldNotSendForLackOfALink() {
+        int origin = 1;
+        Subscriber subscriber = sim.subscriber("news/#", 0);
+        sim.publisher(origin).publish("news/a", 1);
+        sim.run(ofSeconds(5));
+        awaitIdle();
+        Fault firewall = sim.blockDials(sim.select(origin), sim.select(0));
+        sim.resetConnections(sim.node(origin), sim.node(0));
+        sim.publisher(origin).publish("news/a", 100, 1_000_000);
+        firewall.last(ofSeconds(200));
+        sim.run(ofSeconds(30));
+
+        assertThat(subscriber.arrivals).hasSizeLessThan(101);
+        assertThat(subscriber.gaps()).isNotEmpty();
+    }
+
     /** Three nodes of different quarters. */
     private static int[] from(int first) {
         return IntStream.of(0, 5, 10).map(step -> (first + step) % NODES).toArray();

@@ -125,7 +125,7 @@ public final class NotePeers {
     }
 
     /** Whether some members are no neighbours. */
-    boolean isSparse() {
+    public boolean isSparse() {
         return neighbours.sparse();
     }
 
@@ -379,6 +379,16 @@ public final class NotePeers {
                     return !other.equals(zone) ? 3 : isSameHost ? 0 : 1;
                 })
                 .orElse(0);
+    }
+
+    /** Whether there are any {@link #standbys}. */
+    boolean hasStandby(Predicate<NodeId> isSuitable) {
+        for (NodeId id : peers.keySet()) {
+            if (canStandBy(id) && isSuitable.test(id)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The best of the {@link #standbys}. */

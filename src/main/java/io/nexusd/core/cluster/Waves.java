@@ -113,7 +113,7 @@ public final class Waves {
     /** Has all members confirm what this node has just announced. In a full mesh, they all answer the announcement itself. */
     public void confirmAnnouncement(Supplier<Note> announcement, Predicate<NodeId> isAwaited) {
         if (peers.isSparse()) {
-            ask(peers.reachable(), announcement.get(), isAwaited);
+            ask(peers.members(Capability.REPLAY), announcement.get(), isAwaited);
         }
     }
 
@@ -237,8 +237,10 @@ public final class Waves {
             return open.silent.isEmpty();
         }
         open.silent.removeIf(member -> !peers.isMember(member) || !open.isAwaited.test(member));
+        // A member that only others suspect may be in reach of this node.
+        boolean areFew = open.silent.size() <= Echo.MAX_DIRECT;
         List<NodeId> missing = open.silent.stream()
-                .filter(member -> peers.isReachable(member) && !open.askedDirectly.contains(member))
+                .filter(member -> (areFew || peers.isReachable(member)) && !open.askedDirectly.contains(member))
                 .toList();
         if (missing.size() > Echo.MAX_DIRECT) {
             peers.sendToNeighbours(wave(id, ++open.round, open.content));

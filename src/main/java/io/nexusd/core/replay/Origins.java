@@ -150,6 +150,20 @@ final class Origins {
         interruptions.accept(new Interrupted(origin.id, topics, origin.received, origin.absentSince));
     }
 
+    /** A member has not forwarded some messages. */
+    void onHole(NodeId id) {
+        Origin origin = origins.get(id.value());
+        if (origin == null) {
+            return;
+        }
+        if (peers.isOnDemand(id)) {
+            // Its silence was ordinary, so nothing tells for how long it could not open a link.
+            origin.absentSince = 0;
+            origin.absentNs = clock.nowNs();
+        }
+        interrupt(origin);
+    }
+
     /**
      * A retained message was fetched from a store. Its origin forwards such messages to every member, so it may have removed this node, which
      * would learn that only from its next greeting.
@@ -290,10 +304,7 @@ final class Origins {
         long awayNs = Math.max(
                 sinceTickNs, unheardNs > ClockReadings.INTERVAL_NS + ReplayLimits.DETECTION_NS ? unheardNs : 0);
         // Members remove a node that was stopped for long.
-        boolean isInReach = awayNs < NotePeers.PATIENCE_NS
-                && !origin.isMute
-                && (origin.holders.contains(peers.self())
-                        || origin.holders.stream().anyMatch(peers::isReachable));
+        boolean isInReach = awayNs < NotePeers.PATIENCE_NS && !origin.isMute && hasHolderInReach(origin);
         if (!isInReach) {
             origin.absentNs = clock.nowNs();
             if (origin.sealedAt == 0) {
@@ -302,6 +313,15 @@ final class Origins {
         } else if (clock.nowNs() - origin.absentNs > 2 * NotePeers.PATIENCE_NS) {
             origin.absentSince = Long.MAX_VALUE;
         }
+    }
+
+    private boolean hasHolderInReach(Origin origin) {
+        for (NodeId holder : origin.holders) {
+            if (holder.equals(peers.self()) || peers.isReachable(holder)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The origins that may have messages after a position, with those that only the position names. */

@@ -299,7 +299,7 @@ public final class ReplayNode {
         switch (note.getKindCase()) {
             case STATUS -> onStatus(from, note);
             case AWARE -> unaware.remove(from);
-            case HOLE -> Optional.ofNullable(origins.get(from.value())).ifPresent(origins::interrupt);
+            case HOLE -> origins.onHole(from);
             case FETCH -> onFetch(from, note.getFetch());
             case PAGE -> {
                 news.witnesses.onPage(note.getPage().getId());
@@ -338,7 +338,8 @@ public final class ReplayNode {
     public void seal() {
         peers.onDraining(peers.self());
         origins.seal();
-        if (!origins.own().topics.isEmpty()) {
+        // A member reports a gap if no neighbour relays the seal, even for a node without messages.
+        if (!origins.own().topics.isEmpty() || peers.isSparse()) {
             unaware.addAll(peers.members(Capability.REPLAY));
             peers.waves().confirmAnnouncement(() -> news.ownStatus(Occasion.SEAL), unaware::contains);
         }
