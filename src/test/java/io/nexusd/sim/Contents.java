@@ -3,6 +3,7 @@ package io.nexusd.sim;
 import static io.nexusd.sim.world.Stores.field;
 
 import io.nexusd.model.Envelope;
+import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.sim.world.Stores;
 import java.nio.charset.StandardCharsets;
@@ -26,8 +27,10 @@ record Contents(Set<Publication> messages, Set<Daemon> logs, Set<Object> session
     private static final int TEXT_BYTES = 32;
 
     static Contents of(Simulation sim, Daemon daemon) {
-        Stream<?> copies =
-                values(daemon, "StandbyCopies", "byOwner").flatMap(kept -> map(kept, "jobs").values().stream());
+        Stream<?> copies = Stores.of(daemon.host, "StandbyCopies").stream()
+                .flatMap(store -> map(store, "byOwner").entrySet().stream())
+                .filter(kept -> daemon.host.isRunning() || !isReleased(sim, daemon, (NodeId) kept.getKey()))
+                .flatMap(kept -> map(kept.getValue(), "jobs").values().stream());
         Stream<Envelope> jobs = Stream.concat(values(daemon, "Backlog", "jobs"), copies)
                 .map(job -> ((Packed) field(job, "message")).unpack());
         Set<?> inherited = Stores.of(daemon.host, "LogStore")
@@ -49,6 +52,17 @@ record Contents(Set<Publication> messages, Set<Daemon> logs, Set<Object> session
                                 origin == daemon || inherited.stream().anyMatch(id -> origin.hasId((String) id)))
                         .collect(Collectors.toSet()),
                 sessions(daemon));
+    }
+
+    /** Whether an owner has told a former standby to forget its copies. A frozen one reads that first when it wakes. */
+    private static boolean isReleased(Simulation sim, Daemon holder, NodeId owner) {
+        return sim.daemons.values().stream()
+                .filter(daemon -> daemon.hasId(owner.value()))
+                .flatMap(daemon -> Stores.of(daemon.host, "Backlog").stream())
+                .map(backlog -> field(field(backlog, "replication"), "standby"))
+                .anyMatch(standby -> (boolean) field(standby, "areFormerReleased")
+                        && ((Set<?>) field(standby, "former"))
+                                .contains(holder.node().id()));
     }
 
     static Set<Object> sessions(Daemon daemon) {

@@ -52,9 +52,6 @@ final class Daemon {
     /** The part of that which no other running daemon held at its end. */
     Contents heldAlone = Contents.NONE;
 
-    /** The same without regard to frozen daemons. Such a standby was replaced, and has yet to read its release. */
-    Contents heldAwake = Contents.NONE;
-
     final boolean hasDisk;
 
     Daemon(Simulation sim, String name, String ip, Map<String, String> settings) {
@@ -133,10 +130,7 @@ final class Daemon {
                 .filter(other -> other.end == null)
                 .map(other -> Contents.of(sim, other))
                 .reduce(held, Contents::without);
-        heldAwake = sim.daemons.values().stream()
-                .filter(other -> other.host.isRunning() && other.end == null)
-                .map(other -> Contents.of(sim, other))
-                .reduce(held, Contents::without);
+
         if (draining != null) {
             draining.end(endNs);
         }

@@ -32,10 +32,7 @@ final class JobCauses {
                         || (daemon.equals(job.origin) && daemon.end != null && daemon.stopNs < job.answeredNs))
                 .toList();
         return ended.stream()
-                .filter(last -> (ended.size() > 1 ? last.heldAwake : last.heldAlone)
-                                .messages()
-                                .contains(job)
-                        && !reach.hasLeftItsDisk(last))
+                .filter(last -> last.heldAlone.messages().contains(job) && !reach.hasLeftItsDisk(last))
                 .anyMatch(last -> last.wasKilled()
                         ? excuses.apply(
                                         "lost job: its holders ended before another copy was possible",
