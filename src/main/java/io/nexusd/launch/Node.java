@@ -42,10 +42,10 @@ import io.vertx.core.transport.Transport;
 import io.vertx.micrometer.MicrometerMetricsFactory;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -293,6 +293,9 @@ public final class Node implements ProcessSignals.Running {
         SidecarVerticle sidecar = new SidecarVerticle(bus, settings, security, id, meters);
         DialerVerticle dialer = new DialerVerticle(bus, settings, security, id, meters);
         MeshApiVerticle links = new MeshApiVerticle(bus, settings, id, meters);
+        GossipVerticle gossip =
+                new GossipVerticle(bus, settings, security.tls(), id, Version.current(), startedAtMs, meters);
+        ConfigVerticle reloads = new ConfigVerticle(bus, meters, config);
         // Receivers of events are deployed before their senders, the mesh listener after the components that serve
         // peers, and the source of configuration changes last.
         List<Deployable> inOrder = new ArrayList<>();
@@ -304,22 +307,26 @@ public final class Node implements ProcessSignals.Running {
         inOrder.addAll(List.of(
                 router,
                 dialer,
-                new GossipVerticle(bus, settings, security.tls(), id, Version.current(), startedAtMs, meters),
+                gossip,
                 sidecar,
                 new DiscoveryVerticle(bus, settings, security, id, meters),
                 links,
                 new TracingVerticle(bus, settings, id, Version.current()),
-                new ConfigVerticle(bus, meters, config)));
+                reloads));
         // On a shared event loop, a message is usually read, routed and written without a change of thread.
-        // Links get loops of their own only where there are processors for them.
-        Set<Deployable> onMessageLoop = Runtime.getRuntime().availableProcessors() == 1
-                ? Set.of(router, sidecar, dialer, links)
-                : Set.of(router, sidecar);
+        // Links get loops of their own only where there are processors for them. Periodic work would delay messages.
         SharedLoop messageLoop = new SharedLoop();
+
+        Map<Deployable, SharedLoop> loops =
+                new HashMap<>(Map.of(router, messageLoop, sidecar, messageLoop, reloads, messageLoop.other()));
+        if (Runtime.getRuntime().availableProcessors() == 1) {
+            loops.putAll(Map.of(dialer, messageLoop, links, messageLoop, gossip, messageLoop.other()));
+        }
         Future<?> done = Future.succeededFuture();
         for (Deployable verticle : inOrder) {
             Deployable watched = WatchedVerticle.of(bus, verticle);
-            Deployable placed = onMessageLoop.contains(verticle) ? messageLoop.with(watched) : watched;
+            Deployable placed =
+                    loops.containsKey(verticle) ? loops.get(verticle).with(watched) : watched;
             done = done.compose(v -> vertx.deployVerticle(placed));
         }
         // The mesh listener is bound last, so the addresses of the others are known.

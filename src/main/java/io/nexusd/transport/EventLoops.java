@@ -69,6 +69,13 @@ public final class EventLoops {
         return contexts;
     }
 
+    /** Returns a context of the same deployment as {@code own}, on another event loop than that of {@code busy}. There must be two. */
+    public static Context awayFrom(Context busy, Context own) {
+        ContextInternal other = (ContextInternal) beginningWith(busy, 2).get(1);
+        return ((ContextInternal) own)
+                .toBuilder().withEventLoop(other.nettyEventLoop()).build();
+    }
+
     /** Returns a promise whose listeners run in the present context, if there is one. */
     public static <T> Promise<T> promiseInPresentContext() {
         ContextInternal context = ContextInternal.current();

@@ -40,6 +40,9 @@ public final class NoteExchange {
     private static final long POLL_MS = 20;
     private static final long TICK_MS = 1000;
 
+    /** Ticks run too rarely to be compiled, and in one turn they would delay messages by a millisecond. */
+    private static final long TICK_SPACING_MS = 4;
+
     /** One of the protocols. */
     public interface Protocol {
         /** Gets every note, and ignores the kinds of other protocols. */
@@ -144,8 +147,12 @@ public final class NoteExchange {
         bus.on(Links.LOCAL_HEARTBEAT, own -> peers.locate(own.self()));
         bus.on(Links.PROSPECT, peers.joining()::setProspect);
         bus.on(Lifecycle.FIRST_ROUND_DONE, peers.joining()::onFirstRoundDone);
-        vertx.setPeriodic(TICK_MS, timer -> {
-            protocols.forEach(Protocol::tick);
+        long firstMs = TICK_MS;
+        for (Protocol protocol : protocols) {
+            vertx.setPeriodic(firstMs, TICK_MS, timer -> protocol.tick());
+            firstMs += TICK_SPACING_MS;
+        }
+        vertx.setPeriodic(firstMs, TICK_MS, timer -> {
             peers.waves().tick();
             wake();
         });

@@ -87,12 +87,19 @@ public final class Standby {
 
     /** The best member that could be the standby now. */
     public Optional<NodeId> candidate() {
-        long nowNs = peers.clock().nowNs();
-        Predicate<NodeId> isWilling = member ->
-                peers.has(member, source.capability()) && declinedUntilNs.getOrDefault(member, nowNs) - nowNs <= 0;
+        Predicate<NodeId> isWilling = this::isWilling;
         return peers.standby(isWilling)
                 .map(any -> peers.standby(isWilling.and(member -> rank(member) > rank(any)))
                         .orElse(any));
+    }
+
+    public boolean hasCandidate() {
+        return peers.hasStandby(this::isWilling);
+    }
+
+    private boolean isWilling(NodeId member) {
+        long nowNs = peers.clock().nowNs();
+        return peers.has(member, source.capability()) && declinedUntilNs.getOrDefault(member, nowNs) - nowNs <= 0;
     }
 
     private int rank(NodeId member) {

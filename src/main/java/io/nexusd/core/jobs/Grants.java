@@ -138,7 +138,11 @@ final class Grants {
     /** To be called about once a second. */
     void tick() {
         long soonNs = peers.clock().nowNs() + DUE_SOON_NS;
-        backlog.queues().stream().filter(queue -> queue.isDueBy(soonNs)).forEach(backlog.changed()::add);
+        for (GroupQueue queue : backlog.queues()) {
+            if (queue.isDueBy(soonNs)) {
+                backlog.changed().add(queue);
+            }
+        }
     }
 
     private boolean offer(GroupQueue queue, NodeId node, int promised) {

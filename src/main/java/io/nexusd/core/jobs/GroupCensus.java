@@ -139,6 +139,9 @@ public final class GroupCensus {
 
     /** The figures of some groups on this node: first those in use, then those with jobs, then a tenth as many others. */
     public List<Figures> foremost(int limit) {
+        if (groups.all().isEmpty()) {
+            return List.of();
+        }
         List<Group> chosen = new ArrayList<>();
         groups.all().stream().filter(Group::isWanted).limit(limit).forEach(chosen::add);
         groups.all().stream()

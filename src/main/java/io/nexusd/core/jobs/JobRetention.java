@@ -45,10 +45,11 @@ final class JobRetention {
                 backlog.drop(queue.failed().first(), Removal.FAILED_EXPIRED);
             }
         }
-        groups.all().stream()
-                .filter(group -> !group.isWanted() && nowNs - group.idleFromNs() >= rules.groupLingerNs())
-                .toList()
-                .forEach(this::expire);
+        for (Group group : List.copyOf(groups.all())) {
+            if (!group.isWanted() && nowNs - group.idleFromNs() >= rules.groupLingerNs()) {
+                expire(group);
+            }
+        }
     }
 
     /** The retention of a group begins when its last delayed job is due. */

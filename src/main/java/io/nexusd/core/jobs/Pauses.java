@@ -151,6 +151,9 @@ public final class Pauses {
 
     /** To be called about once a second. The workers of a paused group may be scaled to zero, so its retention does not run. */
     void tick() {
+        if (entries.isEmpty() && wasPaused.isEmpty()) {
+            return;
+        }
         List<String> before = List.copyOf(wasPaused);
         wasPaused.clear();
         before.stream().filter(key -> !holds(key)).forEach(onResumed);

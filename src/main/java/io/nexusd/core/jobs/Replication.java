@@ -311,7 +311,8 @@ final class Replication implements Standby.Source {
     /** To be called about once a second. Publishers wait for a snapshot, so only a small one is sent for the sake of balance. */
     void tick() {
         standby.reconsider();
-        if (jobs.size() <= FEW_JOBS
+        if (standby.exists()
+                && jobs.size() <= FEW_JOBS
                 && ids.bytes() + jobs.stream().mapToLong(Job::noteBytes).sum() <= Standby.NOTE_BYTES) {
             standby.rebalance();
         }
@@ -328,19 +329,11 @@ final class Replication implements Standby.Source {
 
     /** Whether a new job can be expected to get a second copy. */
     boolean canCopy() {
-        return isEnabled
-                && (standby.exists()
-                        || peers.isAnyArriving()
-                        || standby.candidate().isPresent());
+        return isEnabled && (standby.exists() || peers.isAnyArriving() || standby.hasCandidate());
     }
 
     /** The number of nodes that have a job once it is confirmed. */
     int copies() {
-        return isEnabled
-                        && (isUsed
-                                ? standby.hasAcknowledged(0)
-                                : standby.candidate().isPresent())
-                ? 2
-                : 1;
+        return isEnabled && (isUsed ? standby.hasAcknowledged(0) : standby.hasCandidate()) ? 2 : 1;
     }
 }

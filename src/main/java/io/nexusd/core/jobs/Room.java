@@ -338,6 +338,9 @@ final class Room {
         mostFailed = null;
         abandoned.clear();
         dropping.clear();
+        if (backlog.queues().isEmpty()) {
+            return;
+        }
         backlog.queues().stream()
                 .filter(queue -> queue.bytes > 0 && isAbandoned(queue))
                 .sorted(Comparator.comparingLong(queue -> -queue.bytes))

@@ -194,7 +194,7 @@ final class InheritedWills {
         long nowNs = peers.clock().nowNs();
         doubtEndsNs = nowNs - tickedNs > PAUSE_NS ? nowNs + DOUBT_NS : doubtEndsNs;
         tickedNs = nowNs;
-        if (nowNs - doubtEndsNs >= 0) {
+        if (!waiting.isEmpty() && nowNs - doubtEndsNs >= 0) {
             publish(waiting.values().stream().filter(one -> isDue(one, nowNs)).toList());
         }
         executed.entrySet().removeIf(entry -> {

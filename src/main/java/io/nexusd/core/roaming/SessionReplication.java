@@ -89,9 +89,7 @@ final class SessionReplication implements Standby.Source {
 
     /** A standby that is out of reach gets its notes later, which is better than having none. */
     private boolean isLost(NodeId node) {
-        return !peers.isMember(node)
-                || peers.isDraining(node)
-                || (!peers.isReachable(node) && standby.candidate().isPresent());
+        return !peers.isMember(node) || peers.isDraining(node) || (!peers.isReachable(node) && standby.hasCandidate());
     }
 
     @Override

@@ -114,7 +114,12 @@ final class Candidate {
     }
 
     boolean isConfigured() {
-        return sources.stream().anyMatch(Source::isConfigured);
+        for (Source source : sources) {
+            if (source.isConfigured()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean isFrom(Source source) {

@@ -295,8 +295,11 @@ final class Channels {
 
     /** The number of queued messages for all members. */
     long waiting() {
-        return undelivered.size()
-                + members.values().stream().mapToLong(PeerChannel::waiting).sum();
+        long waiting = undelivered.size();
+        for (PeerChannel member : members.values()) {
+            waiting += member.waiting();
+        }
+        return waiting;
     }
 
     private PeerChannel newChannel(NodeId id) {

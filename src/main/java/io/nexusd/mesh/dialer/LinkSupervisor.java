@@ -219,10 +219,12 @@ final class LinkSupervisor {
     /** Reports the links that were read, also without a complete message: a long one may take longer than a peer may be silent. */
     private void reportActivity() {
         long nowMonoMs = MonotonicClock.nowMs();
-        List<Links.PeerActive> read = channels.links().stream()
-                .filter(link -> link.lastReadMonoMs() >= lastReportMonoMs)
-                .map(link -> new Links.PeerActive(link.peer().id(), nowMonoMs - link.lastReadMonoMs()))
-                .toList();
+        List<Links.PeerActive> read = new ArrayList<>();
+        for (Link link : channels.links()) {
+            if (link.lastReadMonoMs() >= lastReportMonoMs) {
+                read.add(new Links.PeerActive(link.peer().id(), nowMonoMs - link.lastReadMonoMs()));
+            }
+        }
         bus.publish(Gossip.LINKS_READ, new Gossip.LinksRead(read));
         lastReportMonoMs = nowMonoMs;
     }

@@ -185,10 +185,12 @@ final class MemberLinks implements PeerChannel.Demand {
     void tick() {
         long nowMs = MonotonicClock.nowMs();
         long longestWaitMs = 2L * settings.get().peers().dialTimeoutMs();
-        waiting.keySet().stream()
-                .filter(id -> nowMs - waiting.get(id).sinceMs > longestWaitMs)
-                .toList()
-                .forEach(id -> abandon(id, "no answer within " + longestWaitMs + " ms"));
+        if (!waiting.isEmpty()) {
+            waiting.keySet().stream()
+                    .filter(id -> nowMs - waiting.get(id).sinceMs > longestWaitMs)
+                    .toList()
+                    .forEach(id -> abandon(id, "no answer within " + longestWaitMs + " ms"));
+        }
         for (Link link : channels.links()) {
             NodeId id = link.peer().id();
             boolean isBusy = !channels.isQuiet(id) || openQueries.containsKey(id);

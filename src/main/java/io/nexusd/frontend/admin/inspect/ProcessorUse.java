@@ -2,6 +2,7 @@ package io.nexusd.frontend.admin.inspect;
 
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.management.PlatformManagedObject;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -11,14 +12,12 @@ import java.util.Deque;
  */
 final class ProcessorUse {
     private static final int READINGS = 5;
+    private static final PlatformManagedObject SYSTEM = ManagementFactory.getOperatingSystemMXBean();
 
     private record Reading(long atNs, long usedNs) {
         static Reading now() {
             return new Reading(
-                    System.nanoTime(),
-                    ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
-                            ? system.getProcessCpuTime()
-                            : 0);
+                    System.nanoTime(), SYSTEM instanceof OperatingSystemMXBean system ? system.getProcessCpuTime() : 0);
         }
     }
 

@@ -75,8 +75,10 @@ public final class HintedHandoff {
 
     /** The number of kept messages. */
     public int size() {
-        return bySuccessor.values().stream()
-                .mapToInt(hints -> hints.entries().size())
-                .sum();
+        return bySuccessor.isEmpty()
+                ? 0
+                : bySuccessor.values().stream()
+                        .mapToInt(hints -> hints.entries().size())
+                        .sum();
     }
 }
