@@ -169,6 +169,9 @@ final class Candidate {
             phase = Phase.WAITING;
             peer = newPeer == null ? peer : newPeer;
             limitWait(Math.max(dueMonoMs, attemptStartedMonoMs + spacingMs));
+        } else if (phase == Phase.DIALING && isOtherPeer) {
+            // The attempt may have begun before that node started, and fail.
+            peer = newPeer;
         }
     }
 

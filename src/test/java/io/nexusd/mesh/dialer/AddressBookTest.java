@@ -250,4 +250,14 @@ class AddressBookTest {
         book.setTimes(new DialSchedule(3, 100, 500, new SplittableRandom(1)), 500, 500, nowMonoMs);
         assertThat(book.nextDueMonoMs().orElseThrow()).isLessThanOrEqualTo(nowMonoMs + 500);
     }
+
+    @Test
+    void shouldRememberWhoConnectedFromAnEndpointWhileItWasDialed() {
+        book.replaceAll(Source.STATIC, Set.of(A), 0);
+        Candidate candidate = due(0).get(0);
+
+        book.offer(A, Source.INBOUND, NODE, 0, 10);
+
+        assertThat(candidate.peer()).contains(NODE);
+    }
 }
