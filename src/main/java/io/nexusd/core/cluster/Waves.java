@@ -110,6 +110,11 @@ public final class Waves {
                 : new Audience(peers.members(capability), List.of());
     }
 
+    /** Whether an announcement reaches some members only through others. */
+    public boolean dependsOnRelays() {
+        return peers.isSparse();
+    }
+
     /** Has all members confirm what this node has just announced. In a full mesh, they all answer the announcement itself. */
     public void confirmAnnouncement(Supplier<Note> announcement, Predicate<NodeId> isAwaited) {
         if (peers.isSparse()) {

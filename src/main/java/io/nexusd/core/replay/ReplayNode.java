@@ -339,7 +339,7 @@ public final class ReplayNode {
         peers.onDraining(peers.self());
         origins.seal();
         // A member reports a gap if no neighbour relays the seal, even for a node without messages.
-        if (!origins.own().topics.isEmpty() || peers.isSparse()) {
+        if (!origins.own().topics.isEmpty() || peers.waves().dependsOnRelays()) {
             unaware.addAll(peers.members(Capability.REPLAY));
             peers.waves().confirmAnnouncement(() -> news.ownStatus(Occasion.SEAL), unaware::contains);
         }
