@@ -190,4 +190,23 @@ class HandoverSimulationTest {
 
         sim.checkNothingLost();
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldPlaceAllJobsAlthoughOneMemberHasSlowLinks(int slow) {
+        Simulation sim = new Simulation(1, 3)
+                .set("jobs.backlog-bytes", 8 << 20)
+                .declare("w", "j/#")
+                .up();
+        fill(sim, 0.5, 0);
+        sim.limitRate(sim.node(0), sim.node(slow), 100_000);
+        sim.limitRate(sim.node(3 - slow), sim.node(slow), 100_000);
+
+        sim.node(0).stop();
+
+        assertThat(sim.world.journal().lines())
+                .noneMatch(line -> line.toString().contains("taken over what=jobs"));
+        sim.worker("w", "j/#", 1);
+        sim.checkNothingLost();
+    }
 }

@@ -225,7 +225,13 @@ final class Adoption {
         }
         adopt(jobs.stream().map(job -> copies.take(owner, job)).toList(), parcel.getMayRun(), null);
         backlog.ids().adopt(parcel.getIds().getGroup(), ids);
-        disk.whenCommitted(failure -> backlog.replication().whenCopied(nodes -> reply.accept(failure.isEmpty())));
+        disk.whenCommitted(failure -> {
+            if (peers.isDraining(owner)) {
+                backlog.replication().whenCopiedOrLagging(() -> reply.accept(failure.isEmpty()));
+            } else {
+                backlog.replication().whenCopied(nodes -> reply.accept(failure.isEmpty()));
+            }
+        });
     }
 
     private boolean hasDiskFor(List<JobCopy> jobs) {
@@ -279,7 +285,7 @@ final class Adoption {
         disk.whenCommitted(failure -> {
             // After a failure the owner keeps its rows, at the risk that the jobs run twice.
             backlog.replication()
-                    .whenCopied(held -> answer(
+                    .whenCopiedOrLagging(() -> answer(
                             owner, serial, failure.isEmpty(), backlog.spill().isEmpty() ? 0 : spilledBytes));
         });
     }

@@ -304,6 +304,11 @@ public final class JobNode {
         adoption.adoptFromSilent();
     }
 
+    /** Sends jobs to other members instead of waiting for a slow one, because the drain ends soon. */
+    public void hurry() {
+        parcels.hurry();
+    }
+
     /** Whether this node has no job and no copy left, and its standby knows that. */
     public boolean isHandedOver() {
         return backlog.isEmpty()

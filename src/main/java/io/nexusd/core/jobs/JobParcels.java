@@ -27,6 +27,7 @@ import java.util.function.Predicate;
 final class JobParcels implements Transfer.Cargo<List<Job>> {
 
     private static final int PARCEL_BYTES = 256 * 1024;
+    private static final long SLOW_NS = 1_000_000_000L;
 
     private final NotePeers peers;
     private final Backlog backlog;
@@ -42,6 +43,7 @@ final class JobParcels implements Transfer.Cargo<List<Job>> {
 
     private boolean isFinal;
     private boolean isRetiring;
+    private boolean isShortOfTime;
 
     JobParcels(NotePeers peers, Backlog backlog, Grants grants, JobEffects effects) {
         this.peers = peers;
@@ -53,6 +55,11 @@ final class JobParcels implements Transfer.Cargo<List<Job>> {
 
     void retire() {
         isRetiring = true;
+    }
+
+    /** The drain ends soon. Jobs in a data directory outlast it. */
+    void hurry() {
+        isShortOfTime = !backlog.rows().isOn();
     }
 
     /** Hands over the running jobs too. */
@@ -130,10 +137,14 @@ final class JobParcels implements Transfer.Cargo<List<Job>> {
                                 .isEmpty());
     }
 
-    /** A receiver in reach answers in any case, and a second receiver would run the jobs a second time. */
+    /** A receiver in reach answers in any case, and a second receiver may run the jobs again. That is better than to end with them. */
     @Override
     public boolean isLost(NodeId receiver, long silentNs) {
-        return !peers.isReachable(receiver);
+        return !peers.isReachable(receiver)
+                || (isShortOfTime
+                        && silentNs > SLOW_NS
+                        && peers.standby(other -> !other.equals(receiver) && suits(other) && !full.contains(other))
+                                .isPresent());
     }
 
     @Override

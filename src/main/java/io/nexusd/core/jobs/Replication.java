@@ -35,7 +35,10 @@ final class Replication implements Standby.Source {
 
     private static final int FEW_JOBS = 256;
 
-    private record Waiter(long through, IntConsumer proceed) {}
+    /** Longer than it takes to replace a silent standby. */
+    private static final long LAG_NS = 3_000_000_000L;
+
+    private record Waiter(long through, long sinceNs, IntConsumer proceed) {}
 
     private record Lease(Job job, long dueNs) {}
 
@@ -50,6 +53,7 @@ final class Replication implements Standby.Source {
     private final LongSupplier lastRow;
     private final Deque<Replica> unsent = new ArrayDeque<>();
     private final Deque<Waiter> waiters = new ArrayDeque<>();
+    private final Deque<Runnable> impatient = new ArrayDeque<>();
     private final Deque<Lease> leases = new ArrayDeque<>();
 
     private final Deque<JobOutcome> changes = new ArrayDeque<>();
@@ -169,7 +173,17 @@ final class Replication implements Standby.Source {
 
     /** Runs an action when the standby has all jobs that were added so far, or there is none. It gets the number of nodes that have them. */
     void whenCopied(IntConsumer proceed) {
-        waiters.add(new Waiter(queued, proceed));
+        waiters.add(new Waiter(queued, peers.clock().nowNs(), proceed));
+    }
+
+    /** As {@link #whenCopied}, or as soon as the standby lags. A draining owner that waited longer would end with jobs that it has not sent. */
+    void whenCopiedOrLagging(Runnable proceed) {
+        impatient.add(proceed);
+        whenCopied(nodes -> {
+            if (impatient.remove(proceed)) {
+                proceed.run();
+            }
+        });
     }
 
     /** As {@link #whenCopied}, after the standby has also discarded these closed jobs. */
@@ -197,6 +211,9 @@ final class Replication implements Standby.Source {
         release();
         while (!waiters.isEmpty() && isAlone()) {
             waiters.remove().proceed().accept(1);
+        }
+        while (!impatient.isEmpty() && peers.clock().nowNs() - waiters.element().sinceNs() > LAG_NS) {
+            impatient.remove().run();
         }
         return !waiters.isEmpty() || !leases.isEmpty();
     }

@@ -73,6 +73,9 @@ final class Departure {
                     if (passedNs >= limitNs / 2) {
                         jobs.node().adoptFromSilent();
                     }
+                    if (passedNs >= limitNs * 3 / 4) {
+                        jobs.node().hurry();
+                    }
                     return passedNs >= limitNs || !lasts(looksUpPeers);
                 })
                 .compose(v -> disk.committed())
