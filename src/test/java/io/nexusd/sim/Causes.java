@@ -69,7 +69,8 @@ final class Causes {
 
     /** Whether faults on its path have held a message up, from its confirmation until a given time. */
     private LongPredicate isHindered(Receiver subscriber, Publication message) {
-        List<Period> hindered = timeline.periods(onPath(subscriber, message.origin), Checker.SETTLE.toNanos());
+        List<Period> hindered =
+                timeline.periods(onPath(subscriber, message.origin), subscriber.outages(), Checker.SETTLE.toNanos());
         return untilNs ->
                 hindered.stream().anyMatch(period -> period.contains(message.answeredNs) && period.contains(untilNs));
     }

@@ -180,8 +180,28 @@ final class MqttSubscriber extends Receiver {
         }
     }
 
+    @Override
+    List<Period> outages() {
+        String key = key();
+        return sim.daemons.values().stream()
+                .filter(last -> last.hasDisk && last.heldAlone.sessions().contains(key))
+                .map(last -> new Period(
+                        last.endNs,
+                        sim.daemons.values().stream()
+                                .filter(next -> next.ip.equals(last.ip) && next.startNs >= last.endNs)
+                                .mapToLong(next -> next.startNs)
+                                .min()
+                                .orElse(Timeline.OPEN)))
+                .filter(outage -> !hasStartedOver(outage.fromNs(), outage.toNs()))
+                .toList();
+    }
+
+    private String key() {
+        return Sha256.hex(name()).substring(0, 32);
+    }
+
     private void findHolders() {
-        String key = Sha256.hex(name()).substring(0, 32);
+        String key = key();
         sim.daemons.values().stream()
                 .filter(daemon -> daemon.endNs >= acceptedNs || daemon.equals(holder))
                 .filter(daemon ->

@@ -53,4 +53,9 @@ abstract class Receiver {
     final String name() {
         return host.name();
     }
+
+    /** The times in which its subscription was only on the disk of a stopped node. */
+    List<Timeline.Period> outages() {
+        return List.of();
+    }
 }

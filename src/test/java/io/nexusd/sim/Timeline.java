@@ -2,6 +2,7 @@ package io.nexusd.sim;
 
 import io.nexusd.sim.world.World;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -116,9 +117,17 @@ final class Timeline {
 
     /** The periods of some faults, each prolonged by the time to recover from it, and joined where they then overlap. */
     List<Period> periods(Predicate<Span> filter, long recoveryNs) {
+        return periods(filter, List.of(), recoveryNs);
+    }
+
+    /** The same, together with further periods. */
+    List<Period> periods(Predicate<Span> filter, List<Period> further, long recoveryNs) {
+        List<Period> all = new ArrayList<>(further);
+        spans.stream().filter(filter).forEach(span -> all.add(new Period(span.fromNs, span.toNs)));
+        all.sort(Comparator.comparingLong(Period::fromNs));
         List<Period> periods = new ArrayList<>();
-        for (Span span : spans.stream().filter(filter).toList()) {
-            Period next = new Period(span.fromNs, span.toNs + recoveryNs);
+        for (Period period : all) {
+            Period next = new Period(period.fromNs, period.toNs + recoveryNs);
             if (!periods.isEmpty() && periods.get(periods.size() - 1).contains(next.fromNs)) {
                 Period last = periods.remove(periods.size() - 1);
                 next = new Period(last.fromNs, Math.max(last.toNs, next.toNs));
