@@ -51,6 +51,7 @@ public final class OriginLog {
     private double squaredBytes;
 
     private long lastNumber;
+    private long lastNumberAtRemoval;
     private long highestEvicted;
     private long displacedThrough;
     private long displaced;
@@ -186,7 +187,11 @@ public final class OriginLog {
         }
         settle(before - contentBytes);
         topics.sweep(number);
-        records.dropSpareArrays();
+        // Under steady traffic the next block needs one, and new arrays would fill the old generation with garbage.
+        if (lastNumber == lastNumberAtRemoval) {
+            records.dropSpareArrays();
+        }
+        lastNumberAtRemoval = lastNumber;
     }
 
     /** Removes all messages, and forgets that there were any. */

@@ -8,17 +8,21 @@ import io.nexusd.model.Envelope;
 import io.nexusd.model.Packed;
 import io.nexusd.proto.notes.Wire.Fetch;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class OriginLogTest {
-    private final OriginLog log = new OriginLog(new Store("n"));
+    private final Store store = new Store("n");
+    private final OriginLog log = new OriginLog(store);
     private long number;
 
     @Test
@@ -32,6 +36,20 @@ class OriginLogTest {
         assertThat(read("flood", 0).evictedThrough())
                 .isPositive()
                 .isLessThan(read("flood", 0).messages().get(0).number());
+    }
+
+    @Test
+    void shouldReuseItsBlocksUnderSteadyTraffic() {
+        Set<byte[]> arrays = Collections.newSetFromMap(new IdentityHashMap<>());
+        for (int second = 0; second < 100; second++) {
+            for (int i = 0; i < 1000; i++) {
+                append("steady", 256, 55L << 20);
+            }
+            log.removeThrough(number - 5000);
+            StoredTopic topic = store.topics.obtain("steady");
+            arrays.add(store.records.block(topic.logged(topic.logFirst)).array);
+        }
+        assertThat(arrays).hasSizeLessThan(20);
     }
 
     @Test
