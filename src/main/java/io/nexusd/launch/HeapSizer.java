@@ -4,6 +4,7 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.VMOption;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.ref.Reference;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -25,6 +26,9 @@ final class HeapSizer {
     private static final int FREQUENT_COLLECTIONS = 3;
 
     private static final long COUNTED_NS = 3_000_000_000L;
+
+    /** About what the origin log holds at the rate from which the heap grows, with the history. */
+    private static final int TOUCHED_BYTES = 24 << 20;
 
     /** G1 is left alone while more is in use, since full collections then take long and gain little. */
     private static final long MAX_KEPT_BYTES = 128L << 20;
@@ -118,10 +122,19 @@ final class HeapSizer {
     private void growSerial() {
         isGrown = true;
         if (runtime.totalMemory() < Math.min(LOADED_BYTES, runtime.maxMemory())) {
+            limitFree(USUAL_MIN_FREE, 100);
+            touchOldGeneration();
             System.gc();
             limitFree(freePercent(oldBytes(), LOADED_BYTES * 2 / 3), 100);
             System.gc();
             limitFree(USUAL_MIN_FREE, 100);
+        }
+    }
+
+    /** An array that exceeds the young generation is allocated in the old one. Collections would otherwise pause for those page faults. */
+    private void touchOldGeneration() {
+        if (runtime.maxMemory() - runtime.totalMemory() > 4L * TOUCHED_BYTES) {
+            Reference.reachabilityFence(new byte[TOUCHED_BYTES]);
         }
     }
 
