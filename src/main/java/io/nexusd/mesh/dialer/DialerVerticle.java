@@ -55,6 +55,9 @@ public final class DialerVerticle extends VerticleBase {
     /** The longest wait between two dials of a draining node, whose successors or peers may appear at any moment. */
     private static final int DRAINING_RETRY_MS = 500;
 
+    /** The links are checked this long after each heartbeat, so that messages pass between the two. */
+    private static final int CHECK_DELAY_MS = 4;
+
     private final Bus bus;
     private Settings settings;
     private TlsSettings tls;
@@ -315,10 +318,13 @@ public final class DialerVerticle extends VerticleBase {
             channels.links().forEach(link -> link.sendIdentity(local));
         }
         channels.links().forEach(link -> link.sendHeartbeat(local));
-        supervisor.onLocalHeartbeat(local);
-        memberLinks.tick();
-        publishProspect();
+        vertx.setTimer(CHECK_DELAY_MS, timer -> {
+            supervisor.onLocalHeartbeat(heartbeat);
+            memberLinks.tick();
+            publishProspect();
+        });
         if (before == null) {
+            publishProspect();
             scheduler.dialDue();
         }
     }

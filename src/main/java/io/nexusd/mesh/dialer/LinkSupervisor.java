@@ -84,7 +84,7 @@ final class LinkSupervisor {
         meters.gauge(MeterId.MESH_LINKS, plainLinks, "false");
     }
 
-    /** Checks all links. Driven by the heartbeats of this node, because another timer would wake an idle node more often. */
+    /** Checks all links. To be called after each heartbeat of this node. */
     void onLocalHeartbeat(LocalHeartbeat local) {
         heartbeat = local;
         reportActivity();
