@@ -67,12 +67,13 @@ final class Causes {
                                                 last, last.endNs - Checker.SETTLE.toNanos(), last.endNs))));
     }
 
-    /** Whether faults on its path have held a message up, from its confirmation until a given time. */
+    /** Whether faults on its path have held a message up, from its transit until a given time. */
     private LongPredicate isHindered(Receiver subscriber, Publication message) {
         List<Period> hindered =
                 timeline.periods(onPath(subscriber, message.origin), subscriber.outages(), Checker.SETTLE.toNanos());
-        return untilNs ->
-                hindered.stream().anyMatch(period -> period.contains(message.answeredNs) && period.contains(untilNs));
+        return untilNs -> hindered.stream()
+                .anyMatch(period -> period.overlaps(message.answeredNs, message.answeredNs + IN_TRANSIT_NS)
+                        && period.contains(untilNs));
     }
 
     /** The faults of a subscriber, of its nodes, and of the daemons that have held the log of an origin. In a sparse mesh, others relay for them. */
