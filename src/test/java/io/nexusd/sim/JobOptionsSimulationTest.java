@@ -304,4 +304,22 @@ class JobOptionsSimulationTest {
         assertThat(b.client().publish(job(DEDUP_ID, 0)).getDuplicate()).isTrue();
         sim.check();
     }
+
+    @Test
+    void shouldNotLeaveReplicatedJobsToAHolderWithoutAStandby() {
+        Simulation mesh = JobDesk.mesh(10, 3, false);
+        mesh.node(2).set("jobs.standby", false);
+        start(mesh);
+        List<String> ids = new ArrayList<>(confirmed(a.publish(job(ORDER_KEY, "k"), 2)));
+        sim.isolate(2);
+        sim.run(ofSeconds(10));
+        ids.addAll(confirmed(b.publish(job(ORDER_KEY, "k"), 1)));
+        sim.heal();
+        sim.awaitMesh().run(ofSeconds(5));
+
+        sim.node(2).kill();
+        sim.run(ofSeconds(10));
+
+        assertThat(a.take("w", "j/#")).hasSize(3).isEqualTo(ids);
+    }
 }

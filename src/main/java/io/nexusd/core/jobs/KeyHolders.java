@@ -246,6 +246,18 @@ final class KeyHolders {
         return !isNeeded;
     }
 
+    /** Takes a group back from a holder without a standby, if its jobs have two copies here. Returns whether this node is the holder. */
+    boolean reclaim(KeyClaim claim, NodeId holder) {
+        if (holder.equals(claim.node)
+                && !peers.isDraining(peers.self())
+                && backlog.replication().copies() == 2) {
+            appoint(claim, peers.self());
+            // As the standby of this node, it has turned its replicas into jobs.
+            backlog.replication().standby().onReset(holder);
+        }
+        return isOwn(claim);
+    }
+
     private void appoint(KeyClaim claim, NodeId node) {
         KeyHolder.Builder next = KeyHolder.newBuilder()
                 .setGroup(claim.group)

@@ -156,9 +156,19 @@ public final class KeyedJobs {
                         note,
                         jobs,
                         roomBytes,
-                        isTaken -> peers.send(from, KeyHolders.note(claim, answer.setParcelTaken(isTaken))));
+                        isTaken -> peers.send(
+                                from,
+                                KeyHolders.note(
+                                        claim,
+                                        answer.setParcelTaken(isTaken)
+                                                .setSingleCopy(isTaken
+                                                        && !jobs.isEmpty()
+                                                        && !peers.isDraining(from)
+                                                        && !backlog.replication()
+                                                                .standby()
+                                                                .exists()))));
             case PARCEL_TAKEN -> {
-                if (note.getParcelTaken()) {
+                if (note.getParcelTaken() && !(note.getSingleCopy() && holders.reclaim(claim, from))) {
                     parcels.transfer().onConfirmed(from, note.getSerial());
                 } else {
                     parcels.transfer().onDeclined(from, note.getSerial());
