@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Beyond the promise of delivery: each loss has a gap, and a gap has a loss, also when faults overlap. */
@@ -227,5 +228,29 @@ class GapSimulationTest {
         sim.run(Duration.ofMinutes(4));
 
         sim.check();
+    }
+
+    /** A node with a data directory keeps its log for as long as members are missing. */
+    @ParameterizedTest(name = "a cut of {0} s, last messages recovered: {1}")
+    @CsvSource({"200, true", "800, false", "800, true"})
+    void shouldRepeatNothingAfterALongCutFromANodeThatKeepsItsLog(int seconds, boolean wereRecovered) {
+        Simulation sim = new Simulation(1, 3).set("data.dir", "data").up();
+        Subscriber subscriber = sim.subscriber("news", 1);
+        sim.run(ofSeconds(20));
+        sim.node(2).kill();
+        Publisher publisher = sim.publisher(0).publish("news", 3).awaitConfirmed();
+        sim.run(ofSeconds(100));
+        if (wereRecovered) {
+            Fault brief = sim.isolate(0);
+            sim.run(ofSeconds(7));
+            publisher.publish("news", 3);
+            brief.last(ofSeconds(1));
+            sim.await("the recovery", () -> subscriber.arrivals.size() == 6);
+        }
+
+        sim.isolate(0).last(ofSeconds(seconds));
+        sim.awaitMesh().run(ofSeconds(10));
+
+        assertThat(subscriber.arrivals).hasSize(wereRecovered ? 6 : 3);
     }
 }

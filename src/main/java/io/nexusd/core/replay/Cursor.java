@@ -2,11 +2,14 @@ package io.nexusd.core.replay;
 
 import io.nexusd.bus.Recovery.Interrupted;
 import io.nexusd.model.Position;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 
 /** The {@link Position} of a subscription while it receives messages. Not thread-safe. */
 public final class Cursor {
+    private static final int MAX_STATED = 8;
+
     /** Changes with each message, without a new entry in the map. */
     private static final class Last {
         private long number;
@@ -14,7 +17,7 @@ public final class Cursor {
 
     private final Map<String, Last> byOrigin = new HashMap<>();
     private final Map<String, Long> reported;
-    /** The numbers with which it began. They outlive the floor, because those messages may still be on their way to this node. */
+    /** The numbers with which it began, and those of lost origins. They outlive the floor, because those messages may still be on their way to this node. */
     private final Map<String, Long> stated;
 
     private final long start;
@@ -93,9 +96,25 @@ public final class Cursor {
     public void raiseFloor(long number) {
         if (number > floor) {
             floor = number;
+            if (!reported.isEmpty()) {
+                rememberLost();
+            }
             byOrigin.values().removeIf(entry -> entry.number <= number);
             reported.values().removeIf(clock -> clock <= number);
             last = null;
+        }
+    }
+
+    /** A lost origin may return with messages below the floor. The oldest number gives way. */
+    private void rememberLost() {
+        for (String source : reported.keySet()) {
+            Last entry = byOrigin.get(source);
+            if (entry != null
+                    && entry.number <= floor
+                    && stated.put(source, entry.number) == null
+                    && stated.size() > MAX_STATED) {
+                stated.values().remove(Collections.min(stated.values()));
+            }
         }
     }
 

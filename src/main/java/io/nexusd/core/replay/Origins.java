@@ -5,6 +5,7 @@ import io.nexusd.bus.Recovery.Surveyed;
 import io.nexusd.core.cluster.ClockReadings;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Position;
@@ -27,12 +28,19 @@ import java.util.function.Consumer;
 final class Origins {
     private static final int MAX_ORIGINS = 8192;
     private static final int MAX_UNKNOWN = 16;
+    private static final int MAX_FORGOTTEN = 1024;
     private static final long CHECK_INTERVAL_NS = 1_000_000_000L;
+
+    private record Absence(long received, long since) {}
 
     private final NotePeers peers;
     private final MeshClock clock;
     private final Consumer<Interrupted> interruptions;
     private final Map<String, Origin> origins = new LinkedHashMap<>();
+
+    /** An origin may return from behind a partition with a log of which the subscriptions have read a part. */
+    private final Map<String, Absence> forgotten = new BoundedMap<>(MAX_FORGOTTEN);
+
     private final OriginNews news;
     private final Origin own;
     private long forgottenThrough;
@@ -82,7 +90,15 @@ final class Origins {
     }
 
     Origin obtain(String id) {
-        return origins.computeIfAbsent(id, unknown -> new Origin(id, clock.nowNs()));
+        return origins.computeIfAbsent(id, unknown -> {
+            Origin origin = new Origin(id, clock.nowNs());
+            Absence absence = forgotten.remove(id);
+            if (absence != null) {
+                origin.received = absence.received();
+                origin.absentSince = absence.since();
+            }
+            return origin;
+        });
     }
 
     void setMute(NodeId id, boolean isMute) {
@@ -276,6 +292,9 @@ final class Origins {
             long unchangedNs = nowNs - origin.changedNs;
             if (origin.end() != Long.MAX_VALUE && origin != own && nowNs - origin.endedNs > limits.memoryNs()) {
                 origins.remove(origin.id);
+                if (origin.sealedAt == 0 && !origin.topics.isEmpty()) {
+                    forgotten.put(origin.id, new Absence(origin.received, origin.absentSince));
+                }
                 onForgotten(origin.hasUnknownTopics() || !origin.topics.isEmpty() ? origin.end() : 0);
             } else if (origin.holders.isEmpty()) {
                 if (!origin.isGivenUp && unchangedNs > limits.lingerNs() && !isExpected(origin)) {
