@@ -209,4 +209,18 @@ class HandoverSimulationTest {
         sim.worker("w", "j/#", 1);
         sim.checkNothingLost();
     }
+
+    @Test
+    void shouldHandJobsToANodeThatStartsInTheLastMoment() {
+        Simulation sim = new Simulation(1, 2).declare("w", "j/#").up();
+        sim.node(1).stop();
+        sim.publisher(0).publish("j/x", 1).awaitConfirmed();
+
+        sim.node(0).drain();
+        sim.run(Duration.ofMillis(9030));
+        sim.node(1).start();
+        sim.worker("w", "j/#", 1);
+
+        sim.checkNothingLost();
+    }
 }

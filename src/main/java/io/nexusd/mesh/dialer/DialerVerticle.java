@@ -82,6 +82,7 @@ public final class DialerVerticle extends VerticleBase {
     private final AtomicLong waiting = new AtomicLong();
 
     private Links.Prospect prospect = Links.Prospect.ALONE;
+    private boolean isDraining;
     private boolean stopping;
 
     public DialerVerticle(Bus bus, Settings settings, SecuritySettings security, NodeId self, Meters meters) {
@@ -166,7 +167,10 @@ public final class DialerVerticle extends VerticleBase {
         bus.on(
                 Lifecycle.CONFIG_CHANGED,
                 changed -> apply(changed.after(), changed.security().tls()));
-        bus.on(Lifecycle.DRAINING, draining -> vertx.setPeriodic(1, DRAINING_RETRY_MS, timer -> lookForHeirs()));
+        bus.on(Lifecycle.DRAINING, draining -> {
+            isDraining = true;
+            vertx.setPeriodic(1, DRAINING_RETRY_MS, timer -> lookForHeirs());
+        });
         bus.on(Lifecycle.LEAVING, () -> {
             stopping = true;
             scheduler.stop();
@@ -381,6 +385,10 @@ public final class DialerVerticle extends VerticleBase {
                 scheduler.dialDue();
             }
         } else {
+            if (isDraining) {
+                // It may be the only heir, and the drain may end before the next regular dial.
+                book.hurry(0, MonotonicClock.nowMs());
+            }
             scheduler.offerBoth(connected.peer().mesh(), connected.fromIp(), Source.INBOUND, id);
         }
     }
