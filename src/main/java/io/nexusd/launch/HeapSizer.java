@@ -4,7 +4,6 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.VMOption;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
-import java.lang.ref.Reference;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -134,7 +133,7 @@ final class HeapSizer {
     /** An array that exceeds the young generation is allocated in the old one. Collections would otherwise pause for those page faults. */
     private void touchOldGeneration() {
         if (runtime.maxMemory() - runtime.totalMemory() > 4L * TOUCHED_BYTES) {
-            Reference.reachabilityFence(new byte[TOUCHED_BYTES]);
+            byte[] unused = new byte[TOUCHED_BYTES];
         }
     }
 

@@ -4,6 +4,7 @@ import static io.nexusd.sim.GrpcClient.awaiting;
 import static io.nexusd.sim.GrpcClient.message;
 import static io.nexusd.sim.GrpcClient.numbers;
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -234,7 +235,7 @@ class LinkSimulationTest {
         Simulation sim = new Simulation(1, 2).up(0);
         Fault firewall = sim.blockDials(sim.select(0), sim.select(1));
         sim.node(1).start();
-        sim.run(ofSeconds(300));
+        sim.run(ofMinutes(5));
         assertThat(sim.node(0).metric("nexusd_mesh_links")).isZero();
 
         firewall.last(ofSeconds(1));
