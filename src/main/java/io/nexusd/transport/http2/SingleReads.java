@@ -1,5 +1,6 @@
 package io.nexusd.transport.http2;
 
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 
@@ -10,13 +11,21 @@ import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 public final class SingleReads {
     private static final int NETTYS_READS = 16;
 
+    /** Netty would shrink a read to the usual message. Those that arrive during a pause would then need a turn each. */
+    private static final int MIN_READ_BYTES = 4 << 10;
+
+    private static final int MAX_READ_BYTES = 64 << 10;
+
     /** The cost of control frames from which a read may be part of a flood. */
     private static final int SUSPECT_COST = 32;
 
     private SingleReads() {}
 
-    /** Applies to all further reads of a connection. */
+    /** To be called before the first read of a connection. */
     public static void apply(Channel channel) {
+        channel.config()
+                .setRecvByteBufAllocator(
+                        new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES));
         limit(channel, 1);
     }
 

@@ -19,6 +19,20 @@ class SingleReadsTest {
         assertThat(readsInTurn()).isOne();
     }
 
+    @Test
+    @SuppressWarnings("deprecation") // Netty's channels still use this type.
+    void shouldHaveRoomForSeveralMessagesAfterManySingleOnes() {
+        SingleReads.apply(channel);
+        var reads = channel.config().getRecvByteBufAllocator().newHandle();
+        for (int i = 0; i < 200; i++) {
+            reads.reset(channel.config());
+            reads.attemptedBytesRead(reads.guess());
+            reads.lastBytesRead(300);
+            reads.readComplete();
+        }
+        assertThat(reads.guess()).isGreaterThanOrEqualTo(10 * 300);
+    }
+
     private int readsInTurn() {
         MaxMessagesRecvByteBufAllocator reads = channel.config().getRecvByteBufAllocator();
         return reads.maxMessagesPerRead();
