@@ -306,7 +306,9 @@ public final class GuardedTransport implements io.vertx.core.transport.Transport
 
         @Override
         public EventLoopGroup eventLoopGroup(int type, int threads, ThreadFactory factory, int ioRatio) {
-            return inner.eventLoopGroup(type, threads, factory, ioRatio);
+            return other.equals(NIO)
+                    ? new TasksBeforeTimers(threads, factory, ioHandlerFactory())
+                    : inner.eventLoopGroup(type, threads, factory, ioRatio);
         }
 
         @Override
