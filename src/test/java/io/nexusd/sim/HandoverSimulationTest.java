@@ -223,4 +223,22 @@ class HandoverSimulationTest {
 
         sim.checkNothingLost();
     }
+
+    @Test
+    void shouldPassOnTheJobsOfAKilledOwnerFirstAcrossASlowLink() {
+        Simulation sim = new Simulation(1, 3).declare("w", "j/#").up();
+        sim.node(1).stop();
+        sim.publisher(2).publish("j/x", 36, 64 << 10).awaitConfirmed();
+        sim.publisher(0).publish("logged", 27, 64 << 10).awaitConfirmed();
+        sim.node(1).start();
+        sim.run(ofSeconds(10));
+        sim.slow(sim.select(0), sim.select(1), ofMillis(600));
+        sim.run(ofSeconds(5));
+
+        sim.node(2).kill();
+        sim.node(0).stop();
+
+        sim.worker("w", "j/#", 1);
+        sim.checkNothingLost();
+    }
 }

@@ -161,6 +161,9 @@ public final class NoteExchange {
     private void onDialed(NodeId peer, boolean isRefused) {
         peers.setRefused(peer, isRefused);
         protocols.forEach(protocol -> protocol.onDialed(peer, isRefused));
+        if (isRefused && peers.isDraining(peers.self())) {
+            wake();
+        }
     }
 
     private void post(NodeId to, Note note) {

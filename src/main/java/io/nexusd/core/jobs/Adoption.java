@@ -125,6 +125,15 @@ final class Adoption {
         copies.owners().stream().filter(owner -> !peers.isReachable(owner)).forEach(this::adoptCopies);
     }
 
+    /** A draining node needs its time for passing jobs on, so it does not wait for an owner whose host refuses connections. */
+    void adoptFromEnded() {
+        if (peers.isDraining(peers.self())) {
+            copies.owners().stream()
+                    .filter(owner -> peers.isRefused(owner) && !peers.isReachable(owner))
+                    .forEach(this::adoptCopies);
+        }
+    }
+
     private void adoptCopies(NodeId owner) {
         long through = copies.storedThrough(owner);
         List<IdTable> ids = copies.ids(owner);

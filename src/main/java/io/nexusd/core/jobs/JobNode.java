@@ -309,6 +309,11 @@ public final class JobNode {
         parcels.hurry();
     }
 
+    /** Whether jobs that no other node or disk has wait for a link. */
+    public boolean isCongested() {
+        return parcels.isCongested();
+    }
+
     /** Whether this node has no job and no copy left, and its standby knows that. */
     public boolean isHandedOver() {
         return backlog.isEmpty()
@@ -334,6 +339,7 @@ public final class JobNode {
     }
 
     private boolean step() {
+        adoption.adoptFromEnded();
         members.relay();
         leases.flush();
         // Jobs that have got their second copy are offered in the same turn.

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -28,6 +29,7 @@ final class JobParcels implements Transfer.Cargo<List<Job>> {
 
     private static final int PARCEL_BYTES = 256 * 1024;
     private static final long SLOW_NS = 1_000_000_000L;
+    private static final List<State> RESTING = List.of(State.WAITING, State.DELAYED, State.FAILED);
 
     private final NotePeers peers;
     private final Backlog backlog;
@@ -80,12 +82,34 @@ final class JobParcels implements Transfer.Cargo<List<Job>> {
         transfer.advance();
         if (!backlog.isEmpty()) {
             // Ordered jobs go to the holder of their group instead.
-            transfer.place(this::keepsOptions, () -> nextParcel(job -> job.keyQueue == null));
+            transfer.place(
+                    member -> keepsOptions(member) && !awaitsCopies(member),
+                    () -> nextParcel(job -> job.keyQueue == null));
             transfer.place(
                     member -> !keepsOptions(member) && suits(member),
                     () -> nextParcel(job -> !job.hasOptions(peers.clock())));
         }
         return !backlog.isEmpty();
+    }
+
+    private boolean awaitsCopies(NodeId member) {
+        return backlog.replication().standby().node().equals(Optional.of(member)) && isCongested();
+    }
+
+    /** Whether jobs that no other node or disk has wait for a link. */
+    boolean isCongested() {
+        if (backlog.rows().isOn()) {
+            return false;
+        }
+        return backlog.replication().standby().exists()
+                ? backlog.replication().isCongested()
+                : (transfer.isBusy() || grants.awaitsAnswers())
+                        && backlog.queues().stream().anyMatch(JobParcels::hasUnsent);
+    }
+
+    private static boolean hasUnsent(GroupQueue queue) {
+        return RESTING.stream().anyMatch(state -> !queue.jobs(state).isEmpty())
+                || queue.jobs(State.UNCERTAIN).stream().anyMatch(job -> !job.isLeaving);
     }
 
     private boolean keepsOptions(NodeId member) {
@@ -94,7 +118,7 @@ final class JobParcels implements Transfer.Cargo<List<Job>> {
 
     /** Null if no job can leave at present. */
     private List<Job> nextParcel(Predicate<Job> mayLeave) {
-        List<Job> parcel = collect(List.of(State.WAITING, State.DELAYED, State.FAILED), mayLeave);
+        List<Job> parcel = collect(RESTING, mayLeave);
         if (parcel.isEmpty() && isFinal && !grants.awaitsAnswers()) {
             parcel = collect(List.of(State.LEASED, State.UNCERTAIN), mayLeave);
         }

@@ -149,6 +149,11 @@ final class Replication implements Standby.Source {
         }
     }
 
+    /** Whether jobs wait for room in the standby's window. They have no second copy, so a drain sends them before anything else. */
+    boolean isCongested() {
+        return !unsent.isEmpty();
+    }
+
     /** Whether there is a standby that keeps delays, ids and order. */
     boolean keepsOptions() {
         return standby.node()

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 
 /** Connects the {@link ReplayNode} to the sessions, the drain and the meters. Lives on the event loop of the router. */
 public final class ReplayService implements NoteExchange.Protocol {
@@ -148,8 +149,8 @@ public final class ReplayService implements NoteExchange.Protocol {
         }
     }
 
-    /** Begins to hand over the logs. */
-    public void handOver(Vertx vertx, int withinMs) {
+    /** Begins to hand over the logs, once more urgent cargo allows it. */
+    public void handOver(Vertx vertx, int withinMs, BooleanSupplier mayBegin) {
         long delayMs = attachment.hasOwn()
                         && notes.peers().joining().hasMet()
                         && node.bytes() > SMALL_LOG_BYTES
@@ -157,7 +158,7 @@ public final class ReplayService implements NoteExchange.Protocol {
                 ? RESUME_MS
                 : 1;
         isHandoverDue = true;
-        vertx.setTimer(delayMs, timer -> {
+        vertx.timer(delayMs).compose(v -> notes.when(mayBegin)).onSuccess(v -> {
             isHandoverDue = false;
             node.handOver();
             notes.wake();

@@ -90,7 +90,11 @@ final class Departure {
             isHandingOver = true;
             jobs.handOver();
             roaming.handOver();
-            replay.handOver(vertx, withinMs);
+            long latestNs = peers.clock().nowNs() + withinMs * 1_000_000L / 2;
+            replay.handOver(
+                    vertx,
+                    withinMs,
+                    () -> !jobs.node().isCongested() || peers.clock().nowNs() - latestNs >= 0);
         }
     }
 
