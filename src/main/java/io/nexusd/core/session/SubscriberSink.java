@@ -64,6 +64,11 @@ public interface SubscriberSink {
         return false;
     }
 
+    /** Whether the first event of a resumed stream tells the subscriber of gaps, so that it has to wait for the origins. */
+    default boolean announcesGaps() {
+        return true;
+    }
+
     /** Whether the sink may have messages that it {@link #refuses}. */
     default boolean mayRefuse() {
         return false;

@@ -137,6 +137,11 @@ final class Feed implements SubscriberSink {
     }
 
     @Override
+    public boolean announcesGaps() {
+        return false;
+    }
+
+    @Override
     public boolean mustRepeat(QueuedMessage message) {
         return !isShared && session.packets().isInterrupted(message.envelope().messageId());
     }

@@ -16,6 +16,7 @@ import io.nexusd.core.session.ResumeOptions.GapRecovery;
 import io.nexusd.core.session.SessionException;
 import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.core.session.Subscriber;
+import io.nexusd.core.session.SubscriberSink;
 import io.nexusd.core.session.ack.AcknowledgedDeliveries;
 import io.nexusd.core.session.ack.DurableSubscription;
 import io.nexusd.core.session.ack.GroupWorker;
@@ -342,9 +343,11 @@ public final class Mailbox {
         catchUp.advance(nowNs);
     }
 
-    /** Takes the gaps for the first event of a resumed stream; empty until it is known whether messages are missing. */
-    Optional<List<Notice.Gap>> takeInitialGaps() {
-        return catchUp.canStart() ? Optional.of(catchUp.takeGaps()) : Optional.empty();
+    /** Takes the gaps for the first event of a resumed stream; empty while that has to wait for the origins. */
+    Optional<List<Notice.Gap>> takeInitialGaps(SubscriberSink sink) {
+        // What a session has brought along may have no other copy.
+        boolean startsEarly = !sink.announcesGaps() && !backlog.isEmpty();
+        return startsEarly || catchUp.canStart() ? Optional.of(catchUp.takeGaps()) : Optional.empty();
     }
 
     public void stopCatchingUp() {

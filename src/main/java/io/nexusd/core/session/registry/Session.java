@@ -237,7 +237,7 @@ public final class Session {
             writer.flush(streaming.sink(), nowNs);
         } else if (state instanceof SessionState.Recovering recovering) {
             mailbox.advance(nowNs);
-            mailbox.takeInitialGaps()
+            mailbox.takeInitialGaps(recovering.sink())
                     .ifPresent(gaps -> start(recovering.replay().info(id(), gaps), nowNs));
         }
         mailbox.watch(writer.progress(), nowNs);
