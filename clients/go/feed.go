@@ -189,8 +189,8 @@ func (f *feed) readStream(ctx context.Context, l *link, abort context.CancelCaus
 	// A failure to send shows when receiving.
 	_ = stream.SendMsg(request)
 	_ = stream.CloseSend()
+	var event encoded
 	for err == nil {
-		var event encoded
 		if err = stream.RecvMsg(&event); err != nil {
 			break
 		}

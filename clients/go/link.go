@@ -136,6 +136,13 @@ func (codec) Marshal(value any) (mem.BufferSlice, error) {
 }
 
 func (codec) Unmarshal(data mem.BufferSlice, value any) error {
+	if len(data) == 1 {
+		// gRPC has not taken such a buffer from its pool, and never uses it again.
+		if own, ok := data[0].(mem.SliceBuffer); ok {
+			*value.(*encoded) = encoded(own)
+			return nil
+		}
+	}
 	// Unlike Materialize, Join does not clear the memory before it copies.
 	parts := make([][]byte, len(data))
 	for i, part := range data {

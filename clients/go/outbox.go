@@ -322,6 +322,11 @@ func shift[T any](queue *[]T) T {
 	var zero T
 	first := (*queue)[0]
 	(*queue)[0] = zero
-	*queue = (*queue)[1:]
+	if len(*queue) == 1 {
+		// The place is kept, or a queue that is mostly empty would allocate for each element.
+		*queue = (*queue)[:0]
+	} else {
+		*queue = (*queue)[1:]
+	}
 	return first
 }

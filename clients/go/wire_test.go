@@ -7,6 +7,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"google.golang.org/grpc/mem"
 	"google.golang.org/protobuf/proto"
 
 	pb "nexusd.io/nexusd/internal/generated"
@@ -60,4 +61,28 @@ func FuzzDecodingIsThatOfTheGeneratedCode(f *testing.F) {
 			t.Fatal("a truncated batch was decoded")
 		}
 	})
+}
+
+func TestReceivedBytesAreCopiedOnlyFromPooledBuffers(t *testing.T) {
+	for size, isShared := range map[int]bool{300: true, 30_000: false} {
+		buffer := mem.Copy(make([]byte, size), mem.DefaultBufferPool())
+		var got encoded
+		if err := (codec{}).Unmarshal(mem.BufferSlice{buffer}, &got); err != nil || len(got) != size {
+			t.Fatalf("got %d bytes (%v), want %d", len(got), err, size)
+		}
+		if shares := &got[0] == &buffer.ReadOnlyData()[0]; shares != isShared {
+			t.Errorf("%d bytes are shared: %t, want %t", size, shares, isShared)
+		}
+	}
+}
+
+func TestAQueueOfSingleElementsDoesNotAllocate(t *testing.T) {
+	var queue []int
+	allocations := testing.AllocsPerRun(100, func() {
+		queue = append(queue, 1)
+		shift(&queue)
+	})
+	if allocations != 0 {
+		t.Errorf("got %v allocations for each element, want none", allocations)
+	}
 }
