@@ -11,6 +11,9 @@ final class Prefetch {
     /** The number of messages that are prepared together. */
     static final int MESSAGES = 64;
 
+    /** For fewer messages, the code of this class causes more misses than it hides. */
+    private static final int MIN_MESSAGES = 8;
+
     /** Fewer topics stay in the cache. */
     private static final int MIN_TOPICS = 128;
 
@@ -32,7 +35,7 @@ final class Prefetch {
 
     /** Prepares for adding the messages from one index to another, at most {@link #MESSAGES}. */
     void additions(IntFunction<String> topicOfMessage, int from, int to) {
-        if (topics.size() < MIN_TOPICS || to - from < 2) {
+        if (topics.size() < MIN_TOPICS || to - from < MIN_MESSAGES) {
             return;
         }
         for (int i = from; i < to; i++) {
