@@ -17,4 +17,9 @@ public final class NettyBuffers {
     public static ByteBuf toNetty(Buffer buffer) {
         return ((BufferInternal) buffer).getByteBuf();
     }
+
+    /** Returns the bytes of a buffer themselves, not a view. The caller must not move their indexes. */
+    public static ByteBuf borrow(Buffer buffer) {
+        return ((BufferInternal) buffer).unwrap();
+    }
 }

@@ -24,11 +24,12 @@ class ClientBoundaryTest {
                     "ElementCount GrpcStatusException HeaderDecoder MessageSlice ProtoFieldReader ProtoFieldWriter Utf8StringCache",
             "model", "Backoff BoundedMap CacheSlots Endpoint IpAddress MonotonicClock TlsEngine TlsVersion",
             "security", "CertificateChains CredentialFiles Identity KeyKinds Pem Secrets",
-            "transport", "EventLoops FileAccess NettyBuffers NettyChannels",
+            "transport", "EventLoops FileAccess NettyBuffers NettyChannels TurnLoop",
             "transport.connect", "ClientOptions ConnectionActivity Connector HttpClients",
             "transport.grpc",
                     "CallEndHandler ClientCall GrpcDeframer GrpcFrames GzipMessage PartialMessage ServiceNames SpareArray StatusTexts StreamTokens",
-            "transport.http2", "ConnectionWrites DirectWrites FrameAssembly StreamWritability",
+            "transport.http2",
+                    "Bypassable ConnectionWrites DirectWrites FrameAssembly IdleSocket LoneWrites StreamWritability",
             "transport.tls", "ClientKey ClientTls KeyStores TlsEngines TlsFailures");
 
     private static final Pattern USE =

@@ -1,4 +1,4 @@
-package io.nexusd.transport.listen;
+package io.nexusd.transport;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,8 +19,8 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class TasksBeforeTimersTest {
-    private final EventLoopGroup loop = new TasksBeforeTimers(1, Thread::new, NioIoHandler.newFactory());
+class TurnLoopTest {
+    private final EventLoopGroup loop = TurnLoop.group(1, Thread::new, NioIoHandler.newFactory());
     private int done;
 
     @AfterEach

@@ -32,7 +32,7 @@ import java.util.function.Consumer;
  * for long, or sends too many HTTP/2 frames that carry nothing. In: the bytes of both directions. Out: pings, GOAWAY, the end of the
  * connection. Runs on the event loop of the connection.
  */
-public final class ConnectionGuard extends ChannelDuplexHandler {
+public final class ConnectionGuard extends ChannelDuplexHandler implements Bypassable.Guard {
     public static final String NAME = "guard";
 
     /** The memory that a byte of incomplete headers takes: their buffer grows in steps, and leaves the smaller ones in the pool. */
@@ -285,8 +285,7 @@ public final class ConnectionGuard extends ChannelDuplexHandler {
                 promise.trySuccess();
                 return;
             }
-            sentBytes += bytes.readableBytes();
-            budget.sent(bytes.readableBytes());
+            onSent(bytes.readableBytes());
             if (isHttp2
                     && ControlFrames.isReset(bytes)
                     && sentResets.isCharged(ControlFrames.hasError(bytes), frames.resets())
@@ -297,6 +296,12 @@ public final class ConnectionGuard extends ChannelDuplexHandler {
         }
         http1.onResponse();
         context.write(message, promise);
+    }
+
+    @Override
+    public void onSent(int bytes) {
+        sentBytes += bytes;
+        budget.sent(bytes);
     }
 
     @Override
@@ -330,8 +335,8 @@ public final class ConnectionGuard extends ChannelDuplexHandler {
         }
     }
 
-    /** Whether nothing more is read from the connection or written to it. */
-    boolean isClosing() {
+    @Override
+    public boolean isClosing() {
         return closer.isClosing();
     }
 

@@ -1,18 +1,24 @@
 package io.nexusd.transport.http2;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.util.concurrent.EventExecutor;
+import io.nexusd.transport.EventLoops;
+import io.nexusd.transport.NettyBuffers;
 import io.nexusd.transport.NettyChannels;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpConnection;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
 /** How the HTTP connections of this program write: with few system calls, and without streams that stop. */
-public final class ConnectionWrites extends FlushConsolidationHandler {
+public final class ConnectionWrites extends FlushConsolidationHandler implements Bypassable {
     /** Writes after which a turn flushes before its end. */
     private static final int MAX_WRITES = 256;
 
@@ -25,6 +31,9 @@ public final class ConnectionWrites extends FlushConsolidationHandler {
     private ChannelHandlerContext own;
     private ChannelHandlerContext http2;
     private boolean isScheduled;
+
+    /** Null before the first small write of a stream, and if all writes have to pass the pipeline. */
+    private IdleSocket socket;
     /** Whether something was written since the last flush. HTTP/2 flushes after each read, which would cost a task. */
     private boolean hasWrites = true;
 
@@ -70,6 +79,25 @@ public final class ConnectionWrites extends FlushConsolidationHandler {
         return loop.inEventLoop();
     }
 
+    /** Writes the data of a stream at once if it is likely to stay alone in this turn; otherwise returns null. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The listener passes the result on.
+    Future<Void> writeAlone(DirectWrites stream, Buffer data) {
+        if (socket == null || !socket.takesNext() || isScheduled || !stream.takeWindows(http2, data.length())) {
+            return null;
+        }
+        ByteBuf rest = socket.write(stream.id(), NettyBuffers.borrow(data));
+        if (rest == null) {
+            return Future.succeededFuture();
+        }
+        Promise<Void> written = EventLoops.promiseInPresentContext();
+        ChannelPromise left = own.newPromise().addListener(done -> written.complete(null, done.cause()));
+        socket.onQueued(left);
+        own.write(rest, left);
+        hasWrites = true;
+        atEndOfTurn(stream);
+        return written.future();
+    }
+
     /** Lets a stream write its frame at the end of this turn. */
     void atEndOfTurn(DirectWrites stream) {
         streams.add(stream);
@@ -83,6 +111,7 @@ public final class ConnectionWrites extends FlushConsolidationHandler {
         isScheduled = false;
         if (http2 == null || http2.isRemoved()) {
             http2 = own.pipeline().context(Http2ConnectionHandler.class);
+            socket = http2 == null ? null : IdleSocket.of(own.channel());
         }
         while (!streams.isEmpty()) {
             streams.remove().writeJoined(http2);
@@ -102,6 +131,9 @@ public final class ConnectionWrites extends FlushConsolidationHandler {
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) throws Exception {
         hasWrites = true;
+        if (socket != null) {
+            socket.onQueued(promise);
+        }
         super.write(context, message, promise);
         // A write that fills the connection may cause a flush before it is queued itself.
         hasWrites = true;

@@ -24,11 +24,11 @@ import java.util.function.LongSupplier;
 /**
  * Joins the small writes to one HTTP/2 stream in a turn of the event loop into one DATA frame, and passes that to the connection. Vert.x and
  * Netty would put each through three queues and split it into two buffers. Large writes, and all that flow control delays, still take that
- * way. Used by one thread; if that is not the event loop of the connection, no write is direct.
+ * way, and a lone write may go to the {@link IdleSocket} at once. Used by one thread; if that is not the event loop of the connection, no write is direct.
  */
 public final class DirectWrites {
     /** Less than the smallest limit that a peer can set for frames. */
-    private static final int MAX_BYTES = 8 * 1024;
+    static final int MAX_BYTES = 8 * 1024;
 
     private final HttpConnection connection;
     private final LongSupplier streamId;
@@ -40,6 +40,9 @@ public final class DirectWrites {
     private Future<Void> lastQueued;
     /** Null until the second write, which most calls do not have. */
     private ConnectionWrites writes;
+
+    /** Null until the first frame. */
+    private Http2Stream stream;
 
     /** Creates the writes of a stream, for which {@code queue} is the way through Vert.x. */
     public DirectWrites(HttpConnection connection, LongSupplier streamId, Function<Buffer, Future<Void>> queue) {
@@ -57,6 +60,10 @@ public final class DirectWrites {
             queueJoined();
             lastQueued = queue.apply(bytes);
             return lastQueued;
+        }
+        Future<Void> alone = writes.writeAlone(this, bytes);
+        if (alone != null) {
+            return alone;
         }
         if (joined.isEmpty()) {
             written = EventLoops.promiseInPresentContext();
@@ -91,10 +98,7 @@ public final class DirectWrites {
         if (joined.isEmpty()) {
             return;
         }
-        int id = (int) streamId.getAsLong();
-        if (context == null
-                || !context.channel().isWritable()
-                || !takeWindows(((Http2ConnectionHandler) context.handler()).connection(), id)) {
+        if (context == null || !context.channel().isWritable() || !takeWindows(context, joinedBytes)) {
             queueJoined();
             return;
         }
@@ -102,13 +106,18 @@ public final class DirectWrites {
         ByteBuf frame = context.alloc().ioBuffer(Http2CodecUtil.FRAME_HEADER_LENGTH + joinedBytes);
         frame.writeInt((joinedBytes << Byte.SIZE) | Http2FrameTypes.DATA)
                 .writeByte(0)
-                .writeInt(id);
+                .writeInt(id());
         context.write(takeJoined(frame)).addListener(done -> promise.complete(null, done.cause()));
     }
 
-    /** Subtracts the frame from the windows of stream and connection, if both stay open. */
-    private boolean takeWindows(Http2Connection http2, int id) {
-        Http2Stream stream = http2.stream(id);
+    int id() {
+        return stream.id();
+    }
+
+    /** Subtracts a frame from the windows of stream and connection, if both stay open. The context is that of the HTTP/2 handler. */
+    boolean takeWindows(ChannelHandlerContext context, int bytes) {
+        Http2Connection http2 = ((Http2ConnectionHandler) context.handler()).connection();
+        stream = stream == null ? http2.stream((int) streamId.getAsLong()) : stream;
         Http2RemoteFlowController windows = http2.remote().flowController();
         if (stream == null
                 || stream.isResetSent()
@@ -119,8 +128,8 @@ public final class DirectWrites {
             return false;
         }
         try {
-            windows.incrementWindowSize(stream, -joinedBytes);
-            windows.incrementWindowSize(http2.connectionStream(), -joinedBytes);
+            windows.incrementWindowSize(stream, -bytes);
+            windows.incrementWindowSize(http2.connectionStream(), -bytes);
         } catch (Http2Exception e) {
             throw new IllegalStateException("a window cannot overflow by shrinking", e);
         }
@@ -129,7 +138,8 @@ public final class DirectWrites {
 
     private ByteBuf takeJoined(ByteBuf target) {
         for (int i = 0; i < joined.size(); i++) {
-            target.writeBytes(NettyBuffers.toNetty(joined.get(i)));
+            ByteBuf bytes = NettyBuffers.borrow(joined.get(i));
+            target.writeBytes(bytes, bytes.readerIndex(), bytes.readableBytes());
         }
         joined.clear();
         joinedBytes = 0;

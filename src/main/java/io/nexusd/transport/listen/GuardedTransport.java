@@ -19,6 +19,7 @@ import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.Meters.Closed;
 import io.nexusd.telemetry.SecurityMeters;
+import io.nexusd.transport.TurnLoop;
 import io.nexusd.transport.http2.ConnectionCloser;
 import io.nexusd.transport.http2.RequestMemory;
 import io.nexusd.transport.tls.TlsContexts;
@@ -307,7 +308,7 @@ public final class GuardedTransport implements io.vertx.core.transport.Transport
         @Override
         public EventLoopGroup eventLoopGroup(int type, int threads, ThreadFactory factory, int ioRatio) {
             return other.equals(NIO)
-                    ? new TasksBeforeTimers(threads, factory, ioHandlerFactory())
+                    ? TurnLoop.group(threads, factory, ioHandlerFactory())
                     : inner.eventLoopGroup(type, threads, factory, ioRatio);
         }
 

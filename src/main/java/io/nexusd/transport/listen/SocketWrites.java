@@ -12,6 +12,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.transport.NettyChannels;
+import io.nexusd.transport.http2.Bypassable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.channels.ClosedChannelException;
@@ -23,7 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * shared among connections. A write that fails closes the connection. Runs on the event loop of the connection, in front of the encryption.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // The listener of each piece handles its failure.
-public final class SocketWrites extends ChannelDuplexHandler {
+public final class SocketWrites extends ChannelDuplexHandler implements Bypassable {
     /** The sizes of a piece while full sockets hold less than their quota, less than one and a half times that, and more. */
     private static final int PIECE_BYTES = 128 * 1024;
 

@@ -1,0 +1,96 @@
+package io.nexusd.transport.http2;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelOutboundHandler;
+import io.netty.channel.nio.AbstractNioChannel.NioUnsafe;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import io.netty.util.concurrent.FastThreadLocal;
+import io.nexusd.transport.TurnLoop;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+
+/**
+ * Writes a lone DATA frame straight to the socket of a plaintext connection on which nothing else waits. Such a write needs no buffer, task or promise,
+ * and its caller need not track it. Runs on the event loop of the connection.
+ */
+final class IdleSocket {
+    private static final FastThreadLocal<ByteBuffer> FRAME = new FastThreadLocal<>() {
+        @Override
+        protected ByteBuffer initialValue() {
+            return ByteBuffer.allocateDirect(Http2CodecUtil.FRAME_HEADER_LENGTH + DirectWrites.MAX_BYTES);
+        }
+    };
+
+    private final SocketChannel socket;
+    private final TurnLoop loop;
+
+    /** Null for a connection that this side has opened. */
+    private final Bypassable.Guard guard;
+
+    private final LoneWrites lone = new LoneWrites();
+
+    /** The last write through the pipeline, until it is known to have left; then null. */
+    private ChannelFuture queued;
+
+    private long queuedTurn;
+
+    private IdleSocket(Channel channel, SocketChannel socket, TurnLoop loop) {
+        this.socket = socket;
+        this.loop = loop;
+        guard = channel.pipeline().get(Bypassable.Guard.class);
+        // Stands for unknown earlier writes, and never succeeds.
+        queued = channel.voidPromise();
+    }
+
+    /** Returns null if a handler has to see what HTTP/2 writes, as that of TLS does. */
+    static IdleSocket of(Channel channel) {
+        boolean isPlain = channel.pipeline().toMap().values().stream()
+                .takeWhile(handler -> !(handler instanceof Http2ConnectionHandler))
+                .filter(ChannelOutboundHandler.class::isInstance)
+                .allMatch(Bypassable.class::isInstance);
+        return isPlain
+                        && channel.eventLoop() instanceof TurnLoop loop
+                        && channel.unsafe() instanceof NioUnsafe nio
+                        && nio.ch() instanceof SocketChannel socket
+                ? new IdleSocket(channel, socket, loop)
+                : null;
+    }
+
+    /** Notes a write through the pipeline. */
+    void onQueued(ChannelFuture write) {
+        queued = write;
+        queuedTurn = loop.turn();
+    }
+
+    /** Whether the next frame is to be written here. To be called once for each. */
+    boolean takesNext() {
+        // In the turn of its own write, Netty may call back before it has finished the frame or updated the windows.
+        if (queued != null && queuedTurn != loop.turn() && queued.isSuccess()) {
+            queued = null;
+        }
+        return lone.next(loop.turn()) && queued == null && (guard == null || !guard.isClosing());
+    }
+
+    /** Writes a frame, and returns the part that the socket has not taken; null for none. */
+    ByteBuf write(int streamId, ByteBuf data) {
+        int bytes = data.readableBytes();
+        ByteBuffer frame = FRAME.get().clear().limit(Http2CodecUtil.FRAME_HEADER_LENGTH + bytes);
+        frame.putInt((bytes << Byte.SIZE) | Http2FrameTypes.DATA).put((byte) 0).putInt(streamId);
+        data.getBytes(data.readerIndex(), frame);
+        if (guard != null) {
+            guard.onSent(frame.limit());
+        }
+        try {
+            socket.write(frame.flip());
+        } catch (IOException e) {
+            // Netty meets the failure when it writes the rest, and closes the connection.
+        }
+        return frame.hasRemaining() ? Unpooled.copiedBuffer(frame) : null;
+    }
+}
