@@ -82,7 +82,7 @@ public final class ConnectionWrites extends FlushConsolidationHandler implements
     /** Writes the data of a stream at once if it is likely to stay alone in this turn; otherwise returns null. */
     @SuppressWarnings("FutureReturnValueIgnored") // The listener passes the result on.
     Future<Void> writeAlone(DirectWrites stream, Buffer data) {
-        if (socket == null || !socket.takesNext() || isScheduled || !stream.takeWindows(http2, data.length())) {
+        if (socket == null || !socket.takesNext() || !streams.isEmpty() || !stream.takeWindows(http2, data.length())) {
             return null;
         }
         ByteBuf rest = socket.write(stream.id(), NettyBuffers.borrow(data));

@@ -128,8 +128,9 @@ public final class DirectWrites {
             return false;
         }
         try {
-            windows.incrementWindowSize(stream, -bytes);
+            // Either call may wake other streams, which must see the smaller window of the connection.
             windows.incrementWindowSize(http2.connectionStream(), -bytes);
+            windows.incrementWindowSize(stream, -bytes);
         } catch (Http2Exception e) {
             throw new IllegalStateException("a window cannot overflow by shrinking", e);
         }

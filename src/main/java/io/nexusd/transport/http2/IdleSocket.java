@@ -86,8 +86,12 @@ final class IdleSocket {
         if (guard != null) {
             guard.onSent(frame.limit());
         }
+        frame.flip();
         try {
-            socket.write(frame.flip());
+            // The update of the windows may have woken another stream, whose frames come first.
+            if (queued == null) {
+                socket.write(frame);
+            }
         } catch (IOException e) {
             // Netty meets the failure when it writes the rest, and closes the connection.
         }

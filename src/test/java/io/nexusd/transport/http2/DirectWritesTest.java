@@ -123,6 +123,24 @@ class DirectWritesTest {
     }
 
     @Test
+    void shouldNotInterruptAFrameOfAStreamThatItWakes() throws Exception {
+        open();
+        HttpClientRequest other = client.request(
+                        HttpMethod.POST, incoming.localAddress().port(), "127.0.0.1", "/")
+                .await()
+                .setChunked(true);
+        other.write("first").await();
+        await().until(() -> writtenAtOnce(1, 1, 300) == 1);
+        inOwnTurn(() -> setWritable(false));
+        Future<Void> large = inOwnTurn(() -> other.write(Buffer.buffer(new byte[1 << 20])));
+
+        assertThat(inOwnTurn(() -> setWritable(true) && write(300))).isFalse();
+
+        large.await();
+        assertAllArrives();
+    }
+
+    @Test
     void shouldNeverBypassTls(@TempDir Path directory) throws Exception {
         TestCertificates files = new TestCertificates(directory).node("a");
         options.setSsl(true)
@@ -153,8 +171,10 @@ class DirectWritesTest {
         Promise<HttpServerRequest> accepted = Promise.promise();
         int port = receiver.createHttpServer(options)
                 .requestHandler(request -> {
-                    received = request.body();
-                    accepted.complete(request);
+                    if (received == null) {
+                        received = request.body();
+                        accepted.complete(request);
+                    }
                 })
                 .listen(0, "127.0.0.1")
                 .await()
@@ -176,6 +196,12 @@ class DirectWritesTest {
             return write(10);
         });
         incoming = accepted.future().await();
+    }
+
+    /** Netty reports this change in a later task, like those of {@code SocketWrites}. */
+    private boolean setWritable(boolean isWritable) {
+        channel.unsafe().outboundBuffer().setUserDefinedWritability(1, isWritable);
+        return isWritable;
     }
 
     private int writtenAtOnce(int turns, int writesInTurn, int bytes) throws Exception {
