@@ -21,7 +21,7 @@ final class HeapSizer {
     /** The same for G1, which needs further memory of its own and divides the heap as the load requires. */
     private static final long LOADED_G1_BYTES = 136L << 20;
 
-    /** From this number of collections within {@link #COUNTED_NS} on, the serial collector gets the heap of a loaded daemon. */
+    /** From this number of further collections within {@link #COUNTED_NS} on, the serial collector gets the heap of a loaded daemon. */
     private static final int FREQUENT_COLLECTIONS = 3;
 
     private static final long COUNTED_NS = 3_000_000_000L;
@@ -52,8 +52,11 @@ final class HeapSizer {
     private final boolean isSerial;
     private final boolean isUnconfiguredG1;
     private boolean isGrown;
-    private long countedNs = System.nanoTime();
-    private long counted = collections();
+
+    /** A count begins at a collection, also the first count: what that collection removes was allocated earlier, by the start. */
+    private long countedNs = System.nanoTime() - COUNTED_NS;
+
+    private long counted;
     private long nextShrinkNs = countedNs;
     /** What was in use after G1 was last shrunk, or less if its old generation has had less since. */
     private long keptBytes;

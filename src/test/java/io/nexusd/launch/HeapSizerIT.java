@@ -18,14 +18,19 @@ class HeapSizerIT {
 
     private record Sizes(long firstMib, long loadedMib, long idleMib) {}
 
-    /** Prints the MiB of the heap after the first adjustment, after much garbage, and when idle. */
+    /** Prints the MiB of the heap after the first adjustments, after much garbage, and when idle. */
     static final class Program {
         private Program() {}
 
         public static void main(String[] args) {
             Optional<HeapSizer> sizer = HeapSizer.ofThisJvm();
             sizer.ifPresent(found -> found.start(() -> {}));
-            sizer.ifPresent(HeapSizer::adjust);
+            for (int i = 0; i < 3; i++) {
+                if (Boolean.getBoolean("collectsAtStart")) {
+                    System.gc();
+                }
+                sizer.ifPresent(HeapSizer::adjust);
+            }
             long firstMib = Runtime.getRuntime().totalMemory() >> 20;
             Object[] recent = new Object[16];
             byte[] kept = new byte[6 << 20];
@@ -50,6 +55,12 @@ class HeapSizerIT {
 
         assertThat(sizes.loadedMib()).isBetween(100L, 220L);
         assertThat(sizes.idleMib()).isLessThan(48);
+    }
+
+    @Test
+    void shouldNotTakeTheCollectionsOfAStartForLoad() {
+        assertThat(run("-XX:+UseSerialGC -Xms24m -Xmx1g -DcollectsAtStart=true").firstMib())
+                .isLessThan(48);
     }
 
     @Test
