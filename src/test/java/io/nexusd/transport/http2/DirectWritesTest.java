@@ -223,7 +223,8 @@ class DirectWritesTest {
     }
 
     /** The loop collects its due timers once in a turn, if they were set on it. */
-    private <T> T inOwnTurn(Callable<T> action) throws Exception {
+    @SuppressWarnings("FutureReturnValueIgnored") // Both futures are awaited.
+private <T> T inOwnTurn(Callable<T> action) throws Exception {
         return channel.eventLoop()
                 .submit(() -> channel.eventLoop().schedule(action, 1, TimeUnit.MILLISECONDS))
                 .get()
