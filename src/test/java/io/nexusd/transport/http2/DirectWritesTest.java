@@ -224,7 +224,7 @@ class DirectWritesTest {
 
     /** The loop collects its due timers once in a turn, if they were set on it. */
     @SuppressWarnings("FutureReturnValueIgnored") // Both futures are awaited.
-private <T> T inOwnTurn(Callable<T> action) throws Exception {
+    private <T> T inOwnTurn(Callable<T> action) throws Exception {
         return channel.eventLoop()
                 .submit(() -> channel.eventLoop().schedule(action, 1, TimeUnit.MILLISECONDS))
                 .get()
