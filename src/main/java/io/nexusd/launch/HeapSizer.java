@@ -29,6 +29,9 @@ final class HeapSizer {
     /** About what the origin log holds at the rate from which the heap grows, with the history. */
     private static final int TOUCHED_BYTES = 24 << 20;
 
+    /** Less growth of the old generation than this, or than a quarter, is not worth a pause. */
+    private static final long MIN_PROMOTED_BYTES = 8L << 20;
+
     /** G1 is left alone while more is in use, since full collections then take long and gain little. */
     private static final long MAX_KEPT_BYTES = 128L << 20;
 
@@ -58,7 +61,7 @@ final class HeapSizer {
 
     private long counted;
     private long nextShrinkNs = countedNs;
-    /** What was in use after G1 was last shrunk, or less if its old generation has had less since. */
+    /** What was in use after the last collection of garbage or excess, or less if the old generation has had less since. */
     private long keptBytes;
 
     private HeapSizer(HotSpotDiagnosticMXBean vm) {
@@ -108,6 +111,24 @@ final class HeapSizer {
             System.gc();
         }
         isGrown = false;
+        onCollected();
+    }
+
+    /**
+     * Collects if the old generation of the serial collector has grown. In Java 25 that collector would first fill the maximum heap, so the
+     * garbage of a light load would take as much memory as a flood.
+     */
+    void collectPromoted() {
+        long usedBytes = oldBytes();
+        keptBytes = Math.min(keptBytes, usedBytes);
+        if (isSerial && usedBytes - keptBytes >= Math.max(MIN_PROMOTED_BYTES, keptBytes / 4)) {
+            System.gc();
+            onCollected();
+        }
+    }
+
+    private void onCollected() {
+        keptBytes = oldBytes();
         counted = collections();
     }
 

@@ -30,7 +30,7 @@ final class HeapTrimmer implements Runnable {
     /** The number of idle checks before a trim. A pause between two bursts does not count as idle, since the next one would start with a small heap. */
     private static final int IDLE_CHECKS = 3;
 
-    /** The number of checks after which an idle process is trimmed again, since it allocates a little all the time. */
+    /** The number of checks after which garbage is collected again, since even an idle process allocates a little all the time. */
     private static final int REPEAT_AFTER_CHECKS = 30;
 
     /** An idle process is trimmed again when its budget has released this much, as when its log has aged. */
@@ -86,8 +86,13 @@ final class HeapTrimmer implements Runnable {
                     wasBusy = false;
                     heldAtTrim = held.getAsLong();
                     checksSinceTrim = 0;
-                } else if (load >= BUSY_LOAD) {
-                    trimNativeHeap();
+                } else {
+                    if (checksSinceTrim % REPEAT_AFTER_CHECKS == 0) {
+                        sizer.ifPresent(HeapSizer::collectPromoted);
+                    }
+                    if (load >= BUSY_LOAD) {
+                        trimNativeHeap();
+                    }
                 }
             }
         } catch (InterruptedException e) {

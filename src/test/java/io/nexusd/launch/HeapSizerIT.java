@@ -3,6 +3,8 @@ package io.nexusd.launch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.testkit.ShellCommand;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
 import java.lang.ref.Reference;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,6 +51,39 @@ class HeapSizerIT {
         }
     }
 
+    /** Prints whether the sizer collects after the old generation has gained 0, 64, 12 and 12 MiB, of which only the 64 stay in use. */
+    static final class Promotions {
+        private Promotions() {}
+
+        public static void main(String[] args) {
+            HeapSizer sizer = HeapSizer.ofThisJvm().orElseThrow();
+            List<byte[]> kept = new ArrayList<>();
+            for (int mib : new int[] {0, 64, 12, 12}) {
+                kept.add(new byte[mib << 20]);
+                kept.removeIf(array -> array.length < 64 << 20);
+                long before = collections();
+                sizer.collectPromoted();
+                System.out.println(collections() - before);
+            }
+            Reference.reachabilityFence(kept);
+        }
+
+        private static long collections() {
+            return ManagementFactory.getGarbageCollectorMXBeans().stream()
+                    .filter(collector -> collector.getName().equals("MarkSweepCompact"))
+                    .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+                    .sum();
+        }
+    }
+
+    @Test
+    void shouldCollectAnOldGenerationThatHasGrownByAQuarter() {
+        // Each array exceeds the young generation, and the old one has room for all.
+        assertThat(output("-XX:+UseSerialGC -Xms256m -Xmx256m -Xmn8m", Promotions.class)
+                        .lines())
+                .containsExactly("0", "1", "0", "1");
+    }
+
     @Test
     void shouldGrowASerialHeapUnderLoadAndShrinkItWhenIdle() {
         Sizes sizes = run("-XX:+UseSerialGC -Xms24m -Xmx1g");
@@ -77,13 +112,17 @@ class HeapSizerIT {
     }
 
     private static Sizes run(String options) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of(options.split(" ", -1)));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Program.class.getName()));
-        List<Long> mib = Stream.of(ShellCommand.output(command).strip().split(" ", -1))
+        List<Long> mib = Stream.of(output(options, Program.class).split(" ", -1))
                 .map(Long::valueOf)
                 .toList();
         return new Sizes(mib.get(0), mib.get(1), mib.get(2));
+    }
+
+    private static String output(String options, Class<?> program) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of(options.split(" ", -1)));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), program.getName()));
+        return ShellCommand.output(command).strip();
     }
 }
