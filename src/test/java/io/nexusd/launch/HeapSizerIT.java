@@ -53,19 +53,19 @@ class HeapSizerIT {
 
     /** Prints whether the sizer collects after the old generation has gained 0, 64, 12 and 12 MiB, of which only the 64 stay in use. */
     static final class Promotions {
+        private static final List<byte[]> KEPT = new ArrayList<>();
+
         private Promotions() {}
 
         public static void main(String[] args) {
             HeapSizer sizer = HeapSizer.ofThisJvm().orElseThrow();
-            List<byte[]> kept = new ArrayList<>();
             for (int mib : new int[] {0, 64, 12, 12}) {
-                kept.add(new byte[mib << 20]);
-                kept.removeIf(array -> array.length < 64 << 20);
+                KEPT.add(new byte[mib << 20]);
+                KEPT.removeIf(array -> array.length < 64 << 20);
                 long before = collections();
                 sizer.collectPromoted();
                 System.out.println(collections() - before);
             }
-            Reference.reachabilityFence(kept);
         }
 
         private static long collections() {
