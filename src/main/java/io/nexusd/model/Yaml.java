@@ -117,7 +117,7 @@ public final class Yaml {
         return node instanceof MappingNode;
     }
 
-    /** Whether it is a text without quotation marks. */
+    /** Whether it is a plain scalar. */
     public boolean isPlain() {
         return node instanceof ScalarNode scalar && scalar.isPlain();
     }

@@ -39,7 +39,7 @@ final class JwtLoader {
         refreshMs = section.refreshMs();
     }
 
-    /** Returns the issuers without a problem; empty if no JSON Web Token is accepted. */
+    /** Returns the valid issuers; empty if no JSON Web Token is accepted. */
     static Optional<JwtIssuers> load(SecurityLoader loader, Settings.Jwt section) {
         if (section.issuers().stream().anyMatch(further -> further.issuer().equals(section.issuer()))) {
             loader.problem(SecurityKeys.JWT_ISSUER, "is in auth.jwt.issuers too; remove one of them");
