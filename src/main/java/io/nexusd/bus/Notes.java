@@ -13,6 +13,10 @@ public final class Notes {
     @Flow(from = CORE_ROUTING, to = MESH_DIALER)
     public static final Address<Encoded> SEND = new Address<>("notes.send");
 
+    /** Queues waiting jobs for an heir. On a slow link they give way to replicas, and precede bulk notes. */
+    @Flow(from = CORE_ROUTING, to = MESH_DIALER)
+    public static final Address<Encoded> SEND_HANDOVER = new Address<>("notes.send-handover");
+
     /** Queues a note that depends on no order with other kinds, and gives way to them on a slow link. */
     @Flow(from = CORE_ROUTING, to = MESH_DIALER)
     public static final Address<Encoded> SEND_BULK = new Address<>("notes.send-bulk");

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -172,5 +173,44 @@ class JobCopiesSimulationTest {
         sim.worker("w", "j", 0);
 
         sim.checkNothingLost();
+    }
+
+    /** One of the two has taken over the backlog of the third, and the other has no room for it. */
+    @ParameterizedTest(name = "node {0}")
+    @ValueSource(ints = {1, 2})
+    void shouldKeepTheReplicasOfAnOwnerThatIsKilledInItsDrain(int owner) {
+        Simulation sim = new Simulation(7, 3)
+                .memory(Heap.MIN_LIMIT_BYTES)
+                .declare("w", "j")
+                .up();
+        int jobs = (int) (sim.node(0).daemon().backlogBytes() * 0.91 / 66_000);
+        List.of(0, 1, 2)
+                .forEach(node -> sim.publisher(node).publish("j", jobs, 65_536).awaitConfirmed());
+        sim.isolate(0);
+        sim.run(ofSeconds(11));
+
+        sim.node(owner).drain();
+        sim.run(ofMillis(100));
+        sim.node(owner).kill();
+
+        sim.heal();
+        sim.worker("w", "j", 0);
+        sim.checkNothingLost();
+    }
+
+    @Test
+    void shouldLeaveAJobWithAnIdOneOwnerAfterAPartition() {
+        Simulation sim = new Simulation(8, 3).declare("w", "j").up();
+        sim.publisher(0)
+                .with(job -> job.dedupId("id").delay(ofSeconds(30)))
+                .publish("j", 1)
+                .awaitConfirmed();
+
+        sim.isolate(0).last(ofSeconds(8));
+        List<Worker> workers =
+                Stream.of(0, 1, 2).map(node -> sim.worker("w", "j", node)).toList();
+
+        sim.checkNothingLost();
+        assertThat(workers).flatMap(Worker::started).hasSize(1);
     }
 }

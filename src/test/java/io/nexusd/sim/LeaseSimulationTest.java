@@ -344,4 +344,20 @@ class LeaseSimulationTest {
                         .status())
                 .isEqualTo(403);
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"drain", "kill"})
+    void shouldHoldTheKeyOfADeletedJobAtTheNextHolder(String how) {
+        start(9, false);
+        worker(ofSeconds(20), 3);
+        put("k1", "k");
+        put("k2", "k");
+        sim.run(ofSeconds(1));
+        desk.act("DeleteJobs", JobDesk.all("w").setState(JobState.STATE_RUNNING));
+
+        end(0, how);
+
+        sim.await("the successor", () -> runs.contains("start k2"));
+        assertThat(runs).containsExactly("start k1", "end k1", "start k2");
+    }
 }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The owner's side of the standby protocol, for jobs, names and wills. It chooses a member by {@link Placement}, and sends it a
@@ -227,6 +228,11 @@ public final class Standby {
                 releaseFormer();
             }
         }
+    }
+
+    /** The former standbys that still keep replicas. */
+    public Stream<NodeId> unreleased() {
+        return areFormerReleased ? Stream.empty() : former.stream();
     }
 
     public void releaseFormer() {

@@ -128,14 +128,9 @@ public final class Transfer<P> {
 
     /** As {@link #place(Supplier)}, for parcels that only some of the members understand. */
     public void place(Predicate<NodeId> suits, Supplier<P> parcels) {
-        place(suits, any -> true, parcels);
-    }
 
-    /** The same, where some suitable members are not ready at present. No parcel goes to a lower rank because of that. */
-    public void place(Predicate<NodeId> suits, Predicate<NodeId> isReady, Supplier<P> parcels) {
         long nowNs = peers.clock().nowNs();
         List<NodeId> receivers = peers.placement().heirs(suits, cargo.isStored()).stream()
-                .filter(isReady)
                 .filter(member -> nowNs - failedNs.getOrDefault(member, nowNs - RETRY_NS) >= RETRY_NS
                         && !(lanes.containsKey(member) && nowNs - lanes.get(member).progressNs > STALLED_NS))
                 .limit(peers.isSparse() ? SPARSE_RECEIVERS : Long.MAX_VALUE)

@@ -172,6 +172,7 @@ public final class DialerVerticle extends VerticleBase {
         bus.on(Membership.PEER_DOWN, this::onPeerDown);
         bus.on(Membership.PEER_SUSPECTED, supervisor::onSuspected);
         bus.on(Notes.SEND, note -> channels.send(note, NoteQueue.Priority.NORMAL));
+        bus.on(Notes.SEND_HANDOVER, note -> channels.send(note, NoteQueue.Priority.HANDOVER));
         bus.on(Notes.SEND_BULK, note -> channels.send(note, NoteQueue.Priority.BULK));
         bus.on(Interests.PEER_ROUTES, channels::routed);
         bus.on(Interests.INTEREST_APPLIED, this::onInterestApplied);

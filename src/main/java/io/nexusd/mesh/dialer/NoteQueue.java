@@ -14,12 +14,13 @@ final class NoteQueue {
     private static final Bytes HOLE =
             Bytes.wrap(Note.newBuilder().setHole(true).build().toByteArray());
 
-    /** Bulk notes wait while more than this of the others is unacknowledged, because nothing overtakes what is on the wire. */
+    /** A note waits while more than this of higher priorities is unacknowledged, because nothing overtakes what is on the wire. */
     private static final int BUSY_BYTES = 64 * 1024;
 
-    /** Notes keep their order within a priority. */
+    /** The highest first. Notes keep their order within a priority. */
     enum Priority {
         NORMAL,
+        HANDOVER,
         BULK
     }
 
@@ -27,6 +28,7 @@ final class NoteQueue {
     record Numbered(long sequence, Bytes note, Priority priority) {}
 
     private final Deque<Bytes> unsent = new ArrayDeque<>();
+    private final Deque<Bytes> handover = new ArrayDeque<>();
     private final Deque<Bytes> bulk = new ArrayDeque<>();
     private final Deque<Numbered> sent = new ArrayDeque<>();
     private final Deque<Numbered> again = new ArrayDeque<>();
@@ -37,12 +39,13 @@ final class NoteQueue {
     boolean add(Bytes note, Priority priority) {
         if (bytes > MAX_BYTES) {
             unsent.clear();
+            handover.clear();
             bulk.clear();
             bytes = 0;
             hasHole = true;
             return false;
         }
-        (priority == Priority.BULK ? bulk : unsent).add(note);
+        queue(priority).add(note);
         bytes += Math.min(MAX_BYTES / 4, note.size()) + OVERHEAD_BYTES;
         return true;
     }
@@ -54,12 +57,28 @@ final class NoteQueue {
 
     /** Whether a note that was never sent is due. */
     boolean hasUnsent() {
-        return hasHole || !unsent.isEmpty() || (!bulk.isEmpty() && !isBusy());
+        Priority next = next();
+        return next == Priority.NORMAL || (!queue(next).isEmpty() && !isBusyAbove(next));
     }
 
-    private boolean isBusy() {
+    private Priority next() {
+        if (hasHole || !unsent.isEmpty()) {
+            return Priority.NORMAL;
+        }
+        return handover.isEmpty() ? Priority.BULK : Priority.HANDOVER;
+    }
+
+    private Deque<Bytes> queue(Priority priority) {
+        return switch (priority) {
+            case NORMAL -> unsent;
+            case HANDOVER -> handover;
+            case BULK -> bulk;
+        };
+    }
+
+    private boolean isBusyAbove(Priority priority) {
         return sent.stream()
-                        .filter(one -> one.priority() == Priority.NORMAL)
+                        .filter(one -> one.priority().compareTo(priority) < 0)
                         .mapToLong(one -> one.note().size())
                         .sum()
                 > BUSY_BYTES;
@@ -77,8 +96,8 @@ final class NoteQueue {
 
     /** Takes the next note that was never sent. */
     Numbered takeUnsent(long sequence) {
-        Priority priority = hasHole || !unsent.isEmpty() ? Priority.NORMAL : Priority.BULK;
-        Bytes note = (priority == Priority.BULK ? bulk : unsent).poll();
+        Priority priority = next();
+        Bytes note = queue(priority).poll();
         if (note == null) {
             note = HOLE;
             hasHole = false;

@@ -78,4 +78,18 @@ class NoteQueueTest {
         assertThat(outbox.notes().isEmpty()).isFalse();
         assertThat(outbox.nextNote(0).priority()).isEqualTo(NoteQueue.Priority.BULK);
     }
+
+    @Test
+    void shouldSendAHandoverAfterReplicasAndBeforeLogs() {
+        Bytes large = Bytes.wrap(new byte[100_000]);
+        List.of(NoteQueue.Priority.BULK, NoteQueue.Priority.HANDOVER, NoteQueue.Priority.NORMAL)
+                .forEach(priority -> outbox.notes().add(large, priority));
+
+        for (NoteQueue.Priority expected : NoteQueue.Priority.values()) {
+            NoteQueue.Numbered note = outbox.nextNote(0);
+            assertThat(note.priority()).isEqualTo(expected);
+            assertThat(outbox.nextNote(0)).isNull();
+            outbox.acknowledge(note.sequence());
+        }
+    }
 }

@@ -31,6 +31,7 @@ import io.nexusd.proto.notes.Wire.Handed;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Succeeded;
 import io.nexusd.proto.notes.Wire.Verdict;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -62,6 +63,7 @@ public final class Adoption {
     private final Attempts attempts;
     private final JobDisk disk;
     private final Takeovers takeovers;
+    private final JobHandover handover;
     private final StandbyCopies copies;
     private final ReplicaRows rows;
 
@@ -75,7 +77,9 @@ public final class Adoption {
     /** The size of the jobs of draining nodes that went to the disk alone. These nodes divide their jobs by it. */
     private long spilledBytes;
 
-    public Adoption(JobParts parts, Room room, Grants grants, Attempts attempts, Takeovers takeovers) {
+    public Adoption(
+            JobParts parts, Room room, Grants grants, Attempts attempts, Takeovers takeovers, JobHandover handover) {
+        this.handover = handover;
         peers = parts.peers();
         groups = parts.groups();
         store = parts.store();
@@ -199,8 +203,17 @@ public final class Adoption {
     private void giveBack(NodeId origin) {
         takeovers.remove(origin);
         if (presumedDead.remove(origin)) {
-            store.select(job -> job.takenFrom().equals(Optional.of(origin)))
-                    .forEach(job -> store.drop(job, Removal.MOVED));
+            List<Job> keyed = new ArrayList<>();
+            for (Job job : store.select(taken -> taken.takenFrom().equals(Optional.of(origin)))) {
+                if (JobOptions.of(job.message().unpack()).isKeyed()) {
+                    // This node may have confirmed a duplicate of it, although the origin has withdrawn it.
+                    store.keep(job);
+                    keyed.add(job);
+                } else {
+                    store.drop(job, Removal.MOVED);
+                }
+            }
+            handover.sendBack(origin, keyed);
         }
     }
 
@@ -294,12 +307,15 @@ public final class Adoption {
     public void onHanded(NodeId owner, Handed parcel, List<JobCopy> jobs, long roomBytes) {
         boolean spills = parcel.getToDisk() && !parcel.getMayRun() && room.spills();
         long bytes = unknownBytes(owner, jobs);
+        // The sender's copies become jobs when it ends. Only those of a node up to 0.4 may be stale.
+        Predicate<NodeId> mayYield = other -> !other.equals(owner) || !peers.has(owner, Capability.JOB_LEASES);
         if (peers.isDraining(peers.self())
                 || (isSidecarOfServers() && !peers.placement().isAbove(owner))
                 || disk.isRefusing()
+                || isSendingAny(jobs)
                 || !peers.isMember(owner)
                 || (parcel.getToDisk() && !hasDiskFor(jobs))
-                || !(spills || makeRoom(bytes, roomBytes, owner))) {
+                || !(spills || makeRoom(bytes, roomBytes, mayYield))) {
             answer(owner, parcel.getSerial(), false, 0);
             return;
         }
@@ -320,6 +336,11 @@ public final class Adoption {
         confirm(owner, parcel.getSerial());
     }
 
+    /** If two nodes took the same job from each other, both would remove it. */
+    private boolean isSendingAny(List<JobCopy> jobs) {
+        return jobs.stream().map(job -> store.get(job.id())).anyMatch(known -> known != null && known.isLeaving());
+    }
+
     private long unknownBytes(NodeId owner, List<JobCopy> jobs) {
         return jobs.stream()
                 .filter(job -> !copies.has(owner, job.id()) && store.get(job.id()) == null)
@@ -338,8 +359,9 @@ public final class Adoption {
                                 .count();
         if (!peers.isMember(owner)
                 || disk.isFailing()
+                || isSendingAny(jobs)
                 || (parcel.getToDisk() && !disk.isOn())
-                || !makeRoom(bytes, roomBytes, owner)) {
+                || !makeRoom(bytes, roomBytes, any -> true)) {
             reply.accept(false);
             return;
         }
@@ -369,19 +391,19 @@ public final class Adoption {
     }
 
     /** An owner that is in reach has its jobs without these copies, and looks for another standby. The fewest copies go first. */
-    private boolean makeRoom(long bytes, long roomBytes, NodeId sender) {
+    private boolean makeRoom(long bytes, long roomBytes, Predicate<NodeId> mayYield) {
         if (bytes == 0 || bytes <= roomBytes) {
             return true;
         }
         long allowed = copies.bytes() - (bytes - roomBytes);
         List<NodeId> owners = copies.owners().stream()
                 .filter(peers::isReachable)
-                .sorted(Comparator.comparing((NodeId owner) -> !owner.equals(sender))
-                        .thenComparingInt(copies::count))
+                .filter(mayYield)
+                .sorted(Comparator.comparingInt(copies::count))
                 .toList();
         for (NodeId owner : owners) {
             if (allowed >= 0 && copies.bytes() > allowed) {
-                copies.take(owner);
+                copies.evict(owner, allowed);
                 peers.send(owner, Note.newBuilder().setCopied(Verdict.getDefaultInstance()));
             }
         }
@@ -423,10 +445,6 @@ public final class Adoption {
      */
     private void adopt(Collection<JobCopy> jobs, boolean mayRun, NodeId presumed) {
         for (JobCopy copy : jobs) {
-            // A job with a key is not given back: this node may confirm duplicates of it, or become the holder of its
-            // group.
-            boolean isProvisional =
-                    presumed != null && !JobOptions.of(copy.message().unpack()).isKeyed();
 
             Job known = store.get(copy.id());
             if (known == null) {
@@ -434,7 +452,7 @@ public final class Adoption {
             } else {
                 attempts.merge(known, copy.status());
             }
-            store.adopt(copy, mayRun, isProvisional ? presumed : null);
+            store.adopt(copy, mayRun, presumed);
         }
         if (mayRun && !jobs.isEmpty()) {
             grants.inquireOfAll();

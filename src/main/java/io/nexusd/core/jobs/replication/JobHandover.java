@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -120,7 +121,6 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
             // Ordered jobs go to the holder of their group instead.
             transfer.place(
                     member -> keepsOptions(member) && !(isShortOfTime && full.contains(member) && hasLowerHeir(member)),
-                    member -> !awaitsCopies(member),
                     () -> nextParcel(job -> !job.isInOrder()));
             transfer.place(
                     member -> !keepsOptions(member) && suits(member),
@@ -147,10 +147,6 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     @Override
     public boolean isStored() {
         return disk.isOn() && !disk.isFailing();
-    }
-
-    private boolean awaitsCopies(NodeId member) {
-        return replication.standby().node().equals(Optional.of(member)) && !disk.isOn() && replication.isCongested();
     }
 
     private boolean keepsOptions(NodeId member) {
@@ -192,6 +188,25 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         return parcel;
     }
 
+    /** Merges jobs with those of their former owner after a partition. Ordered ones meet at their holder instead. */
+    void sendBack(NodeId owner, List<Job> jobs) {
+        if (peers.has(owner, Capability.JOB_LEASES) && !peers.placement().isBelow(owner)) {
+            List<Job> resting = jobs.stream()
+                    .filter(job -> !job.isInOrder() && !job.mayRun() && !job.isLeaving())
+                    .toList();
+            resting.forEach(store::send);
+            divide(resting, parcel -> transfer.send(owner, new Parcel(Optional.empty(), parcel, List.of())));
+        }
+    }
+
+    private static void divide(List<Job> jobs, Consumer<List<Job>> parcels) {
+        for (int from = 0; from < jobs.size(); ) {
+            List<Job> parcel = firstParcel(List.of(jobs.subList(from, jobs.size())), job -> true);
+            parcels.accept(parcel);
+            from += parcel.size();
+        }
+    }
+
     /** Whether ids or ordered jobs under a name are on their way. */
     public boolean isSending(String name) {
         return toHolders.containsKey(name);
@@ -217,11 +232,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         // The holder inquires after each parcel with running jobs, so these travel together.
         for (boolean mayRun : List.of(true, false)) {
             List<Job> some = jobs.stream().filter(job -> job.mayRun() == mayRun).toList();
-            for (int from = 0; from < some.size(); ) {
-                List<Job> parcel = firstParcel(List.of(some.subList(from, some.size())), job -> true);
-                queue(holder, parcel, List.of());
-                from += parcel.size();
-            }
+            divide(some, parcel -> queue(holder, parcel, List.of()));
         }
         List<IdTable.Entry> ids = List.copyOf(store.ids().table().of(name));
         for (int from = 0; from < ids.size(); from += OwnedIds.PAGE) {

@@ -39,6 +39,7 @@ import java.util.function.Supplier;
 public final class Replication implements Replicator, Standby.Source {
 
     private static final int FEW_JOBS = 256;
+    private static final long OUT_OF_SEQUENCE = Long.MAX_VALUE;
 
     /** Longer than it takes to replace a silent standby. */
     private static final long LAG_NS = 3_000_000_000L;
@@ -83,6 +84,9 @@ public final class Replication implements Replicator, Standby.Source {
     private final Deque<Consumer<Kept>> impatient = new ArrayDeque<>();
 
     private final Deque<JobOutcome> changes = new ArrayDeque<>();
+
+    /** Removals for the former standbys, until a new one has the snapshot. */
+    private final Deque<JobOutcome> forFormer = new ArrayDeque<>();
 
     /** Null while the standby knows of the last one. */
     private Mark mark;
@@ -155,11 +159,6 @@ public final class Replication implements Replicator, Standby.Source {
         }
     }
 
-    /** Whether jobs wait for room in the standby's window. They have no second copy, so a drain sends them before anything else. */
-    boolean isCongested() {
-        return !unsent.isEmpty();
-    }
-
     @Override
     public Optional<NodeId> node() {
         return standby.node();
@@ -183,6 +182,9 @@ public final class Replication implements Replicator, Standby.Source {
     public void onRemoved(Job job) {
         if (job.serial <= sentSerial) {
             changes.add(new JobOutcome(job.id, Result.DONE));
+        }
+        if (job.serial <= everSentSerial && !standby.hasAcknowledged(0)) {
+            forFormer.add(new JobOutcome(job.id, Result.DONE));
         }
     }
 
@@ -276,6 +278,7 @@ public final class Replication implements Replicator, Standby.Source {
             standby.releaseFormer();
         }
 
+        updateFormer();
         standby.flush();
         release();
         if (!standby.exists() && (waiters.isEmpty() || isAlone())) {
@@ -291,6 +294,20 @@ public final class Replication implements Replicator, Standby.Source {
             impatient.remove().accept(Kept.NOWHERE);
         }
         return !waiters.isEmpty();
+    }
+
+    /** Stale replicas would take the room for a handover, and run again after a failover. A note out of sequence only removes replicas. */
+    private void updateFormer() {
+        while (!forFormer.isEmpty()) {
+            Copy.Builder removals = Copy.newBuilder()
+                    .setSerial(OUT_OF_SEQUENCE)
+                    .addAllOutcomes(JobCodec.encodeOutcomes(
+                                    Job.takeForNote(forFormer), peers.clock().nowNs())
+                            .getOutcomesList());
+            standby.unreleased()
+                    .filter(member -> peers.has(member, Capability.JOB_LEASES))
+                    .forEach(member -> peers.send(member, Note.newBuilder().setCopy(removals)));
+        }
     }
 
     /** Releases the publishers whose jobs the standby has confirmed. */
@@ -361,7 +378,7 @@ public final class Replication implements Replicator, Standby.Source {
                 continue;
             }
             if (unsent.peek() instanceof IdTable.Entry entry) {
-                // An id is in the note of its job.
+                // Replicate an id together with its job.
                 if (room < 0 && !followsJob) {
                     break;
                 }

@@ -13,8 +13,10 @@ import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire.Copy;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -135,6 +137,23 @@ final class StandbyCopies {
         uncount(kept.jobs.remove(job));
         if (kept.stored != null) {
             kept.stored.remove(job);
+        }
+    }
+
+    /** Removes the latest copies of an owner, and at last its ids, until all fit into {@code maxBytes}. It has to begin with a snapshot again. */
+    void evict(NodeId owner, long maxBytes) {
+        Kept kept = byOwner.get(owner);
+        kept.serial = -1;
+        kept.storedThrough = 0;
+        if (kept.stored != null) {
+            kept.stored.setThrough(0, kept.hasKeys);
+        }
+        Deque<JobId> jobs = new ArrayDeque<>(kept.jobs.keySet());
+        while (bytes() > maxBytes && !jobs.isEmpty()) {
+            remove(kept, jobs.removeLast());
+        }
+        if (bytes() > maxBytes) {
+            take(owner);
         }
     }
 

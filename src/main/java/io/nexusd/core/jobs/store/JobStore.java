@@ -51,6 +51,7 @@ public final class JobStore {
         rows = new JobRows(disk, clock);
         spill = new Spill(disk, rows, effects, replicator, this::load);
         ids = new OwnedIds(clock, new IdTable(), replicator, disk);
+        table.keyQueues.keepHoldsIn(ids);
         durability = new Durability(disk, replicator);
         leaseWrites = new LeaseWrites(clock, this::write);
     }

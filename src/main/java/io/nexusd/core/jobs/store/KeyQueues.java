@@ -8,9 +8,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -38,9 +38,6 @@ public final class KeyQueues {
 
     /** See {@link KeyScopes}. */
     private record Key(int scope, String key) {}
-
-    /** A key whose running job was deleted. */
-    private record Hold(String name, Key key, long untilNs) {}
 
     /** The jobs of one key that have not failed. */
     static final class KeyQueue {
@@ -88,8 +85,8 @@ public final class KeyQueues {
 
     private final Deque<KeyQueue> changed = new ArrayDeque<>();
     private final List<KeyQueue> unconfirmed = new ArrayList<>();
-    private final Map<JobId, Hold> holds = new HashMap<>();
-    private final Set<Map.Entry<String, Key>> heldKeys = new HashSet<>();
+    private final Set<KeyQueue> onHold = new LinkedHashSet<>();
+    private KeyHolds holds;
     private Predicate<Job> divert = job -> false;
     private Consumer<String> onFirstJob = name -> {};
     private long revision;
@@ -119,28 +116,38 @@ public final class KeyQueues {
 
     /** Keeps the key of a running job blocked after its removal, until its handler reports or a time has come. */
     void hold(Job job, long untilNs) {
-        holds.put(job.id, new Hold(job.keyQueue.group.name, job.keyQueue.key, untilNs));
-        heldKeys.add(Map.entry(job.keyQueue.group.name, job.keyQueue.key));
+        holds.add(job.keyQueue.group.name, job, untilNs);
     }
 
     /** The handler of a job that this node does not have has ended. */
     public void endHold(JobId job) {
-        Hold hold = holds.remove(job);
-        if (hold != null) {
-            heldKeys.remove(Map.entry(hold.name(), hold.key()));
-            Optional.ofNullable(byName.get(hold.name()))
-                    .map(group -> group.queues.get(hold.key()))
-                    .ifPresent(changed::add);
+        if (holds.end(job)) {
+            reviewHolds();
         }
     }
 
     void endHolds(long nowNs) {
-        if (!holds.isEmpty()) {
-            holds.keySet().stream()
-                    .filter(job -> holds.get(job).untilNs() - nowNs <= 0)
-                    .toList()
-                    .forEach(this::endHold);
+        if (holds.expire(nowNs)) {
+            reviewHolds();
         }
+    }
+
+    /** To be called before the first job. */
+    void keepHoldsIn(OwnedIds ids) {
+        holds = new KeyHolds(ids);
+    }
+
+    private boolean isOnHold(KeyQueue queue) {
+        boolean isBlocked = holds.blocks(queue.group.name, queue.key.key());
+        if (isBlocked) {
+            onHold.add(queue);
+        }
+        return isBlocked;
+    }
+
+    private void reviewHolds() {
+        changed.addAll(onHold);
+        onHold.clear();
     }
 
     /** The jobs with the key of an ordered one, in order. */
@@ -191,10 +198,7 @@ public final class KeyQueues {
 
     /** Null while no job of the key may start. */
     private Job next(KeyQueue queue) {
-        return queue.obstacles == 0
-                        && !queue.jobs.isEmpty()
-                        && held.contains(queue.group.name)
-                        && (holds.isEmpty() || !heldKeys.contains(Map.entry(queue.group.name, queue.key)))
+        return queue.obstacles == 0 && !queue.jobs.isEmpty() && held.contains(queue.group.name) && !isOnHold(queue)
                 ? queue.jobs.first()
                 : null;
     }

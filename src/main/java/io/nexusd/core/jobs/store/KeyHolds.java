@@ -1,0 +1,67 @@
+package io.nexusd.core.jobs.store;
+
+import io.nexusd.model.JobId;
+import io.nexusd.model.SharedFilter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/** The order keys whose running job was deleted. A hold is an entry among the ids of its group, so it is stored, replicated and handed over like them. Does no I/O. Not thread-safe. */
+final class KeyHolds {
+    /** The upper half of the digest of each hold. */
+    private static final long MARK = 0x686f_6c64L;
+
+    private static final long FNV_PRIME = 0x100_0000_01b3L;
+
+    private final OwnedIds ids;
+
+    /** The holds that this node has made or met, by the number of their job. */
+    private final Map<Long, IdTable.Entry> known = new HashMap<>();
+
+    KeyHolds(OwnedIds ids) {
+        this.ids = ids;
+    }
+
+    /** A collision only delays another key. */
+    private static UUID digest(String key) {
+        long hash = MARK;
+        for (int i = 0; i < key.length(); i++) {
+            hash = (hash ^ key.charAt(i)) * FNV_PRIME;
+        }
+        return new UUID(MARK, hash);
+    }
+
+    void add(String name, Job job, long untilNs) {
+        IdTable.Entry hold = new IdTable.Entry(name, digest(job.order.key()), job.id.number(), 1, untilNs);
+        known.put(hold.high(), hold);
+        ids.put(hold);
+        ids.store(name, List.of(hold));
+    }
+
+    boolean blocks(String name, String key) {
+        IdTable.Entry hold = ids.get(name, digest(key));
+        if (hold != null) {
+            known.put(hold.high(), hold);
+        }
+        return hold != null;
+    }
+
+    /** Ends the hold of a job, and returns whether it had one. */
+    boolean end(JobId job) {
+        IdTable.Entry hold = known.get(job.number());
+        if (hold == null || !SharedFilter.of(job.group()).orElseThrow().group().equals(hold.group())) {
+            return false;
+        }
+        known.remove(job.number());
+        if (hold.equals(ids.get(hold.group(), hold.digest()))) {
+            ids.remove(hold);
+        }
+        return true;
+    }
+
+    /** Returns whether the time of any hold has passed. */
+    boolean expire(long nowNs) {
+        return known.values().removeIf(hold -> hold.untilNs() - nowNs <= 0);
+    }
+}
