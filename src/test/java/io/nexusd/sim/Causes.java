@@ -203,6 +203,7 @@ final class Causes {
                     && !servers.hasHadCompany(holder, holder.stopNs - Checker.SETTLE.toNanos(), holder.stopNs);
         }
         boolean hasItsDisk = holder.hasDisk
+                && holder.diskLostNs > loss.noticedNs()
                 && holder.ip.equals(loss.successor().ip)
                 && loss.holders().size() == 1;
         return !hasItsDisk

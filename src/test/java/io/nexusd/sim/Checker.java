@@ -6,7 +6,6 @@ import io.nexusd.sim.world.Journal;
 import io.nexusd.sim.world.World;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -16,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.event.Level;
 
-/** Compares what the applications got with what was confirmed to them, after the mesh has recovered. {@link Causes} and {@link JobCauses} have the exceptions. */
+/** Compares what the applications got with what was confirmed to them, after the mesh has recovered. {@link Causes}, {@link JobCauses} and {@link LeaseCauses} have the exceptions. */
 final class Checker {
     /** The time to notice a failure and to react to it: twice {@code discovery.peer-timeout-ms}. */
     static final Duration SETTLE = Duration.ofSeconds(10);
@@ -33,6 +32,7 @@ final class Checker {
     private final Excuses excuses;
     private final Causes causes;
     private final JobCauses jobCauses;
+    private final LeaseCauses leaseCauses;
     private final List<String> violations = new ArrayList<>();
 
     Checker(Simulation sim, Excuses excuses) {
@@ -41,6 +41,7 @@ final class Checker {
         Reach reach = new Reach(sim);
         causes = new Causes(sim, reach, excuses);
         jobCauses = new JobCauses(sim, reach, excuses);
+        leaseCauses = new LeaseCauses(sim, reach, excuses);
     }
 
     /** Whether nothing is missing that has yet to arrive or to be reported. */
@@ -54,7 +55,7 @@ final class Checker {
         sim.ledger.subscribers.forEach(this::checkLosses);
         sim.ledger.devices.forEach(this::checkLosses);
         checkRetained();
-        sim.ledger.models.forEach(model -> model.check(this::report));
+        sim.ledger.models.forEach(model -> model.checkAbsences(this::report));
         for (Ledger.Group group : sim.ledger.groups.values()) {
             report(
                     "jobs lost for " + group.name,
@@ -76,6 +77,7 @@ final class Checker {
                     device.losses.stream().filter(loss -> !causes.explainEnd(loss)));
         }
         sim.ledger.groups.values().forEach(this::checkRepetitions);
+        sim.ledger.models.forEach(model -> model.checkRuns(this::report, excuses));
         report(
                 "exceeded budgets",
                 sim.daemons.values().stream()
@@ -190,38 +192,41 @@ final class Checker {
                                 && subscriber.application().host.isAlive()));
     }
 
+    /** A job starts again only after its handler has rejected it. */
     private void checkRepetitions(Ledger.Group group) {
-        report(
-                "jobs done twice without a failure for " + group.name,
-                group.done.entrySet().stream()
-                        .filter(runs -> runs.getValue().size() > 1
-                                && !excuses.apply(
-                                        "repeated job: a fault of its lease",
-                                        isRepetitionExplained(runs.getKey(), runs.getValue()))));
-    }
-
-    private boolean isRepetitionExplained(Publication job, List<Worker.Run> done) {
-        List<Worker.Run> runs = done.stream()
-                .sorted(Comparator.comparingLong(Worker.Run::startNs))
-                .toList();
-        return jobCauses.explainRepetition(job, runs.get(0), runs.get(1));
+        List<String> taken = new ArrayList<>();
+        List<String> repeated = new ArrayList<>();
+        group.runs.forEach((job, runs) -> {
+            for (int i = 1; i < runs.size(); i++) {
+                Worker.Run last = runs.get(i - 1);
+                Worker.Run next = runs.get(i);
+                boolean overlaps = next.startNs() < last.endNs();
+                if ((overlaps || group.done.getOrDefault(job, List.of()).contains(last))
+                        && !leaseCauses.explain(group, job, runs.subList(0, i), next)) {
+                    (overlaps ? taken : repeated).add(job + ": " + runs);
+                }
+            }
+        });
+        report("running jobs taken from their worker in " + group.name, taken.stream());
+        report("finished jobs that ran again in " + group.name, repeated.stream());
     }
 
     private boolean isUnexpected(Journal.Line line) {
+        if (line.level() != Level.ERROR) {
+            return false;
+        }
         Daemon daemon = sim.daemons.get(line.source());
         boolean reportsLeftovers = daemon != null
                 && line.thrown() == null
                 && line.atNs() >= daemon.stopNs
                 && jobCauses.explainLeftovers(daemon);
         boolean reportsItsDisk = daemon != null
-                && line.level() == Level.ERROR
                 && line.text().contains("data.dir")
                 && sim.timeline.any(
                         span -> span.kind == Timeline.Kind.DISK && span.touches(daemon.ip),
                         line.atNs() - SETTLE.toNanos(),
                         line.atNs());
-        return line.level() == Level.ERROR
-                && !reportsItsDisk
+        return !excuses.apply("logged error: its disk was broken", reportsItsDisk)
                 && !excuses.apply("logged error: a drain had no heir with room", reportsLeftovers);
     }
 

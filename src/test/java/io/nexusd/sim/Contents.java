@@ -8,6 +8,7 @@ import io.nexusd.model.Packed;
 import io.nexusd.sim.world.Stores;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -52,6 +53,14 @@ record Contents(Set<Publication> messages, Set<Daemon> logs, Set<Object> session
                                 origin == daemon || inherited.stream().anyMatch(id -> origin.hasId((String) id)))
                         .collect(Collectors.toSet()),
                 sessions(daemon));
+    }
+
+    /** The running daemons that have a job or a retained message. */
+    static List<Daemon> holders(Simulation sim, Publication message) {
+        return sim.daemons.values().stream()
+                .filter(daemon ->
+                        daemon.end == null && of(sim, daemon).messages().contains(message))
+                .toList();
     }
 
     /** Whether an owner has told a former standby to forget its copies. A frozen one reads that first when it wakes. */

@@ -55,6 +55,9 @@ final class Daemon {
     /** The part of that which no other running daemon held at its end. Of a sidecar, only logs count as copies. */
     Contents heldAlone = Contents.NONE;
 
+    /** When its data directory was destroyed. */
+    long diskLostNs = Timeline.OPEN;
+
     final boolean hasDisk;
     final boolean isSidecar;
 
@@ -166,6 +169,11 @@ final class Daemon {
     /** What its log holds however short memory is; less at an heir. */
     long logBytes() {
         return Math.min(node().settings().history().logBytes(), sim.memoryBytes * (draining == null ? 4 : 1) / 10);
+    }
+
+    /** Whether its data directory still exists. */
+    boolean keepsDisk() {
+        return hasDisk && diskLostNs == Timeline.OPEN;
     }
 
     boolean wasKilled() {

@@ -5,9 +5,8 @@ import static io.nexusd.sim.Reach.SECOND;
 
 import io.nexusd.sim.Timeline.Kind;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 
 /** The limits of the promises in docs/concepts/jobs.md, judged by the daemons that held a message and by the faults between them. */
 final class JobCauses {
@@ -27,6 +26,14 @@ final class JobCauses {
 
     /** Both holders of a job ended before another copy could be made, or a drain had nowhere to put it. */
     boolean explainUndone(Publication job) {
+        Optional<Daemon> destroyed = daemons.stream()
+                .filter(daemon -> daemon.hasDisk && !daemon.keepsDisk() && daemon.endNs >= job.sentNs)
+                .reduce((earlier, later) -> later);
+        if (destroyed.isPresent()) {
+            return excuses.apply(
+                    "lost job: it was confirmed with one disk, which was destroyed before a copy was possible",
+                    job.receipt.disks() < 2 && couldNotStoreCopy(destroyed.get()));
+        }
         List<Daemon> ended = daemons.stream()
                 // A job with a key can pass through its origin between the beginning and the end of a drain.
                 .filter(daemon -> daemon.held.messages().contains(job)
@@ -57,6 +64,11 @@ final class JobCauses {
                                 && reach.isAloneFrom(other.endNs, last));
     }
 
+    private boolean couldNotStoreCopy(Daemon last) {
+        return couldNotCopy(last)
+                || timeline.any(span -> span.kind == Kind.DISK, last.stopNs - Checker.SETTLE.toNanos(), last.endNs);
+    }
+
     private boolean couldNotCopy(Daemon last) {
         return !reach.hasHadCompany(last, last.endNs - Checker.SETTLE.toNanos(), last.endNs)
                 || hasLostAnotherBefore(last);
@@ -67,24 +79,6 @@ final class JobCauses {
         return daemons.stream()
                 .filter(daemon -> daemon.end != null && daemon.endNs >= job.sentNs)
                 .count();
-    }
-
-    /** A job is done again only after a fault of its lease: of its first worker, of that worker's node, or of a node that held the job. */
-    boolean explainRepetition(Publication job, Worker.Run first, Worker.Run second) {
-        Set<String> machines = new HashSet<>();
-        second.holders().forEach(holder -> machines.add(holder.ip));
-        sim.daemons.values().stream()
-                .filter(daemon -> daemon.held.messages().contains(job) || daemon.equals(job.origin))
-                .forEach(holder -> machines.add(holder.ip));
-        // A partition gives a job two owners, and it may wait on both for any time.
-        boolean hadTwoOwners = timeline.any(
-                span -> span.silences() && machines.stream().anyMatch(span::touches), job.sentNs, second.startNs());
-        machines.addAll(List.of(first.worker(), first.at().ip));
-        return hadTwoOwners
-                || timeline.any(
-                        span -> span.kind != Kind.START && machines.stream().anyMatch(span::touches),
-                        first.startNs() - Checker.SETTLE.toNanos(),
-                        second.startNs());
     }
 
     /** Whether a drain was unable to place what it had, or the copies of a node that was killed meanwhile, so that it must log an error. */

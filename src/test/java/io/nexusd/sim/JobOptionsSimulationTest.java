@@ -26,11 +26,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Delays, deduplication ids and order keys, with the default times. */
@@ -57,21 +55,6 @@ class JobOptionsSimulationTest {
                 .filter(PublishResponse::getSuccess)
                 .map(PublishResponse::getMessageId)
                 .toList();
-    }
-
-    static LongStream seeds() {
-        return Seeds.of(6);
-    }
-
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
-    void shouldKeepThePromisesWhileNodesEnd(long seed) {
-        boolean isSparse = seed % 5 == 0;
-        sim = JobDesk.mesh(seed, isSparse ? 7 : 3, seed % 2 == 0)
-                .set("mesh.full-mesh-limit", isSparse ? 2 : 32)
-                .up();
-        new AimedFaults(sim, seed).endHoldersOfKeys();
-        sim.check();
     }
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package io.nexusd.sim;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.model.Topic;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,6 +22,9 @@ final class Ledger {
         final Map<Publication, List<Worker.Run>> runs = new LinkedHashMap<>();
         /** The jobs that an operator has asked to delete. */
         final Set<Publication> deleted = new HashSet<>();
+
+        /** The times of the commands that replace jobs by successors: retries and moves. */
+        final List<Timeline.Period> edits = new ArrayList<>();
 
         long sinceNs;
 
@@ -44,14 +48,22 @@ final class Ledger {
     final List<MqttSubscriber> devices = new ArrayList<>();
     final Map<String, Group> groups = new LinkedHashMap<>();
     private final Map<String, Publication> byText = new LinkedHashMap<>();
+    private final Map<String, Group> sources = new HashMap<>();
     private final Set<Publication> deadLetters = new HashSet<>();
+
+    /** Counts the runs in another group for this one, because its jobs are moved there. */
+    void addTarget(Group source, String target) {
+        sources.put(target, source);
+    }
 
     void add(Publication publication) {
         byText.put(publication.text(), publication);
     }
 
     Group addGroup(String name, String filter, long sinceNs) {
-        return groups.computeIfAbsent(name + "/" + filter, key -> new Group(name, filter, sinceNs));
+        return sources.containsKey(name)
+                ? sources.get(name)
+                : groups.computeIfAbsent(name + "/" + filter, key -> new Group(name, filter, sinceNs));
     }
 
     /** Returns the publish of a payload; null for one that no {@link Publisher} has sent. */

@@ -2,17 +2,14 @@ package io.nexusd.sim;
 
 import static java.time.Duration.ofMillis;
 
-import com.google.protobuf.MessageLite;
 import io.nexusd.client.Message;
-import io.nexusd.core.memory.Heap;
-import io.nexusd.proto.jobs.ActionResult;
 import io.nexusd.proto.jobs.ChangeJobsRequest;
 import io.nexusd.proto.jobs.JobState;
 import io.nexusd.proto.jobs.PauseGroupRequest;
 import io.nexusd.proto.jobs.ResumeGroupRequest;
-import io.nexusd.transport.grpc.ServiceNames;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,28 +17,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.BiPredicate;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
-/** The group of the {@link ReferenceModel}: jobs with any options, workers that reject and give up, and an operator. */
+/** Jobs of the {@link ReferenceModel}: any options, workers that reject and give up, and an operator. */
 final class ModelJobs {
     static final String GROUP = "model";
     static final String TOPIC = "model/jobs";
-    /** Just within the default of {@code jobs.dedup-window-ms}. */
-    private static final long WINDOW_NS = 295 * Reach.SECOND;
-    /** A worker starts the jobs that it has prefetched within this time. */
-    private static final long PREFETCH_NS = 2 * Reach.SECOND;
-
-    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(30);
+    /** Within the lease. */
+    private static final int LONGEST_RUN_MS = 20_000;
 
     /** Empty texts and a zero delay stand for options that are not set. */
-    private record Options(String key, String id, Duration delay) {
+    record Options(String key, String id, Duration delay) {
         Message addTo(Message plain) {
             Message keyed = key.isEmpty() ? plain : plain.orderKey(key);
             Message identified = id.isEmpty() ? keyed : keyed.dedupId(id);
@@ -51,33 +38,78 @@ final class ModelJobs {
 
     private final Simulation sim;
     private final Random random;
-    private final Ledger.Group group;
+    private final String topic;
+    private final Operator operator;
+
+    /** The groups among which the jobs are moved. */
+    private final List<String> names = new ArrayList<>();
+
+    private final Set<Publication> slow = new HashSet<>();
+    final Ledger.Group group;
     private final List<Publisher> publishers = new ArrayList<>();
-    private final Map<Publication, Options> jobs = new LinkedHashMap<>();
-    private final Set<Publication> givenUp = new HashSet<>();
+    final Map<Publication, Options> jobs = new LinkedHashMap<>();
+    final Set<Publication> givenUp = new HashSet<>();
     /** When the deletion of each job was reported as complete. */
-    private final Map<Publication, Long> deletedNs = new LinkedHashMap<>();
+    final Map<Publication, Long> deletedNs = new LinkedHashMap<>();
     /** From the complete answer to a pause until the next request to resume. */
-    private final List<Timeline.Period> pauses = new ArrayList<>();
+    final List<Timeline.Period> pauses = new ArrayList<>();
 
     private boolean mayBePaused;
-    /** Null before the first, like its client. */
-    private GrpcCall<ActionResult> command;
+    private boolean isRecovering;
 
-    private GrpcClient operator;
-    private Duration commandSince = Duration.ZERO;
-
-    ModelJobs(Simulation sim, Random random) {
+    private ModelJobs(Simulation sim, Random random, String name, String topic) {
         this.sim = sim;
         this.random = random;
+        this.topic = topic;
+        operator = new Operator(sim, random);
+        names.add(name);
+        group = sim.ledger.addGroup(name, topic, 0);
+    }
+
+    /** The declared group, which gets jobs throughout a run. */
+    static ModelJobs steady(Simulation sim, Random random) {
+        ModelJobs model = new ModelJobs(sim, random, GROUP, TOPIC);
         for (int i = 0; i < 2; i++) {
-            publishers.add(sim.publisher(sim.anyOrder(random)));
-            sim.worker(GROUP, TOPIC, sim.anyOrder(random))
-                    .takes(ofMillis(1L << random.nextInt(8)))
-                    .rejects(job -> random.nextInt(12) == 0)
-                    .givesUp(job -> random.nextInt(20) == 0 && givenUp.add(job));
+            model.publishers.add(sim.publisher(sim.anyOrder(random)));
+            model.startWorker(GROUP, 8).givesUp(job -> random.nextInt(20) == 0 && model.givenUp.add(job));
         }
-        group = sim.ledger.addGroup(GROUP, TOPIC, 0);
+        return model;
+    }
+
+    /** Slow jobs that are moved back and forth. They precede the second group, which would otherwise get them through its own filter. */
+    static ModelJobs moving(Simulation sim, Random random) {
+        ModelJobs model = new ModelJobs(sim, random, "left", "model/moved");
+        model.startWorker("left", 1);
+        Publisher publisher = sim.publisher(sim.anyOrder(random));
+        model.publishers.add(publisher);
+        IntStream.range(0, 12).forEach(i -> model.publish());
+        model.slow.addAll(model.jobs.keySet());
+        publisher.awaitAnswers().application().host.exit();
+        sim.run(Duration.ofSeconds(1));
+        model.names.add("right");
+        sim.ledger.addTarget(model.group, "right");
+        model.startWorker("right", 1);
+        return model;
+    }
+
+    private Worker startWorker(String name, int concurrency) {
+        long usualMs = 1L << random.nextInt(8);
+        return sim.worker(name, topic, options -> options.concurrency(concurrency), sim.anyOrder(random))
+                .takes(job -> ofMillis(slow.contains(job) && !isRecovering ? random.nextInt(LONGEST_RUN_MS) : usualMs))
+                .rejects(job -> random.nextInt(12) == 0);
+    }
+
+    /** Publishes a job that runs for seconds, and one that follows it if they have a key. */
+    Publication publishSlow() {
+        String key = random.nextBoolean() ? "slow" + jobs.size() : "";
+        Publication job = send(new Options(key, "id" + jobs.size(), Duration.ZERO));
+        slow.add(job);
+        send(new Options(key, "", Duration.ZERO));
+        return job;
+    }
+
+    boolean isOperating() {
+        return operator.isWaiting();
     }
 
     void publish() {
@@ -95,13 +127,18 @@ final class ModelJobs {
         any(job -> !jobs.get(job).id().isEmpty()).map(jobs::get).ifPresent(this::send);
     }
 
-    private void send(Options options) {
+    private Publication send(Options options) {
         List<Publication> sent = publishers
                 .get(random.nextInt(publishers.size()))
                 .with(options::addTo)
-                .publish(TOPIC, 1)
+                .publish(topic, 1)
                 .publications();
-        jobs.put(sent.get(sent.size() - 1), options);
+        Publication job = sent.get(sent.size() - 1);
+        jobs.put(job, options);
+        if (random.nextInt(30) == 0) {
+            slow.add(job);
+        }
+        return job;
     }
 
     private Optional<Publication> any(Predicate<Publication> condition) {
@@ -110,7 +147,11 @@ final class ModelJobs {
     }
 
     void operate() {
-        if (!connect()) {
+        if (!operator.connect()) {
+            return;
+        }
+        if (names.size() > 1) {
+            move();
             return;
         }
         switch (random.nextInt(mayBePaused ? 6 : 3)) {
@@ -120,8 +161,9 @@ final class ModelJobs {
                         .ifPresent(this::delete);
             case 2 -> {
                 mayBePaused = true;
-                call(
+                operator.call(
                         "PauseGroup",
+                        GROUP,
                         PauseGroupRequest.newBuilder().setGroup(GROUP),
                         result -> pauses.add(new Timeline.Period(sim.world.nowNs(), Timeline.OPEN)));
             }
@@ -131,7 +173,8 @@ final class ModelJobs {
 
     /** Lets all jobs run. A pause or a failed job can return with a node, so the commands are repeated. */
     void recover() {
-        if (connect()) {
+        isRecovering = true;
+        if (names.size() == 1 && operator.connect()) {
             if (!mayBePaused && random.nextBoolean()) {
                 retry();
             } else {
@@ -141,141 +184,41 @@ final class ModelJobs {
     }
 
     private void retry() {
-        call("RetryJobs", JobDesk.all(GROUP).setState(JobState.STATE_FAILED), result -> {});
+        edit("RetryJobs", JobDesk.all(GROUP).setState(JobState.STATE_FAILED));
+    }
+
+    private void move() {
+        Collections.shuffle(names, random);
+        edit("MoveJobs", JobDesk.all(names.get(0)).setTo(names.get(1)));
+    }
+
+    private void edit(String method, ChangeJobsRequest.Builder request) {
+        long sentNs = sim.world.nowNs();
+        int index = group.edits.size();
+        group.edits.add(new Timeline.Period(sentNs, sentNs + Checker.SETTLE.toNanos()));
+        operator.call(
+                method,
+                request.getGroup(),
+                request,
+                result -> group.edits.set(index, new Timeline.Period(sentNs, sim.world.nowNs() - 1)));
     }
 
     private void resume() {
         pauses.replaceAll(pause -> new Timeline.Period(pause.fromNs(), Math.min(pause.toNs(), sim.world.nowNs())));
         mayBePaused = false;
-        call("ResumeGroup", ResumeGroupRequest.newBuilder().setGroup(GROUP), result -> {});
+        operator.call("ResumeGroup", GROUP, ResumeGroupRequest.newBuilder().setGroup(GROUP), result -> {});
     }
 
     private void delete(Publication job) {
         group.deleted.add(job);
-        call("DeleteJobs", ChangeJobsRequest.newBuilder().setGroup(GROUP).addIds(job.receipt.messageId()), result -> {
-            if (result.getJobs() > 0) {
-                deletedNs.put(job, sim.world.nowNs());
-            }
-        });
-    }
-
-    /** Chooses the node for the next command; false if none runs, or the last command is still open. */
-    private boolean connect() {
-        if (command != null
-                && command.status() == null
-                && sim.now().minus(commandSince).compareTo(COMMAND_TIMEOUT) < 0) {
-            return false;
-        }
-        Optional<SimNode> node = sim.select(sim.anyOrder(random)).stream()
-                .filter(SimNode::isStarted)
-                .findFirst();
-        node.ifPresent(chosen -> operator = chosen.client());
-        return node.isPresent();
-    }
-
-    private void call(String method, MessageLite.Builder request, Consumer<ActionResult> onComplete) {
-        if (command != null && command.status() == null) {
-            command.cancel();
-        }
-        sim.world.journal().add("operator", method);
-        commandSince = sim.now();
-        command = operator.open(ServiceNames.path(ServiceNames.ADMIN, method), ActionResult.parser(), result -> {
-            sim.world
-                    .journal()
-                    .add("operator", method + " complete=" + result.getComplete() + " jobs=" + result.getJobs());
-            if (result.getComplete()) {
-                onComplete.accept(result);
-            }
-        });
-        command.send(List.of(request.build()));
-        command.halfClose();
-    }
-
-    void check(Reach servers, ReferenceModel.Findings findings) {
-        findings.report(
-                "jobs that started early",
-                jobs.keySet().stream().filter(job -> starts(job).anyMatch(ns -> ns < earliestNs(job))));
-        findings.report(
-                "duplicates that ran",
-                jobs.keySet().stream().filter(job -> job.isDuplicate() && group.runs.containsKey(job)));
-        findings.report(
-                "ids that were forgotten", pairs(Options::id, (first, later) -> isForgotten(servers, first, later)));
-        findings.report("jobs out of order", pairs(Options::key, (first, later) -> isOvertaken(servers, first, later)));
-        findings.report(
-                "deleted jobs that ran",
-                deletedNs.keySet().stream()
-                        .filter(job -> starts(job)
-                                .anyMatch(ns ->
-                                        ns > deletedNs.get(job) + PREFETCH_NS && isPromised(servers, job.sentNs, ns))));
-        findings.report(
-                "pauses in which jobs ran",
-                pauses.stream()
-                        .filter(pause -> jobs.keySet().stream()
-                                .flatMapToLong(this::starts)
-                                .anyMatch(ns -> ns > pause.fromNs() + PREFETCH_NS
-                                        && ns < pause.toNs()
-                                        && isPromised(servers, pause.fromNs(), ns))));
-    }
-
-    private LongStream starts(Publication job) {
-        return group.runs.getOrDefault(job, List.of()).stream().mapToLong(Worker.Run::startNs);
-    }
-
-    /** On a disk, a due time is one of the wall clock. */
-    private long earliestNs(Publication job) {
-        return job.sentNs + jobs.get(job).delay().toNanos() - (sim.hasDisks() ? sim.timeline.skewNs : 0);
-    }
-
-    /** The jobs with the same option that break a rule, of which the first was confirmed before the other, or sent earlier on its stream. */
-    private Stream<String> pairs(Function<Options, String> option, BiPredicate<Publication, Publication> isBroken) {
-        Map<String, List<Publication>> byOption = jobs.keySet().stream()
-                .filter(job -> job.isConfirmed() && !job.isDuplicate())
-                .collect(Collectors.groupingBy(job -> option.apply(jobs.get(job)), TreeMap::new, Collectors.toList()));
-        byOption.remove("");
-        return byOption.values().stream()
-                .flatMap(same -> same.stream()
-                        .flatMap(first -> same.stream()
-                                .filter(later -> precedes(first, later) && isBroken.test(first, later))
-                                .map(later -> first + " and " + later)));
-    }
-
-    private static boolean precedes(Publication first, Publication later) {
-        return first.answeredNs < later.sentNs
-                || (first.publisher.equals(later.publisher)
-                        && first.origin.equals(later.origin)
-                        && first.number < later.number);
-    }
-
-    private boolean isForgotten(Reach servers, Publication first, Publication later) {
-        // Deleting a job frees its id.
-        return later.answeredNs - first.sentNs < WINDOW_NS - (sim.hasDisks() ? sim.timeline.skewNs : 0)
-                && !group.deleted.contains(first)
-                && isPromised(servers, first.sentNs, later.answeredNs);
-    }
-
-    /** A job that has failed or was deleted releases its key. */
-    private boolean isOvertaken(Reach servers, Publication first, Publication later) {
-        if (givenUp.contains(first) || group.deleted.contains(first) || !group.runs.containsKey(later)) {
-            return false;
-        }
-        long startNs = group.runs.get(later).get(0).startNs();
-        long lastNs = starts(first).max().orElse(0);
-        boolean wasDone = group.done.getOrDefault(first, List.of()).stream().anyMatch(run -> run.endNs() <= startNs);
-        return (!wasDone || lastNs > startNs) && isPromised(servers, first.sentNs, Math.max(startNs, lastNs));
-    }
-
-    /** The options hold without a partition, through the end of any sidecars, and of one server at a time or with disks of all. */
-    private boolean isPromised(Reach servers, long fromNs, long toNs) {
-        long settleNs = Checker.SETTLE.toNanos();
-        return servers.isUndivided(fromNs, toNs)
-                && (sim.hasDisks()
-                        || servers.ended(fromNs, toNs).stream()
-                                .allMatch(ended ->
-                                        // With the smallest memory, backlogs leave no room for replicas.
-                                        sim.memoryBytes > Heap.MIN_LIMIT_BYTES
-                                                && servers.ended(ended.stopNs, ended.endNs)
-                                                                .size()
-                                                        == 1
-                                                && servers.hasHadCompany(ended, ended.stopNs - settleNs, ended.endNs)));
+        operator.call(
+                "DeleteJobs",
+                GROUP,
+                ChangeJobsRequest.newBuilder().setGroup(GROUP).addIds(job.receipt.messageId()),
+                result -> {
+                    if (result.getJobs() > 0) {
+                        deletedNs.put(job, sim.world.nowNs());
+                    }
+                });
     }
 }

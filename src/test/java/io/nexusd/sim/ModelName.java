@@ -5,19 +5,34 @@ import io.nexusd.client.SubscriptionEvent;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** The durable subscription of the {@link ReferenceModel}. Its processes come and go, each at any node. */
 final class ModelName {
     private static final String TOPIC = "model/named";
+
+    /** Enough to get what has waited. */
+    private static final Duration VISIT = Duration.ofSeconds(1);
+
+    /** Within {@code history.linger-ms}. */
+    private static final long LOGGED_NS = 25 * Reach.SECOND;
 
     private final Simulation sim;
     private final Random random;
     private final Publisher publisher;
     private final Set<Publication> received = new HashSet<>();
     private long lastGapNs;
+
+    /** The moments at which a process has had the name for {@link #VISIT}. */
+    private final NavigableSet<Long> visitsNs = new TreeSet<>();
+
     /** Null while none runs. */
     private Application process;
 
@@ -30,6 +45,16 @@ final class ModelName {
 
     void publish() {
         publisher.publish(TOPIC, 1 + random.nextInt(3));
+    }
+
+    /** Ends the process, and returns its daemon if it had one. */
+    List<Daemon> leave() {
+        List<Daemon> last = Stream.ofNullable(process)
+                .map(Application::daemon)
+                .filter(Objects::nonNull)
+                .toList();
+        Optional.ofNullable(process).ifPresent(this::exit);
+        return last;
     }
 
     void comeOrGo() {
@@ -64,9 +89,23 @@ final class ModelName {
                                     "asked for the name at " + started.daemon() + ", failure: " + failure);
                     if (failure != null) {
                         sim.after(Duration.ZERO, () -> exit(started));
+                    } else {
+                        watch(started);
                     }
                 })
                 .toCompletableFuture());
+    }
+
+    private void watch(Application visitor) {
+        Daemon before = visitor.daemon();
+        sim.after(VISIT, () -> {
+            if (visitor.equals(process)) {
+                if (before.stopNs == Timeline.OPEN) {
+                    visitsNs.add(sim.world.nowNs());
+                }
+                watch(visitor);
+            }
+        });
     }
 
     private void onEvent(Application at, SubscriptionEvent event) {
@@ -95,21 +134,32 @@ final class ModelName {
                 lost.stream().filter(message -> lastGapNs < message.sentNs && message.origin.end == null));
         findings.report(
                 "messages lost without a cause for the name",
-                lost.stream().filter(message -> isStored(servers, message)));
+                lost.stream().filter(message -> isKept(servers, message)));
     }
 
-    /** Whether a message had the time to reach the name, which a disk or running servers have kept since. */
-    private boolean isStored(Reach servers, Publication message) {
-        long arrivedNs = message.answeredNs + Reach.SECOND;
+    /** Whether a disk, running servers or the log of its origin have kept a message until a process could take it. */
+    private boolean isKept(Reach servers, Publication message) {
+        Reach all = new Reach(sim);
+        long arrivedNs = servers.arrivalNs(message.answeredNs);
+        long dueNs = visitsNs.tailSet(arrivedNs).stream()
+                .filter(ns ->
+                        !sim.timeline.any(span -> span.kind != Timeline.Kind.WORKER, ns - 2 * Reach.REDIAL_NS, ns))
+                .findFirst()
+                .orElse(sim.world.nowNs());
+        List<Daemon> ended = servers.ended(message.sentNs, dueNs);
+        boolean isUndivided = servers.isUndivided(message.sentNs, dueNs);
         boolean hasArrived = servers.isUndivided(message.sentNs, arrivedNs)
-                && new Reach(sim).ended(message.sentNs, arrivedNs).isEmpty()
+                && all.ended(message.sentNs, arrivedNs).isEmpty()
                 && sim.nodes().stream()
                         .filter(node -> !node.isSidecar())
                         .allMatch(node -> hasNoOutage(servers, node, message.sentNs));
-        return hasArrived
-                && (sim.hasDisks()
-                        || (servers.ended(message.sentNs, sim.world.nowNs()).isEmpty()
-                                && servers.isUndivided(message.sentNs, sim.world.nowNs())));
+        boolean isStored = sim.hasDisks()
+                && servers.ended(message.sentNs, sim.world.nowNs()).stream().allMatch(servers::hasSaved);
+        boolean isLogged = message.origin.stopNs > dueNs
+                && dueNs - message.sentNs < LOGGED_NS
+                && servers.isUndivided(0, dueNs)
+                && servers.ended(0, dueNs).stream().allMatch(servers::hasSuccessor);
+        return isLogged || (hasArrived && (isStored || (isUndivided && ended.isEmpty())));
     }
 
     /** While a server is down, the name may be only on its disk. */

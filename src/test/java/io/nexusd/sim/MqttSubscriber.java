@@ -58,6 +58,7 @@ final class MqttSubscriber extends Receiver {
     private Channel channel;
     private int connections;
     private long heardNs;
+    private long returnsNs;
 
     /** The daemon that has last had its subscription; null if none has. */
     private Daemon holder;
@@ -91,10 +92,19 @@ final class MqttSubscriber extends Receiver {
         host.execute(() -> channel.close());
     }
 
+    /** Closes the connection for a time, and returns the daemon that has the session; null for none. */
+    Daemon leave(Duration time) {
+        returnsNs = sim.world.nowNs() + time.toNanos();
+        move();
+        return holder;
+    }
+
     private void tick() {
         long silentNs = sim.world.nowNs() - heardNs;
         if (channel == null || !channel.isOpen() || silentNs > (channel.isActive() ? SILENCE_NS : PING_NS)) {
-            connect();
+            if (sim.world.nowNs() >= returnsNs) {
+                connect();
+            }
         } else if (silentNs > PING_NS && isSubscribed()) {
             channel.writeAndFlush(MqttMessage.PINGREQ);
         }

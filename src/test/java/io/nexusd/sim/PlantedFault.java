@@ -16,6 +16,10 @@ enum PlantedFault {
     HEIR_DROPS_HANDED_JOBS("core/jobs/replication/Adoption", "adopt(taken,", "adopt(taken.stream().skip(1).toList(),"),
     LEASES_OF_A_DEAD_NODE_STAY("core/jobs/JobNode", "grants.onDown(peer);", ""),
 
+    LEASE_ENDS_WITH_ITS_NODE(
+            "core/jobs/dispatch/LeaseCalls", "workers.find(claimed.handle())", "workers.find(NO_WORKER)"),
+    REPLICAS_ARE_NOT_STORED("core/jobs/replication/StandbyCopies", "kept.stored.put(copy);", ""),
+    MOVE_IGNORES_A_RUNNING_KEY("core/jobs/operations/JobTask", "visit(job, isKeyBusy)", "visit(job, false)"),
     IDS_HAVE_NO_REPLICA("core/jobs/store/OwnedIds", "replicator.onAdded(entry);", ""),
     HOLDER_BEGINS_BEFORE_THE_HANDOVER(
             "core/jobs/keys/KeyHolders", "claim.isReady = !others.getHasKeys() &&", "claim.isReady ="),
@@ -70,15 +74,23 @@ enum PlantedFault {
         this.faulty = faulty;
     }
 
+    private Path file() {
+        return Path.of("src/main/java/io/nexusd", type + ".java");
+    }
+
+    /** The source of the class with the fault. */
+    String source() throws IOException {
+        String[] around = Files.readString(file()).split(Pattern.quote(original), -1);
+        if (around.length != 2) {
+            throw new IOException(file() + " must contain '" + original + "' once; adapt the fault");
+        }
+        return String.join(faulty, around);
+    }
+
     /** Compiles the faulty class, and returns its directory, which has to come first in a class path. */
     Path compile() throws IOException {
-        Path file = Path.of("src/main/java/io/nexusd", type + ".java");
-        String[] around = Files.readString(file).split(Pattern.quote(original), -1);
-        if (around.length != 2) {
-            throw new IOException(file + " must contain '" + original + "' once; adapt the fault");
-        }
         Path directory = Files.createTempDirectory(Files.createDirectories(Path.of("target", "planted")), name());
-        Path source = Files.writeString(directory.resolve(file.getFileName()), String.join(faulty, around));
+        Path source = Files.writeString(directory.resolve(file().getFileName()), source());
         if (ToolProvider.getSystemJavaCompiler()
                         .run(
                                 null,

@@ -40,7 +40,15 @@ final class RandomRun {
         END_SIDECARS,
         BREAK_DISK,
         STEP_CLOCK,
-        /** Begins a run with {@link AimedFaults}. As a step, it drains a node and kills another one during the handover. */
+        /** Destroys one data directory, at most once in a run. */
+        LOSE_DISK,
+        /** Turns all machines off. */
+        LOSE_POWER,
+        /** Replaces up to three nodes, one after the other. */
+        ROLLOUT,
+        /** Drains a node, and kills any during the handover. */
+        DRAIN_AND_KILL,
+        /** Ends a node that has just confirmed something, or holds a running job or an absent session. */
         AIMED
     }
 
@@ -54,6 +62,11 @@ final class RandomRun {
 
     /** The prefix of retained topics. */
     static final String STATE = "state/";
+
+    private static final Set<Step> OF_DISKS = Set.of(Step.BREAK_DISK, Step.LOSE_DISK, Step.LOSE_POWER);
+
+    /** The steps of the first part of a run. */
+    private static final Set<Step> ENDS = Set.of(Step.AIMED, Step.LOSE_DISK, Step.LOSE_POWER);
 
     private static final int LARGE_JOB_BYTES = 64 * 1024;
 
@@ -101,7 +114,7 @@ final class RandomRun {
         sim.set("jobs.min-copies", minCopies);
         steps = allowed.stream()
                 .filter(step -> allowed.size() == 1
-                        || ((hasSidecars || step != Step.END_SIDECARS) && (sim.hasDisks() || step != Step.BREAK_DISK)))
+                        || ((hasSidecars || step != Step.END_SIDECARS) && (sim.hasDisks() || !OF_DISKS.contains(step))))
                 .sorted()
                 .toList();
         sim.note(servers + " servers, " + (sim.nodes().size() - servers) + " sidecars, "
@@ -112,6 +125,7 @@ final class RandomRun {
     /** Runs all steps, and returns the broken promises. */
     List<String> run() {
         begin();
+        takeSingleSteps();
         for (int left = 2 + random.nextInt(7); left > 0; left--) {
             sim.run(pauseBetweenSteps());
             burst();
@@ -121,7 +135,7 @@ final class RandomRun {
         endsAfter(Duration.ZERO);
         sim.run(lastEnd.minus(sim.now()).plusSeconds(1));
         publishes = false;
-        model.setActive(false);
+        model.recover();
         sim.await("the end of the drains", () -> sim.nodes().stream().noneMatch(SimNode::isDraining));
         for (SimNode node : sim.nodes()) {
             if (!node.isUp()
@@ -155,7 +169,7 @@ final class RandomRun {
                         sim.ledger.absent(device))
                 .flatMap(messages -> messages)
                 .filter(message -> message.sentNs >= sinceNs);
-        sim.runUntil(() -> open.get().findAny().isEmpty(), Checker.SETTLE);
+        sim.runUntil(() -> open.get().findAny().isEmpty(), Checker.SETTLE, ofMillis(250));
         return open.get()
                 .limit(1)
                 .map(message -> "no progress for " + message + ", failure: " + message.failure)
@@ -167,19 +181,7 @@ final class RandomRun {
         int late = steps.contains(Step.START) && random.nextBoolean() ? 1 : 0;
         sim.up(IntStream.range(0, size - late).toArray());
         model = new ReferenceModel(sim, random.nextLong());
-        if (steps.contains(Step.AIMED) && size - late >= 3 && servers > 1) {
-            sim.run(Duration.ofNanos(Reach.REDIAL_NS));
-            new AimedFaults(sim, random.nextLong()).run();
-            model.setActive(false);
-            // Later faults must not excuse what these have lost.
-            Worker temporary = sim.worker("later", UNATTENDED, anyOrder());
-            List<String> violations = sim.violations();
-            if (!violations.isEmpty()) {
-                throw new AssertionError(String.join("\n", violations));
-            }
-            temporary.application().close();
-            model.setActive(true);
-        }
+
         for (int i = 0; i < 2; i++) {
             receivers.add(
                     sim.subscriber(i == 0 ? "news/#" : "news/0", anyOrder()).application());
@@ -270,12 +272,15 @@ final class RandomRun {
                 any(SimNode::isUp)
                         .ifPresent(
                                 one -> any(other -> other != one).ifPresent(other -> sim.resetConnections(one, other)));
-            case REPLACE_WORKER ->
-                whenServed(() -> {
-                    worker.application().kill();
-                    startWorker();
-                });
-            case AIMED -> {
+            case REPLACE_WORKER -> whenServed(this::replaceWorker);
+            case AIMED -> aim().ifPresent(node -> restartSometimes(anyEnd().apply(node)));
+            case LOSE_DISK -> loseDisk();
+            case LOSE_POWER -> {
+                aim();
+                losePower();
+            }
+            case ROLLOUT -> rollOut();
+            case DRAIN_AND_KILL -> {
                 take(Step.DRAIN);
                 sim.run(Duration.ofNanos(random.nextLong(1L << random.nextInt(20, 30))));
                 take(Step.KILL);
@@ -293,9 +298,109 @@ final class RandomRun {
         }
     }
 
-    private void endSidecars() {
-        UnaryOperator<SimNode> end = List.<UnaryOperator<SimNode>>of(SimNode::kill, SimNode::vanish, SimNode::drain)
+    /** Overlapping faults excuse much, so the mesh recovers from each of the first ones. */
+    private void takeSingleSteps() {
+        List<Step> ends = steps.stream().filter(ENDS::contains).toList();
+        for (int left = steps.contains(Step.AIMED) ? random.nextInt(4) : 0; left > 0; left--) {
+            List<SimNode> running = sim.nodes().stream().filter(SimNode::isUp).toList();
+            burst();
+            take(random.nextBoolean() ? Step.AIMED : ends.get(random.nextInt(ends.size())));
+            lastChange = sim.now();
+            sim.await("the end of the drains", () -> running.stream().noneMatch(SimNode::isDraining));
+            sim.run(ofMillis(random.nextInt(7000)));
+            running.stream().filter(node -> !node.isUp()).forEach(SimNode::start);
+            sim.run(Checker.SETTLE.plusSeconds(1));
+        }
+    }
+
+    /** Waits for a moment that chance would hardly meet, and returns a node that matters then. */
+    private Optional<SimNode> aim() {
+        List<Daemon> targets =
+                switch (random.nextInt(10)) {
+                    case 0, 1, 2 -> model.awaitRun();
+                    case 3 -> model.awaitAbsence();
+                    case 4 ->
+                        Stream.ofNullable(device.leave(ofMillis(random.nextInt(12_000))))
+                                .toList();
+                    case 5 -> {
+                        model.awaitCommand();
+                        yield List.copyOf(sim.daemons.values());
+                    }
+                    default ->
+                        any(SimNode::isStarted).map(this::awaitConfirmation).stream()
+                                .toList();
+                };
+        return any(node -> node.isUp() && targets.contains(node.daemon()));
+    }
+
+    /** On slow links, a copy or an announcement that the confirmation has not awaited is still on its way. */
+    private Daemon awaitConfirmation(SimNode node) {
+        List<SimNode> others =
+                sim.nodes().stream().filter(other -> !other.equals(node)).toList();
+        Optional<Fault> delay = random.nextBoolean()
+                ? Optional.of(sim.slow(List.of(node), others, ofMillis(random.nextInt(20, 300))))
+                : Optional.empty();
+        Publisher publisher = sim.publisher(sim.nodes().indexOf(node));
+        switch (random.nextInt(4)) {
+            case 0 -> publisher.retain(STATE + publisher.name());
+            case 1 -> publisher.publish("news/0", 3);
+            default -> publisher.publish(UNATTENDED, 3);
+        }
+        sim.world.runUntil(publisher::isAnswered, ReferenceModel.AIM.toNanos());
+        publisher.application().host.exit();
+        delay.ifPresent(Fault::end);
+        return node.daemon();
+    }
+
+    private void loseDisk() {
+        if (sim.daemons.values().stream().allMatch(daemon -> daemon.diskLostNs == Timeline.OPEN)) {
+            aim().filter(node -> node.hasDisk() && random.nextBoolean())
+                    .or(() -> any(node -> node.hasDisk() && node.hasRun()))
+                    .ifPresent(node -> restartSometimes(node.loseDisk()));
+            if (random.nextInt(4) == 0) {
+                losePower();
+            }
+        }
+    }
+
+    private void losePower() {
+        sim.nodes().stream().filter(SimNode::isUp).forEach(node -> restartLater(node.vanish()));
+    }
+
+    private void rollOut() {
+        for (SimNode node : sim.select(anyOrder()).stream().limit(3).toList()) {
+            if (node.isUp() && !node.isPaused()) {
+                Daemon old = node.drain().daemon();
+                sim.await("the exit of " + old, () -> old.end != null);
+                if (!node.isUp()) {
+                    node.start();
+                }
+                sim.run(ofMillis(random.nextInt(500, 3000)));
+            }
+        }
+    }
+
+    private UnaryOperator<SimNode> anyEnd() {
+        return List.<UnaryOperator<SimNode>>of(SimNode::kill, SimNode::vanish, SimNode::drain)
                 .get(random.nextInt(3));
+    }
+
+    private void replaceWorker() {
+        Worker old = worker;
+        boolean endsPod = steps.contains(Step.KILL) && random.nextBoolean();
+        startWorker();
+        if (endsPod) {
+            old.takes(Checker.SETTLE);
+            publishers.forEach(publisher -> publisher.publish("jobs/pod", 4));
+            sim.run(ofMillis(random.nextInt(1000)));
+            any(node -> node.isUp() && node.daemon().equals(old.application().daemon()))
+                    .ifPresent(node -> restartSometimes(node.kill()));
+        }
+        old.application().kill();
+    }
+
+    private void endSidecars() {
+        UnaryOperator<SimNode> end = anyEnd();
         sim.nodes().stream()
                 .filter(node -> node.isSidecar() && node.isUp() && random.nextInt(4) > 0)
                 .toList()
@@ -323,14 +428,18 @@ final class RandomRun {
 
     private void restartSometimes(SimNode node) {
         if (steps.contains(Step.START) && random.nextBoolean()) {
-            Duration delay = ofMillis(random.nextInt(200, 12_000));
-            endsAfter(delay);
-            sim.after(delay, () -> {
-                if (!node.isUp()) {
-                    node.start();
-                }
-            });
+            restartLater(node);
         }
+    }
+
+    private void restartLater(SimNode node) {
+        Duration delay = ofMillis(random.nextInt(200, 12_000));
+        endsAfter(delay);
+        sim.after(delay, () -> {
+            if (!node.isUp()) {
+                node.start();
+            }
+        });
     }
 
     private void split(BiFunction<List<SimNode>, List<SimNode>, Fault> fault) {

@@ -1,5 +1,6 @@
 package io.nexusd.sim;
 
+import io.nexusd.core.memory.Heap;
 import io.nexusd.sim.Timeline.Kind;
 import io.nexusd.sim.world.World;
 import java.util.Collection;
@@ -20,6 +21,9 @@ final class Reach {
 
     /** About as many as the dials of both directions and an exchange take. */
     private static final int ROUND_TRIPS = 10;
+
+    /** {@code discovery.peer-timeout-ms}, which counts from the last heartbeat before a freeze. */
+    private static final long FROZEN_NS = 4 * SECOND;
 
     private final Simulation sim;
     private final Timeline timeline;
@@ -45,12 +49,47 @@ final class Reach {
         return daemons;
     }
 
-    /** Whether there was no partition, delay or broken disk between two moments, nor shortly before. */
+    /** Whether a fault is a cut, or freezes a node until it counts as dead. */
+    boolean isPartition(Timeline.Span span) {
+        return span.kind == Kind.CUT
+                || (span.kind == Kind.PAUSE
+                        && span.toNs - span.fromNs >= FROZEN_NS
+                        && sim.nodes().stream().anyMatch(node -> span.touches(node.ip())));
+    }
+
+    /** Whether there was no partition between two moments, nor shortly before. */
     boolean isUndivided(long fromNs, long toNs) {
-        return !timeline.any(
-                span -> span.silences() || span.kind == Kind.DISK || (span.kind == Kind.SLOW && !span.isReset()),
-                fromNs - 2 * Checker.SETTLE.toNanos(),
-                toNs);
+        return !timeline.any(this::isPartition, fromNs - Checker.SETTLE.toNanos(), toNs);
+    }
+
+    /** When an exchange between nodes has ended that takes a second without slow links and freezes. */
+    long arrivalNs(long sentNs) {
+        long arrivalNs = sentNs + SECOND;
+        for (Timeline.Span span : timeline.spans()) {
+            if (span.fromNs <= arrivalNs && span.toNs + span.roundTripNs >= sentNs) {
+                arrivalNs = span.kind == Kind.PAUSE
+                        ? Math.max(arrivalNs, span.toNs + SECOND)
+                        : arrivalNs + ROUND_TRIPS * span.roundTripNs;
+            }
+        }
+        return arrivalNs;
+    }
+
+    /** Whether a daemon has ended with its state on a disk that worked and still exists. */
+    boolean hasSaved(Daemon ended) {
+        return ended.keepsDisk()
+                && !timeline.any(
+                        span -> span.kind == Kind.DISK && span.touches(ended.ip),
+                        ended.stopNs - REDIAL_NS,
+                        ended.endNs);
+    }
+
+    /** Whether a daemon was the only one to end at its time, beside one that had the time and the memory for its replicas. */
+    boolean hasSuccessor(Daemon ended) {
+        return sim.memoryBytes > Heap.MIN_LIMIT_BYTES
+                && ended(ended.stopNs, ended.endNs).size() == 1
+                && daemons.stream()
+                        .anyMatch(other -> arrivalNs(other.startNs) < ended.stopNs && other.stopNs > ended.endNs);
     }
 
     /** The daemons that ended between two moments, or shortly before. */
@@ -123,7 +162,8 @@ final class Reach {
 
     /** Whether a daemon that runs now has the data directory of this one. */
     boolean hasLeftItsDisk(Daemon daemon) {
-        return daemon.hasDisk && daemons.stream().anyMatch(later -> later.ip.equals(daemon.ip) && later.end == null);
+        return daemon.keepsDisk()
+                && daemons.stream().anyMatch(later -> later.ip.equals(daemon.ip) && later.end == null);
     }
 
     /** Whether no daemon that stayed was in reach for long enough during the time that a drain may take. */
@@ -172,5 +212,14 @@ final class Reach {
     /** The {@link #ROUND_TRIPS} count on a slow link. */
     private long redialNs(String ip, long fromNs, long toNs) {
         return (timeline.any(span -> span.kind == Kind.SLOW && span.touches(ip), fromNs, toNs) ? 3 : 1) * REDIAL_NS;
+    }
+
+    /** When the next daemon has started on the machine of one. */
+    long restartNs(Daemon ended) {
+        return daemons.stream()
+                .filter(next -> next.ip.equals(ended.ip) && next.startNs >= ended.endNs && !next.equals(ended))
+                .mapToLong(next -> next.startNs)
+                .min()
+                .orElse(Timeline.OPEN);
     }
 }

@@ -154,6 +154,19 @@ public final class SimNode {
                 () -> setBroken.accept(false));
     }
 
+    /** Turns the machine off, and replaces its volume by an empty one. */
+    public SimNode loseDisk() {
+        vanish();
+        sim.note("destroy the disk of " + name);
+        disk().destroy();
+        daemons.stream().filter(Daemon::keepsDisk).forEach(daemon -> daemon.diskLostNs = sim.world.nowNs());
+        return this;
+    }
+
+    boolean hasRun() {
+        return !daemons.isEmpty();
+    }
+
     boolean isSidecar() {
         return "sidecar".equals(settings.get("node.role"));
     }

@@ -256,7 +256,7 @@ public final class Simulation {
         return runUntil(condition, limit, POLL);
     }
 
-    private boolean runUntil(BooleanSupplier condition, Duration limit, Duration interval) {
+    boolean runUntil(BooleanSupplier condition, Duration limit, Duration interval) {
         long endNs = world.nowNs() + limit.toNanos();
         while (!condition.getAsBoolean()) {
             if (world.nowNs() >= endNs) {

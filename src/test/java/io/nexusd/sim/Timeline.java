@@ -108,6 +108,10 @@ final class Timeline {
         begin(kind, ip).end(world.nowNs());
     }
 
+    List<Span> spans() {
+        return spans;
+    }
+
     boolean hasSilentEnd() {
         return spans.stream()
                 .anyMatch(

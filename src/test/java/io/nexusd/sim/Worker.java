@@ -5,6 +5,8 @@ import io.nexusd.client.Subscribe;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -17,14 +19,20 @@ public final class Worker {
      *
      * @param holders the daemons that had the job at its start; empty for its first run
      */
-    record Run(String worker, Daemon at, long startNs, long endNs, List<Daemon> holders) {}
+    record Run(String worker, Daemon at, long startNs, long endNs, List<Daemon> holders) {
+        @Override
+        public String toString() {
+            return String.format(
+                    Locale.ROOT, "%s at %s from %.4f to %.4f %s", worker, at, startNs / 1e9, endNs / 1e9, holders);
+        }
+    }
 
     private final Simulation sim;
     private final Application application;
     private final Ledger.Group group;
     private final List<Publication> started = new ArrayList<>();
     private final List<Publication> done = new ArrayList<>();
-    private Duration jobTime = Duration.ofMillis(1);
+    private Function<Publication, Duration> jobTime = job -> Duration.ofMillis(1);
     private Predicate<Publication> fails = job -> false;
     private Predicate<Publication> isHopeless = job -> false;
 
@@ -45,6 +53,10 @@ public final class Worker {
 
     /** Sets the time of later jobs; the default is a millisecond. */
     public Worker takes(Duration time) {
+        return takes(job -> time);
+    }
+
+    Worker takes(Function<Publication, Duration> time) {
         jobTime = time;
         return this;
     }
@@ -61,27 +73,20 @@ public final class Worker {
         return this;
     }
 
-    private List<Daemon> holders(Publication job) {
-
-        return sim.daemons.values().stream()
-                .filter(daemon -> daemon.end == null
-                        && Contents.of(sim, daemon).messages().contains(job))
-                .toList();
-    }
-
     private void onJob(ReceivedMessage message) {
         Publication job = sim.ledger.onArrival(message);
         long startNs = sim.world.nowNs();
+        long timeNs = jobTime.apply(job).toNanos();
         started.add(job);
         List<Run> runs = group.runs.computeIfAbsent(job, first -> new ArrayList<>());
         Run run = new Run(
                 application.host.name(),
                 application.daemon(),
                 startNs,
-                startNs + jobTime.toNanos(),
-                runs.isEmpty() ? List.of() : holders(job));
+                startNs + timeNs,
+                runs.isEmpty() ? List.of() : Contents.holders(sim, job));
         runs.add(run);
-        application.host.after(jobTime.toNanos(), () -> {
+        application.host.after(timeNs, () -> {
             if (isHopeless.test(job)) {
                 message.giveUp();
             } else if (fails.test(job)) {

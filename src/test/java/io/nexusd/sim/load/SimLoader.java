@@ -2,7 +2,12 @@ package io.nexusd.sim.load;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URL;
+import java.util.Collections;
+import java.util.Enumeration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Loads a second copy of this project, Vert.x and Netty, in which clocks, random numbers and threads are those of the simulation. All other
@@ -16,6 +21,9 @@ public final class SimLoader extends ClassLoader {
 
     /** The replacements call what they replace. */
     private static final String UNCHANGED = "io.nexusd.sim.world.";
+
+    /** Each start of Vert.x looks for its services in all jars. */
+    private final Map<String, List<URL>> resources = new ConcurrentHashMap<>();
 
     private SimLoader() {
         super("simulation", SimLoader.class.getClassLoader());
@@ -46,5 +54,13 @@ public final class SimLoader extends ClassLoader {
         } catch (IOException e) {
             throw new ClassNotFoundException(name, e);
         }
+    }
+
+    @Override
+    public Enumeration<URL> getResources(String name) throws IOException {
+        if (!resources.containsKey(name)) {
+            resources.put(name, Collections.list(super.getResources(name)));
+        }
+        return Collections.enumeration(resources.get(name));
     }
 }

@@ -2,6 +2,7 @@ package io.nexusd.sim;
 
 import static java.time.Duration.ofMillis;
 
+import io.nexusd.sim.load.Simulated;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -9,25 +10,33 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Sequences of faults at the nodes that hold a message, at the moment of its confirmation and during its handovers. Faults without an aim hardly
- * ever meet these. Each sequence begins and ends with a whole mesh of at least three nodes.
- */
-final class AimedFaults {
-    private final Simulation sim;
-    private final Random random;
-    private final List<SimNode> nodes;
+/** Ends of the nodes that hold a message, at the moment of its confirmation and during its handovers. */
+@Simulated
+class HolderFaultsSimulationTest {
+    private Simulation sim;
+    private Random random;
+    private List<SimNode> nodes;
 
-    AimedFaults(Simulation sim, long seed) {
-        this.sim = sim;
+    private void start(long seed, Simulation mesh) {
+        sim = mesh.up();
         random = Seeds.random(seed);
-        nodes = new ArrayList<>(sim.nodes().stream().filter(SimNode::isUp).toList());
+        nodes = new ArrayList<>(sim.nodes());
     }
 
-    /** Runs all sequences in a random order; only one and that of the keys in a sparse mesh, which costs more. */
-    void run() {
+    @ParameterizedTest(name = "{1} sidecars, disks: {2}")
+    @CsvSource({"1, 0, false", "2, 0, true", "3, 2, true"})
+    void shouldKeepWhatAnEndingNodeHeld(long seed, int sidecars, boolean hasDisks) {
+        Simulation mesh = new Simulation(seed, 3 + sidecars)
+                .set("mqtt.port", SimNode.MQTT_PORT)
+                .declare("workers", "jobs/#")
+                .declare("later", RandomRun.UNATTENDED);
+        mesh.nodes().stream().skip(3).forEach(node -> node.set("node.role", "sidecar"));
         List<Runnable> sequences = new ArrayList<>(List.of(
                 this::endHoldersOfJobs,
                 this::endOwnerAtConfirmation,
@@ -38,24 +47,24 @@ final class AimedFaults {
                 this::replaceName,
                 this::drainNodeOfSession,
                 this::endNodeAfterAction));
-        if (!sim.isSparse()) {
-            sequences.add(this::endHoldersOfKeys);
-        }
-        if (sim.hasDisks()) {
+        if (hasDisks) {
+            mesh.select(0, 1, 2).forEach(node -> node.set("data.dir", "data"));
             sequences.add(this::losePower);
         }
-        if (nodes.stream().anyMatch(SimNode::isSidecar)) {
+        if (sidecars > 0) {
             sequences.add(this::endSidecarsAtConfirmation);
         }
-        Collections.shuffle(sequences, random);
-        for (Runnable sequence :
-                sim.isSparse() ? List.<Runnable>of(sequences.get(0), this::endHoldersOfKeys) : sequences) {
+        start(seed, mesh);
+        for (Runnable sequence : sequences) {
+            sim.run(Checker.SETTLE.plusSeconds(1));
             Collections.shuffle(nodes, random);
             sequence.run();
             sim.heal();
             restart();
-            sim.awaitMesh().run(Checker.SETTLE.plusSeconds(1));
+            sim.awaitMesh();
         }
+        sim.worker("later", RandomRun.UNATTENDED, 0);
+        sim.check();
     }
 
     /** Each holder ends when the mesh has had the time to replace the previous one. */
@@ -170,8 +179,16 @@ final class AimedFaults {
         jobs.check();
     }
 
+    static LongStream seeds() {
+        return Seeds.of(6);
+    }
+
     /** The holder of ids and order keys ends, or another node, or all, while jobs with options are in each stage. */
-    void endHoldersOfKeys() {
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void shouldKeepTheOptionsOfJobsWhileNodesEnd(long seed) {
+        boolean isSparse = seed % 5 == 0;
+        start(seed, JobDesk.mesh(seed, isSparse ? 7 : 3, seed % 2 == 0).set("mesh.full-mesh-limit", isSparse ? 2 : 32));
         JobsWithOptions jobs = new JobsWithOptions(sim, random);
         for (int left = 2; left > 0; left--) {
             SimNode holder = jobs.holder();
@@ -200,6 +217,7 @@ final class AimedFaults {
             sim.awaitMesh().run(Checker.SETTLE.plusSeconds(1));
         }
         jobs.check();
+        sim.check();
     }
 
     private void losePower() {

@@ -1,0 +1,99 @@
+package io.nexusd.sim;
+
+import io.nexusd.sim.Timeline.Kind;
+import io.nexusd.sim.Timeline.Span;
+import io.nexusd.sim.Worker.Run;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Why a job that is running or done may start again. The drain or kill of its owner, or of its worker's node, is no reason. */
+final class LeaseCauses {
+    private static final long SETTLE_NS = Checker.SETTLE.toNanos();
+
+    private final Timeline timeline;
+    private final Reach reach;
+    private final Excuses excuses;
+
+    LeaseCauses(Simulation sim, Reach reach, Excuses excuses) {
+        this.reach = reach;
+        this.excuses = excuses;
+        timeline = sim.timeline;
+    }
+
+    boolean explain(Ledger.Group group, Publication job, List<Run> earlier, Run next) {
+        Run last = earlier.get(earlier.size() - 1);
+        List<Daemon> holders = reach.daemons().stream()
+                .filter(daemon -> daemon.startNs <= next.startNs()
+                        && (next.holders().contains(daemon)
+                                || daemon.held.messages().contains(job)
+                                || daemon.equals(job.origin)))
+                .toList();
+        Predicate<Span> divides = span -> reach.isPartition(span)
+                && (span.touches(last.at().ip) || holders.stream().anyMatch(holder -> span.touches(holder.ip)));
+        long reportedNs = Math.min(next.startNs(), reportedNs(last, holders));
+        return excuses.apply(
+                        "repeated job: its worker failed during the lease",
+                        timeline.any(
+                                span -> span.touches(last.worker()), last.startNs() - Reach.IN_TRANSIT_NS, reportedNs))
+                || excuses.apply(
+                        "repeated job: a partition during the lease",
+                        timeline.any(divides, earlier.get(0).startNs() - SETTLE_NS, reportedNs))
+                || excuses.apply(
+                        "repeated job: its worker lost a second node before its claim", couldNotClaim(last, reportedNs))
+                || excuses.apply(
+                        "repeated job: it moved during a partition, and kept two owners",
+                        timeline.any(
+                                divides.and(span -> hasMoved(group, holders, span)),
+                                job.sentNs - SETTLE_NS,
+                                next.startNs()))
+                || excuses.apply(
+                        "repeated job: its owner was killed during a retry or move",
+                        holders.stream()
+                                .anyMatch(holder -> holder.wasKilled() && isEdited(group, holder.endNs, holder.endNs)))
+                || excuses.apply(
+                        "repeated job: a broken disk did not record its end",
+                        timeline.any(
+                                span -> span.kind == Kind.DISK
+                                        && reach.ended(span.fromNs, span.toNs + Reach.REDIAL_NS).stream()
+                                                .anyMatch(ended -> span.touches(ended.ip) || holders.contains(ended)),
+                                job.sentNs,
+                                reportedNs));
+    }
+
+    /** When owner and standby know the outcome of a run, after the failovers in between. */
+    private long reportedNs(Run run, List<Daemon> holders) {
+        long reportedNs = reach.arrivalNs(run.endNs());
+        return reach.ended(run.startNs(), reportedNs).stream()
+                .filter(ended -> ended.equals(run.at()) || holders.contains(ended))
+                .mapToLong(ended -> ended.endNs + SETTLE_NS)
+                .reduce(reportedNs, Math::max);
+    }
+
+    /** A client needs seconds for each silent node that it tries, and a job waits only for one. */
+    private boolean couldNotClaim(Run run, long untilNs) {
+        Daemon left = run.at();
+        return left.stopNs <= untilNs
+                && (timeline.any(span -> span.kind == Kind.PAUSE, left.stopNs, untilNs)
+                        || reach.daemons().stream()
+                                .anyMatch(other -> !other.equals(left)
+                                        && other.stopNs <= untilNs
+                                        && (other.end == Kind.VANISH ? reach.restartNs(other) : other.endNs)
+                                                >= left.stopNs)
+                        || reach.daemons().stream()
+                                .noneMatch(other -> other.startNs < left.stopNs && other.stopNs > untilNs));
+    }
+
+    /** After a partition, a standby gives a job back only to the process from which it took it, and under the same number. */
+    private boolean hasMoved(Ledger.Group group, List<Daemon> holders, Span partition) {
+        long mergedNs = partition.toNs + SETTLE_NS;
+        return isEdited(group, partition.fromNs, mergedNs)
+                || holders.stream()
+                        .anyMatch(holder -> holder.stopNs <= mergedNs
+                                && (holder.hasDisk ? reach.restartNs(holder) : holder.endNs) + SETTLE_NS
+                                        >= partition.fromNs);
+    }
+
+    private static boolean isEdited(Ledger.Group group, long fromNs, long toNs) {
+        return group.edits.stream().anyMatch(edit -> edit.overlaps(fromNs, toNs));
+    }
+}
