@@ -10,7 +10,7 @@ import java.time.Duration;
  * sidecars carry nothing else, and batches take other branches. Used by {@code bin/nexusd-archive}.
  */
 final class TrafficTraining {
-    /** The JVM keeps the profile of a method that was called some thousand times. */
+    /** Enough for the methods that run once in many messages. */
     private static final int ROUNDS = 8_000;
 
     private static final int ROUNDS_PER_JOB = 4;
