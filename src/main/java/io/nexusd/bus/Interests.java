@@ -28,6 +28,10 @@ public final class Interests {
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
     public static final Address<Unsubscribe> UNSUBSCRIBE = new Address<>("interests.unsubscribe");
 
+    /** A local subscription has begun or ceased to depend on the history. */
+    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
+    public static final Address<HistoryUse> HISTORY_USE = new Address<>("interests.history-use");
+
     /**
      * Requests the messages that a resumed subscription has missed. The reply covers every message that was routed before it; messages
      * that are routed later are delivered after it.
@@ -220,4 +224,7 @@ public final class Interests {
             filters = List.copyOf(filters);
         }
     }
+
+    /** Whether the subscription with this handle may resume from the history. */
+    public record HistoryUse(long handle, boolean isNeeded) {}
 }

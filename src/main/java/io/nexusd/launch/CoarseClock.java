@@ -7,8 +7,8 @@ import io.micrometer.core.instrument.Clock;
  * time of a message. Here the wall time is updated by {@link #tick}; measured durations stay exact.
  */
 final class CoarseClock implements Clock {
-    /** The interval at which {@link #tick} has to be called. */
-    static final long TICK_MS = 1000;
+    /** The interval at which {@link #tick} has to be called. Histograms rotate once a minute. */
+    static final long TICK_MS = 10_000;
 
     /** Written by one timer, read on every event loop. */
     private volatile long wallMs = System.currentTimeMillis();

@@ -115,9 +115,14 @@ final class LogStream extends OutputStream {
     private void writeAll() {
         ByteArrayOutputStream batch = new ByteArrayOutputStream(BATCH_BYTES);
         Entry left = null;
+        boolean isQuiet = true;
         while (true) {
             try {
-                Entry next = left != null ? left : queue.poll(REPORT_INTERVAL_NS, TimeUnit.NANOSECONDS);
+                // A line may be counted as dropped just after the last write, so one timed wait follows it.
+                Entry next = left != null
+                        ? left
+                        : isQuiet ? queue.take() : queue.poll(REPORT_INTERVAL_NS, TimeUnit.NANOSECONDS);
+                isQuiet = next == null;
                 left = null;
                 if (next != null) {
                     left = writeBatch(batch, next);

@@ -1,6 +1,7 @@
 package io.nexusd.launch;
 
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.nexusd.bus.AlignedTimer;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Configuration;
 import io.nexusd.bus.Lifecycle;
@@ -139,7 +140,7 @@ public final class Node implements ProcessSignals.Running {
                 .withMetrics(new ConnectionMeters.Factory(new MicrometerMetricsFactory(registry)))
                 .withTransport(connections)
                 .build();
-        vertx.setPeriodic(CoarseClock.TICK_MS, timer -> clock.tick());
+        vertx.runOnContext(v -> new AlignedTimer(vertx, clock::tick).every(CoarseClock.TICK_MS));
         NodeId id = SidecarCertificates.ownPrincipal(config.security().tls())
                 .map(SidecarCertificates::newId)
                 .orElseGet(NodeId::random);

@@ -1,5 +1,6 @@
 package io.nexusd.core.cluster;
 
+import io.nexusd.bus.AlignedTimer;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Gossip;
 import io.nexusd.bus.Lifecycle;
@@ -41,9 +42,6 @@ public final class NoteExchange {
     private static final long POLL_MS = 20;
     private static final long TICK_MS = 1000;
 
-    /** Ticks run too rarely to be compiled, and in one turn they would delay messages by a millisecond. */
-    private static final long TICK_SPACING_MS = 4;
-
     /** One of the protocols. */
     public interface Protocol {
         /** Gets every note, and ignores the kinds of other protocols. */
@@ -69,7 +67,7 @@ public final class NoteExchange {
             return false;
         }
 
-        /** Called once a second. */
+        /** Called once a second, also on an idle node: protocols take a longer silence for a freeze of the process. */
         default void tick() {}
     }
 
@@ -161,15 +159,20 @@ public final class NoteExchange {
         bus.on(Links.LOCAL_HEARTBEAT, own -> peers.locate(own.self()));
         bus.on(Links.PROSPECT, peers.joining()::setProspect);
         bus.on(Lifecycle.FIRST_ROUND_DONE, peers.joining()::onFirstRoundDone);
-        long firstMs = TICK_MS;
+        new AlignedTimer(vertx, this::tick).every(TICK_MS);
+    }
+
+    private void tick() {
+        wake();
         for (Protocol protocol : protocols) {
-            vertx.setPeriodic(firstMs, TICK_MS, timer -> protocol.tick());
-            firstMs += TICK_SPACING_MS;
+            try {
+                protocol.tick();
+            } catch (RuntimeException e) {
+                LOG.error(
+                        "periodic work failed protocol={}", protocol.getClass().getSimpleName(), e);
+            }
         }
-        vertx.setPeriodic(firstMs, TICK_MS, timer -> {
-            peers.waves().tick();
-            wake();
-        });
+        peers.waves().tick();
     }
 
     private void onDialed(NodeId peer, boolean isRefused) {

@@ -1,5 +1,6 @@
 package io.nexusd.core.routing;
 
+import io.nexusd.bus.AlignedTimer;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Interests;
 import io.nexusd.bus.Lifecycle;
@@ -88,7 +89,7 @@ public final class RouterVerticle extends VerticleBase {
 
     private Confirmations confirmations;
     private GroupMessages groupMessages;
-    private long reaperTimer;
+    private AlignedTimer reaper;
 
     /**
      * Creates the router of a node.
@@ -174,6 +175,9 @@ public final class RouterVerticle extends VerticleBase {
         dispatch = new Dispatch(routes, history, replay.node()::append, jobs, startupReplay, retained, this::onRouted);
 
         subscriptions.listen();
+        if (settings.node().role() == Settings.Role.SIDECAR) {
+            history.keepOnlyFor(subscriptions::needHistory);
+        }
         new RoutingInspector(vertx, routes, subscriptions.interest(), history, retainedStore, jobs, unreachable)
                 .answerOn(bus, tap);
 
@@ -200,7 +204,8 @@ public final class RouterVerticle extends VerticleBase {
             }
         });
         listenToDrain(roaming);
-        scheduleReaper(settings.delivery().ttlReaperIntervalMs());
+        reaper = new AlignedTimer(vertx, this::reap);
+        reaper.every(settings.delivery().ttlReaperIntervalMs());
         return jobs.restore()
                 .compose(v -> roaming.restore())
                 .compose(v -> retained.load(
@@ -298,13 +303,8 @@ public final class RouterVerticle extends VerticleBase {
     }
 
     private void apply(Settings changed) {
-        int reaperIntervalMs = changed.delivery().ttlReaperIntervalMs();
-        boolean isReaperChanged = settings.delivery().ttlReaperIntervalMs() != reaperIntervalMs;
         settings = changed;
-        if (isReaperChanged) {
-            vertx.cancelTimer(reaperTimer);
-            scheduleReaper(reaperIntervalMs);
-        }
+        reaper.every(changed.delivery().ttlReaperIntervalMs());
         replay.apply(changed);
         jobs.apply(changed);
         topicMeters.setLimit(changed.metrics().topics());
@@ -320,13 +320,10 @@ public final class RouterVerticle extends VerticleBase {
                 EventSize.limit(changed.app().maxPayloadBytes()));
     }
 
-    private void scheduleReaper(int intervalMs) {
-        reaperTimer = vertx.setTimer(intervalMs, timer -> {
-            long nowNs = System.nanoTime();
-            history.reap(nowNs);
-            retained.reap(nowNs);
-            scheduleReaper(settings.delivery().ttlReaperIntervalMs());
-        });
+    private void reap() {
+        long nowNs = System.nanoTime();
+        history.reap(nowNs);
+        retained.reap(nowNs);
     }
 
     private void onRouted(Envelope envelope, boolean fromPeer, int subscriptions, int peers) {

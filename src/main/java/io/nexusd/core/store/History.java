@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 
 /**
  * The last messages of the topics in which this node has interest, numbered per topic from 1, as a view of a {@link Store}. Bounded by
@@ -24,6 +25,8 @@ public final class History {
 
     /** The end of an id has its random digits. */
     private static final int HASHED_ID_CHARS = 6;
+    /** Up to this size every message is kept, which covers those in transit when a stream breaks. */
+    static final int UNCONDITIONAL_BYTES = 1 << 20;
 
     private final Store store;
     private final Topics topics;
@@ -36,6 +39,7 @@ public final class History {
     /** No topic that was used before this one has messages. */
     private int oldestFilled = RecentTopics.NONE;
 
+    private Predicate<String> isNeeded = topic -> true;
     private int messagesPerTopic;
     private long maxBytes;
     private long bytes;
@@ -67,7 +71,7 @@ public final class History {
         long sequence = ++topic.lastSequence;
         positions++;
         int size = envelope.memoryBytes();
-        if (messagesPerTopic > 0 && size <= maxBytes) {
+        if (messagesPerTopic > 0 && size <= maxBytes && admit(topic, envelope)) {
             if (topic.historySize() == messagesPerTopic) {
                 dropOldest(topic);
             }
@@ -85,6 +89,23 @@ public final class History {
             removeExcessTopics();
         }
         return sequence;
+    }
+
+    /** Lets the history grow beyond {@link #UNCONDITIONAL_BYTES} only by messages on these topics, and by those that no origin log has. */
+    public void keepOnlyFor(Predicate<String> neededTopics) {
+        isNeeded = neededTopics;
+    }
+
+    /** A message that is not needed only replaces older ones of its topic, of twice its size, so that the history shrinks again. */
+    private boolean admit(StoredTopic topic, Envelope message) {
+        if (bytes <= UNCONDITIONAL_BYTES || message.number() == 0 || isNeeded.test(topic.name)) {
+            return true;
+        }
+        long targetBytes = Math.max(UNCONDITIONAL_BYTES, bytes - 2L * message.memoryBytes());
+        while (bytes > targetBytes && topic.historySize() > 0) {
+            dropOldest(topic);
+        }
+        return bytes <= targetBytes;
     }
 
     private void use(StoredTopic topic) {

@@ -1,6 +1,7 @@
 package io.nexusd.frontend.admin;
 
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.nexusd.bus.AlignedTimer;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Configuration;
 import io.nexusd.bus.Lifecycle;
@@ -120,7 +121,7 @@ public final class AdminVerticle extends VerticleBase {
         console = new ConsoleFrontend(vertx, bus, inspector, operations, () -> settings, () -> security, audit);
         summary = new OwnSummary(vertx, bus, meters, readiness::isReady);
         new SurveyService(vertx, bus, summary, operations).listen();
-        callTheRoll();
+        new AlignedTimer(vertx, this::callTheRoll).every(PING_INTERVAL_MS);
         listener = new RebindableListener(
                 vertx,
                 bus,
@@ -159,14 +160,10 @@ public final class AdminVerticle extends VerticleBase {
     }
 
     private void callTheRoll() {
-        // Not a periodic timer: after a pause of the process that one would fire several times at once.
-        vertx.setTimer(PING_INTERVAL_MS, timer -> {
-            watchdog.called();
-            onStuck(watchdog.stuck());
-            bus.publish(Lifecycle.PING);
-            summary.tick();
-            callTheRoll();
-        });
+        watchdog.called();
+        onStuck(watchdog.stuck());
+        bus.publish(Lifecycle.PING);
+        summary.tick();
     }
 
     private void onStuck(List<String> stuck) {

@@ -160,11 +160,6 @@ final class ConnectionWorker {
         });
     }
 
-    /** Ends the streams whose credentials have expired. */
-    void judgeExpiry() {
-        loop.execute(calls::judgeExpiry);
-    }
-
     /** Runs a test of the open calls on this event loop. */
     Future<Boolean> test(Predicate<Admission> test) {
         return Future.future(result -> loop.execute(() -> result.complete(test.test(calls.admission()))));

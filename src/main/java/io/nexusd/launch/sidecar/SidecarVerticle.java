@@ -49,7 +49,6 @@ import java.util.function.Predicate;
  * publishes and subscriptions to the router.
  */
 public final class SidecarVerticle extends VerticleBase {
-    private static final long EXPIRY_CHECK_MS = 1000;
 
     private final Bus bus;
     private final NodeId self;
@@ -106,7 +105,7 @@ public final class SidecarVerticle extends VerticleBase {
         bus.on(
                 Lifecycle.CONFIG_CHANGED,
                 changed -> apply(changed.after(), changed.security().access()));
-        vertx.setPeriodic(EXPIRY_CHECK_MS, timer -> workers.forEach(ConnectionWorker::judgeExpiry));
+
         ConnectionWorker.Shared shared = new ConnectionWorker.Shared(
                 vertx, bus, self, admin, audit, newestId, methods, new Subscriptions(sessions, EventLoops.on(context)));
         int processors = Runtime.getRuntime().availableProcessors();

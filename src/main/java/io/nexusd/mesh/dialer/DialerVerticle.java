@@ -1,5 +1,6 @@
 package io.nexusd.mesh.dialer;
 
+import io.nexusd.bus.AlignedTimer;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Gossip;
 import io.nexusd.bus.Inspection;
@@ -58,9 +59,6 @@ public final class DialerVerticle extends VerticleBase {
     /** The longest wait between two dials of a draining node, whose successors or peers may appear at any moment. */
     private static final int DRAINING_RETRY_MS = 500;
 
-    /** The links are checked this long after each heartbeat, so that messages pass between the two. */
-    private static final int CHECK_DELAY_MS = 4;
-
     private final Bus bus;
     private Settings settings;
     private TlsSettings tls;
@@ -80,7 +78,7 @@ public final class DialerVerticle extends VerticleBase {
     private PeerConnector connector;
     private DialScheduler scheduler;
     private ConfiguredPeers configured;
-    private long reapTimer;
+    private AlignedTimer reaper;
     /** Null before the first heartbeat. */
     private LocalHeartbeat heartbeat;
     /** Read by metrics scrapes on other threads. */
@@ -145,7 +143,8 @@ public final class DialerVerticle extends VerticleBase {
         subscribe();
         answerQueries();
         meters.gauge(MeterId.MESSAGES_QUEUED, waiting, "links");
-        reapAfter(settings.delivery().ttlReaperIntervalMs());
+        reaper = new AlignedTimer(vertx, this::reap);
+        reaper.every(settings.delivery().ttlReaperIntervalMs());
         configured.start();
         publishProspect();
         limitInitialRound();
@@ -337,10 +336,7 @@ public final class DialerVerticle extends VerticleBase {
         Settings before = settings;
         Settings.Peers peers = changed.peers();
         settings = changed;
-        if (before.delivery().ttlReaperIntervalMs() != changed.delivery().ttlReaperIntervalMs()) {
-            vertx.cancelTimer(reapTimer);
-            reapAfter(changed.delivery().ttlReaperIntervalMs());
-        }
+        reaper.every(changed.delivery().ttlReaperIntervalMs());
         channels.applyLimits();
         connector.apply(changed, changedTls);
         if (!changedTls.equals(tls)) {
@@ -365,14 +361,11 @@ public final class DialerVerticle extends VerticleBase {
             channels.links().forEach(link -> link.sendIdentity(local));
         }
         channels.links().forEach(link -> link.sendHeartbeat(local));
-        vertx.setTimer(CHECK_DELAY_MS, timer -> {
-            supervisor.onLocalHeartbeat(heartbeat);
-            policyFeed.ifPresent(PolicyFeed::tick);
-            memberLinks.tick();
-            publishProspect();
-        });
+        supervisor.onLocalHeartbeat(local);
+        policyFeed.ifPresent(PolicyFeed::tick);
+        memberLinks.tick();
+        publishProspect();
         if (before == null) {
-            publishProspect();
             scheduler.dialDue();
         }
     }
@@ -502,12 +495,9 @@ public final class DialerVerticle extends VerticleBase {
         }
     }
 
-    private void reapAfter(int intervalMs) {
-        reapTimer = vertx.setTimer(intervalMs, timer -> {
-            channels.reap(System.nanoTime());
-            waiting.set(channels.waiting());
-            reapAfter(settings.delivery().ttlReaperIntervalMs());
-        });
+    private void reap() {
+        channels.reap(System.nanoTime());
+        waiting.set(channels.waiting());
     }
 
     /**

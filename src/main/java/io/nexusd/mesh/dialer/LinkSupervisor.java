@@ -35,6 +35,10 @@ final class LinkSupervisor {
 
     /** Timeout of an attempt to renew a link. Each attempt is a new connection, so its first packet is sent at once. */
     private static final int RENEW_TIMEOUT_MS = 1_000;
+    /** An event loop that is later than this would not finish a renewal in time, and may itself be the cause of the silence. */
+    private static final long LATE_MS = 500;
+    /** The heartbeats in a row that must be on time before silent links are renewed. */
+    private static final int PUNCTUAL_HEARTBEATS = 3;
 
     /** A link is renewed this long before the certificate of the peer expires. */
     private static final long BEFORE_EXPIRY_MS = 10_000;
@@ -63,6 +67,7 @@ final class LinkSupervisor {
     private LocalHeartbeat heartbeat;
 
     private long lastReportMonoMs;
+    private long punctualHeartbeats;
     private boolean stopped;
 
     LinkSupervisor(
@@ -87,8 +92,13 @@ final class LinkSupervisor {
     /** Checks all links. To be called after each heartbeat of this node. */
     void onLocalHeartbeat(LocalHeartbeat local) {
         heartbeat = local;
+        boolean isLate = MonotonicClock.nowMs() - lastReportMonoMs
+                > settings.get().discovery().beaconIntervalMs() + LATE_MS;
         reportActivity();
-        suspected.forEach(this::renew);
+        punctualHeartbeats = isLate ? 0 : punctualHeartbeats + 1;
+        if (punctualHeartbeats >= PUNCTUAL_HEARTBEATS) {
+            suspected.forEach(this::renew);
+        }
         renewOutdated();
     }
 
@@ -142,7 +152,6 @@ final class LinkSupervisor {
     void onSuspected(PeerSuspected peer) {
         if (peer.suspected()) {
             suspected.add(peer.id());
-            renew(peer.id());
         } else {
             suspected.remove(peer.id());
         }

@@ -68,7 +68,7 @@ final class GossipNode {
         neighbourhood = new Neighbourhood(own, members);
         probes = new Probes(members, neighbourhood, queue, lag, random);
         detector = new FailureDetector(own, members, table, neighbourhood, probes, queue, lag);
-        silentLinks = new SilentLinks(members, table);
+        silentLinks = new SilentLinks(members, table, lag);
         plan = new NeighbourPlan(members, table, neighbourhood, detector);
         memberRumours = new MemberRumours(own, members, table, detector, queue);
         confirmations = new Confirmations(self.id(), members, queue, lag);
@@ -107,6 +107,7 @@ final class GossipNode {
 
     /** Sets what the heartbeats of this node state. */
     List<MembershipEvent> describe(NodeIdentity identity, long configHash, boolean leaving, long nowMonoMs) {
+        lag.onHeartbeat(nowMonoMs);
         boolean isLeavingNow = leaving && !own.isLeaving();
         if (own.describe(identity, configHash, leaving) || isLeavingNow) {
             own.introduction().forEach(queue::spread);
@@ -196,6 +197,7 @@ final class GossipNode {
 
     List<MembershipEvent> onLinksRead(Gossip.LinksRead report, long nowMonoMs, long nowWallMs) {
         List<MembershipEvent> events = new ArrayList<>();
+        lag.onLinksRead();
         silentLinks.onReport(report, nowMonoMs, events);
         report.links().forEach(read -> events.addAll(table.onActivity(read.id(), read.agoMs(), nowMonoMs, nowWallMs)));
         return finish(events, nowMonoMs);

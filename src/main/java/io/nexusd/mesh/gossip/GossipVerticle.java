@@ -1,5 +1,6 @@
 package io.nexusd.mesh.gossip;
 
+import io.nexusd.bus.AlignedTimer;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Configuration;
 import io.nexusd.bus.Gossip;
@@ -107,11 +108,12 @@ public final class GossipVerticle extends VerticleBase {
 
     private String certificateName;
 
-    private long tickTimer;
+    private AlignedTimer ticks;
+    private AlignedTimer heartbeats;
+    private AlignedTimer addressRefresh;
     private boolean leaving;
     private boolean changingCluster;
     private boolean heartbeatScheduled;
-    private long ticks;
 
     public GossipVerticle(
             Bus bus, Settings settings, TlsSettings tls, NodeId self, String version, long startedAtMs, Meters meters) {
@@ -143,6 +145,9 @@ public final class GossipVerticle extends VerticleBase {
         members = node.members();
         withoutRules = new MembersWithoutRules(bus, members);
         fetcher = new PeerFetcher(bus, meters, node, this::apply);
+        ticks = new AlignedTimer(vertx, this::tick);
+        heartbeats = new AlignedTimer(vertx, this::beat);
+        addressRefresh = new AlignedTimer(vertx, this::findHost);
         configure();
         subscribeToLifecycle();
         subscribeToLinks();
@@ -150,25 +155,24 @@ public final class GossipVerticle extends VerticleBase {
         bus.answer(Links.MEMBERS, () -> Future.succeededFuture(knownMembers()));
         bus.answer(Membership.AWAIT_INTEREST, waits::await);
         bus.answer(Membership.PEERS, () -> Future.succeededFuture(new Peers(identity(), node.views())));
-        startTicking();
-        vertx.setPeriodic(ADDRESS_REFRESH_MS, timer -> findHost());
+
         return findHost();
     }
 
-    private void startTicking() {
-        int intervalMs = settings.discovery().beaconIntervalMs();
-        long tickMs = Math.max(1, intervalMs / TICKS_PER_INTERVAL);
-        tickTimer = vertx.setPeriodic(tickMs, timer -> {
-            apply(node.tick(tickMs, MonotonicClock.nowMs()));
-            reportWrongAddresses();
-            ticks++;
-            if (ticks % TICKS_PER_INTERVAL == 0) {
-                boolean guardsMesh =
-                        role == Settings.Role.SERVER && !settings.acl().file().isEmpty();
-                withoutRules.check(guardsMesh ? configDrift.differingHashes() : Map.of());
-                publishHeartbeat();
-            }
-        });
+    private long tickMs() {
+        return Math.max(1, settings.discovery().beaconIntervalMs() / TICKS_PER_INTERVAL);
+    }
+
+    private void tick() {
+        apply(node.tick(tickMs(), MonotonicClock.nowMs()));
+        reportWrongAddresses();
+    }
+
+    private void beat() {
+        boolean guardsMesh =
+                role == Settings.Role.SERVER && !settings.acl().file().isEmpty();
+        withoutRules.check(guardsMesh ? configDrift.differingHashes() : Map.of());
+        publishHeartbeat();
     }
 
     private void subscribeToLifecycle() {
@@ -261,6 +265,8 @@ public final class GossipVerticle extends VerticleBase {
 
     private void configure() {
         Settings.Discovery discovery = settings.discovery();
+        ticks.every(tickMs());
+        heartbeats.every(discovery.beaconIntervalMs());
         apply(node.configure(
                 discovery.beaconIntervalMs(),
                 discovery.peerTimeoutMs(),
@@ -269,14 +275,8 @@ public final class GossipVerticle extends VerticleBase {
     }
 
     private void onConfigChanged(Settings changed) {
-        Settings.Discovery before = settings.discovery();
-        Settings.Discovery discovery = changed.discovery();
         settings = changed;
         configure();
-        if (before.beaconIntervalMs() != discovery.beaconIntervalMs()) {
-            vertx.cancelTimer(tickTimer);
-            startTicking();
-        }
         changeCluster();
         findHost();
         // The next regular heartbeat may be an hour away.
@@ -334,6 +334,11 @@ public final class GossipVerticle extends VerticleBase {
 
     private Future<?> findHost() {
         return vertx.executeBlocking(() -> AdvertisedHost.find(settings)).onSuccess(found -> {
+            if (found.isConfigured()) {
+                addressRefresh.stop();
+            } else {
+                addressRefresh.every(ADDRESS_REFRESH_MS);
+            }
             ownHost.setFound(found);
             updateHost();
         });

@@ -113,6 +113,10 @@ final class Probes {
             queue.tell(asker, Rumours.probeResult(target, member != null));
             return;
         }
+        if (lag.isStarved()) {
+            // Its denial would prove nothing, and the link would add to its load.
+            return;
+        }
         queue.tell(target, Rumour.newBuilder().setPing(true).build());
         helping.computeIfAbsent(target, id -> new Helping(lag.awakeMs(), new LinkedHashSet<>()))
                 .askers()

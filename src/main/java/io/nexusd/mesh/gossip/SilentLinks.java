@@ -17,12 +17,14 @@ final class SilentLinks {
 
     private final Members members;
     private final MemberTable table;
+    private final OwnLag lag;
     /** Bounded by the dialer. */
     private final Map<NodeId, Long> silentMsByLink = new LinkedHashMap<>();
 
     private long reportMonoMs = Long.MIN_VALUE / 2;
 
-    SilentLinks(Members members, MemberTable table) {
+    SilentLinks(Members members, MemberTable table, OwnLag lag) {
+        this.lag = lag;
         this.members = members;
         this.table = table;
     }
@@ -36,7 +38,8 @@ final class SilentLinks {
     }
 
     void onReport(Gossip.LinksRead report, long nowMonoMs, List<MembershipEvent> events) {
-        long stepMs = Math.min(nowMonoMs - reportMonoMs, table.beaconIntervalMs());
+        long stepMs = Math.min(nowMonoMs - reportMonoMs, table.beaconIntervalMs())
+                / (lag.isStarved() ? OwnLag.MAX_PATIENCE : 1);
         reportMonoMs = nowMonoMs;
         silentMsByLink.replaceAll((id, silentMs) -> silentMs + stepMs);
         report.links().forEach(read -> silentMsByLink.put(read.id(), Math.min(read.agoMs(), stepMs)));

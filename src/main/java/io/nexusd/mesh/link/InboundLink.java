@@ -402,6 +402,7 @@ final class InboundLink {
                 transit.measure(received.roundTripUs().getAsLong() * 1000, sentNs, nowNs);
             }
             transit.ofFrame(sentNs, nowNs);
+            reportedMonoMs = heardMonoMs;
             shared.bus().publish(Links.HEARTBEAT_RECEIVED, received);
         } catch (IllegalArgumentException e) {
             throw new GrpcStatusException(GrpcStatus.INVALID_ARGUMENT, "heartbeat: " + e.getMessage());

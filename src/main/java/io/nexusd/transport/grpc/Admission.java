@@ -1,6 +1,7 @@
 package io.nexusd.transport.grpc;
 
 import io.netty.channel.Channel;
+import io.nexusd.bus.AlignedTimer;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
@@ -23,11 +24,14 @@ import java.util.function.Supplier;
  */
 public final class Admission {
     private static final int DELAY_MS = 1000;
+    private static final long EXPIRY_CHECK_MS = 1000;
 
     private final Supplier<Access> access;
     private final Audit audit;
     private final OpenCalls openCalls;
     private final FailedAuthentications failures = new FailedAuthentications();
+    /** Null until a call has a credential that can expire. */
+    private AlignedTimer expiryChecks;
 
     Admission(Supplier<Access> access, Audit audit) {
         this.access = access;
@@ -125,6 +129,9 @@ public final class Admission {
     /** Remembers a call whose token can be renewed under an id; null for none. */
     void remember(Caller caller, Requirement requirement, String streamId, OpenCall call) {
         openCalls.add(caller, requirement, streamId == null ? "" : StreamKeys.of(caller, streamId), call);
+        if (access.get().canExpire(caller)) {
+            watchExpiry();
+        }
     }
 
     /** Whether a stream with one of the {@link StreamKeys} is open on this event loop. */
@@ -134,6 +141,9 @@ public final class Admission {
 
     /** Gives a stream of this event loop the credential of a caller; returns whether it did. */
     public boolean renew(String key, Caller caller) {
+        if (access.get().canExpire(caller)) {
+            watchExpiry();
+        }
         return openCalls.renew(key, caller, access.get());
     }
 
@@ -145,12 +155,18 @@ public final class Admission {
     /** Ends the open calls whose callers would be refused now. */
     void judge() {
         openCalls.judge(access.get());
+        if (openCalls.canExpire(access.get())) {
+            watchExpiry();
+        } else if (expiryChecks != null) {
+            expiryChecks.stop();
+        }
     }
 
-    /** Ends the open calls whose credentials have expired. */
-    void judgeExpiry() {
-        if (openCalls.canExpire(access.get())) {
-            judge();
+    /** Checks the open calls periodically, while one of their credentials can expire. */
+    private void watchExpiry() {
+        if (expiryChecks == null) {
+            expiryChecks = new AlignedTimer(Vertx.currentContext().owner(), this::judge);
         }
+        expiryChecks.every(EXPIRY_CHECK_MS);
     }
 }

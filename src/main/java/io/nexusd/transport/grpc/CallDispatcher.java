@@ -142,11 +142,6 @@ public final class CallDispatcher {
         admission.judge();
     }
 
-    /** Ends the open streams whose credentials have expired. To be called periodically. */
-    public void judgeExpiry() {
-        admission.judgeExpiry();
-    }
-
     private void serve(Caller caller, HttpServerRequest request, RequestHead head, GrpcMethod method) {
         if (isAdministration(method.requirement())) {
             audit.administered(caller, method.name());

@@ -16,7 +16,8 @@ class SilentLinksTest {
     private static final NodeId B = new NodeId("b");
 
     private final Members members = new Members(SELF);
-    private final SilentLinks links = new SilentLinks(members, new MemberTable(members, SELF, 1_000, 5_000));
+    private final SilentLinks links =
+            new SilentLinks(members, new MemberTable(members, SELF, 1_000, 5_000), new OwnLag());
     private final List<MembershipEvent> events = new ArrayList<>();
     private long nowMs;
 

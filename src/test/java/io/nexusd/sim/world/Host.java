@@ -25,6 +25,9 @@ public final class Host implements Executor {
     final World world;
     long tasks;
     long socketWrites;
+    long wakeUps;
+    long dials;
+    long taskCostNs;
     final InetAddress address;
     final long bootNs;
     final int processors;
@@ -103,6 +106,12 @@ public final class Host implements Executor {
         isPaused = true;
     }
 
+    /** Makes each thread rest for this time for each of its tasks, as if it were short of CPU time. Zero ends that. */
+    public void throttle(Duration perTask) {
+        taskCostNs = perTask.toNanos();
+        loops.forEach(Loop::endRest);
+    }
+
     public void resume() {
         isPaused = false;
         loops.forEach(Loop::wake);
@@ -147,5 +156,15 @@ public final class Host implements Executor {
     /** The number of system calls that have written to its sockets. */
     public long socketWrites() {
         return socketWrites;
+    }
+
+    /** How often one of its threads has run after sleeping for a millisecond or more. */
+    public long wakeUps() {
+        return wakeUps;
+    }
+
+    /** The number of connections that it has tried to open. */
+    public long dials() {
+        return dials;
     }
 }

@@ -32,6 +32,8 @@ final class Loop extends AbstractScheduledEventExecutor implements EventLoop {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final Promise<Void> terminated = ImmediateEventExecutor.INSTANCE.newPromise();
     private long wakeNs = NEVER;
+    private long ranNs;
+    private long restEndNs;
 
     private final Ticker ticker = new Ticker() {
         @Override
@@ -95,10 +97,10 @@ final class Loop extends AbstractScheduledEventExecutor implements EventLoop {
 
     void wake() {
         long dueNs = readySockets.isEmpty() && tasks.isEmpty() ? nextScheduledTaskDeadlineNanos() : world.nowNs();
-        if (dueNs < 0 || !host.isRunning() || wakeNs - dueNs <= MAX_WAKE_NS) {
+        if (dueNs < 0 || !host.isRunning() || wakeNs - Math.max(dueNs, restEndNs) <= MAX_WAKE_NS) {
             return;
         }
-        long atNs = dueNs + world.timing.nextLong(MAX_WAKE_NS);
+        long atNs = Math.max(dueNs, restEndNs) + world.timing.nextLong(MAX_WAKE_NS);
         wakeNs = atNs;
         world.after(atNs - world.nowNs(), () -> {
             if (wakeNs == atNs) {
@@ -108,7 +110,14 @@ final class Loop extends AbstractScheduledEventExecutor implements EventLoop {
         });
     }
 
+    void endRest() {
+        restEndNs = 0;
+        wake();
+    }
+
     private Void turn() {
+        host.wakeUps += world.nowNs() - ranNs >= World.MS ? 1 : 0;
+        ranNs = world.nowNs();
         run(readySockets, readySockets.size());
         if (host.isRunning()) {
             fetchFromScheduledTaskQueue(tasks);
@@ -120,6 +129,9 @@ final class Loop extends AbstractScheduledEventExecutor implements EventLoop {
     private void run(Queue<Runnable> queue, int atMost) {
         for (int i = 0; i < atMost && !queue.isEmpty() && host.isRunning(); i++) {
             world.onTask();
+            if (host.taskCostNs > 0) {
+                restEndNs = Math.max(restEndNs, world.nowNs()) + host.taskCostNs;
+            }
             try {
                 queue.remove().run();
             } catch (RuntimeException e) {

@@ -237,6 +237,7 @@ final class SocketChannel extends AbstractChannel implements DuplexChannel {
                 return;
             }
             InetSocketAddress remote = (InetSocketAddress) to;
+            host.dials++;
             socket = new Socket(
                     host,
                     new InetSocketAddress(host.address, host.world.network().freePort()),

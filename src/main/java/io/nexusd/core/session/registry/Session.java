@@ -41,6 +41,7 @@ public final class Session {
     private SessionState state = new SessionState.Inactive();
     private boolean awaitsFlush;
     private boolean isIdle;
+    private Runnable onBusy = () -> {};
     /** Null until a sink sends the numbers of messages. */
     private EventCursor cursor;
 
@@ -243,6 +244,19 @@ public final class Session {
         mailbox.watch(writer.progress(), nowNs);
         charge();
         isIdle = mailbox.queued() == 0 && !mailbox.isCatchingUp() && writer.isSettled();
+        if (!isIdle() || mailbox.isBehind()) {
+            onBusy.run();
+        }
+    }
+
+    /** Sets what runs when a flush leaves work that depends on time. */
+    void onBusy(Runnable handler) {
+        onBusy = handler;
+    }
+
+    /** Whether a resume may depend on the history. With a position that is so only while it is detached, which can outlast the origin logs. */
+    boolean needsHistory() {
+        return !options().isShared() && (!options().positions() || (sink() == null && !mailbox.keepsMessages()));
     }
 
     /** Whether it streams, and had no message left at its last flush. Its periodic work is then not urgent. */

@@ -1,5 +1,6 @@
 package io.nexusd.core.session.registry;
 
+import io.nexusd.bus.AlignedTimer;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Interests;
 import io.nexusd.bus.Jobs;
@@ -50,6 +51,9 @@ import java.util.function.Supplier;
  */
 public final class SessionRegistry {
     private static final long TICK_MS = 250;
+    /** Idle sessions need only heartbeats and positions. */
+    private static final long IDLE_TICK_MS = 1000;
+
     private static final long NO_TIMER = -1;
     /** The largest number of ended subscriptions that are remembered. */
     private static final int MAX_ENDED = 1_000;
@@ -88,13 +92,17 @@ public final class SessionRegistry {
     private final Set<Session> held = new HashSet<>();
 
     private final Set<Session> attached = new HashSet<>();
+    private final Set<Session> historyUsers = new HashSet<>();
     /** The sessions that have received messages since the last flush, each once. */
     private final List<Session> unflushed = new ArrayList<>();
 
     private final List<Runnable> afterFlush = new ArrayList<>();
     private Sweep sweep = new Sweep(List.of());
     private long lastSerial;
-    private long tickTimer = NO_TIMER;
+    private final AlignedTimer ticks;
+    /** Whether a session has had pending work since the last complete sweep. */
+    private boolean wasBusy;
+
     private boolean flushScheduled;
     private final WideFlush wide = new WideFlush();
     private long wideTimer = NO_TIMER;
@@ -121,6 +129,7 @@ public final class SessionRegistry {
         this.quotas = new SessionQuotas(rules);
         this.flushListener = flushListener;
         backpressure = new BackpressureMonitor(vertx);
+        ticks = new AlignedTimer(vertx, this::tick);
         gauges = meters.subscribers().join();
         Context loop = vertx.getOrCreateContext();
         UnsentWrites writes = new UnsentWrites(
@@ -159,10 +168,13 @@ public final class SessionRegistry {
         byHandle.put(session.handle(), session);
         byId.put(Key.of(session), session);
         subscriptionMemory.put(session);
+        session.onBusy(this::tickOften);
         onStateChanged(session);
-        if (tickTimer == NO_TIMER) {
-            tickTimer = vertx.setPeriodic(TICK_MS, timer -> tick());
-        }
+    }
+
+    private void tickOften() {
+        wasBusy = true;
+        ticks.every(TICK_MS);
     }
 
     /** The numbers of the messages of a session, which begin when they are first needed. */
@@ -212,10 +224,9 @@ public final class SessionRegistry {
     }
 
     private void stopTicksIfIdle() {
-        if (byId.isEmpty() && memory.bytes() == 0 && tickTimer != NO_TIMER) {
+        if (byId.isEmpty() && memory.bytes() == 0) {
             // A timer would wake an idle node.
-            vertx.cancelTimer(tickTimer);
-            tickTimer = NO_TIMER;
+            ticks.stop();
             memory.forgetUnheld();
             sweep = new Sweep(List.of());
             gauges.setQueued(0, 0);
@@ -288,6 +299,11 @@ public final class SessionRegistry {
             attached.add(session);
         }
         gauges.setStreaming(attached.size());
+        tickOften();
+        boolean needsHistory = has(session) && !isHeld(session) && session.needsHistory();
+        if (needsHistory ? historyUsers.add(session) : historyUsers.remove(session)) {
+            bus.publish(Interests.HISTORY_USE, new Interests.HistoryUse(session.handle(), needsHistory));
+        }
         if (has(session)) {
             quotas.put(session);
         } else {
@@ -457,6 +473,8 @@ public final class SessionRegistry {
         sweep.advance(System.nanoTime(), this::remove);
         if (sweep.isComplete()) {
             sweep.report(gauges);
+            ticks.every(wasBusy || memory.isTight() || byId.size() > Sweep.SESSIONS_PER_TICK ? TICK_MS : IDLE_TICK_MS);
+            wasBusy = false;
         }
         if (unflushed.isEmpty()) {
             // Otherwise messages would count that are about to be written.

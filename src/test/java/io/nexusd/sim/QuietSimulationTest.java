@@ -1,0 +1,96 @@
+package io.nexusd.sim;
+
+import static io.nexusd.sim.GrpcClient.awaiting;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.sim.load.Simulated;
+import io.nexusd.sim.world.Host;
+import org.junit.jupiter.api.Test;
+
+/** What a node costs while it has little to do. */
+@Simulated
+class QuietSimulationTest {
+    private static final int SECONDS = 60;
+    private static final int MESSAGES = 200;
+    private static final int PAYLOAD_BYTES = 20_000;
+
+    @Test
+    void shouldWakeAnIdleNodeRarely() {
+        Simulation sim = withSidecar();
+        sim.subscriber("quiet", 1);
+        sim.worker("workers", "jobs", 1);
+        sim.run(ofSeconds(10));
+        Host host = sim.node(1).daemon().host;
+        long wakeUps = host.wakeUps();
+        long tasks = host.tasks();
+
+        sim.run(ofSeconds(SECONDS));
+
+        assertThat(host.wakeUps() - wakeUps).isBetween(1L * SECONDS, 11L * SECONDS);
+        assertThat(host.tasks() - tasks).isLessThan(30L * SECONDS);
+    }
+
+    @Test
+    void shouldKeepTheHistoryOfASidecarOnlyForSubscriptionsWithoutAPosition() {
+        Simulation sim = withSidecar();
+        sim.node(1).client().subscribe(awaiting("current").setAcceptPositions(true));
+        sim.node(1).client().subscribe(awaiting("older"));
+
+        publish(sim, "current");
+        assertThat(historyBytes(sim)).isLessThan(1_100_000);
+
+        publish(sim, "older");
+        assertThat(historyBytes(sim)).isGreaterThan(MESSAGES * PAYLOAD_BYTES);
+    }
+
+    @Test
+    void shouldResumeOnASidecarFromTheOriginLog() {
+        Simulation sim = withSidecar();
+        GrpcClient client = sim.node(1).client();
+        GrpcSubscription first = client.subscribe(awaiting("a").setAcceptPositions(true));
+        publish(sim, "a");
+
+        GrpcSubscription resumed = client.resume(first.resumption()
+                .setLastMessageId(first.id())
+                .setPosition(first.info().getPosition()));
+
+        assertThat(resumed.awaitReplays(1).replayed()).hasSize(MESSAGES);
+        assertThat(resumed.hasGap()).isFalse();
+    }
+
+    @Test
+    void shouldKeepTheHistoryOfASidecarDuringAPauseThatOutlastsTheOriginLog() {
+        Simulation sim = withSidecar();
+        GrpcClient client = sim.node(1).client();
+        GrpcSubscription first = client.subscribe(awaiting("a").setAcceptPositions(true));
+        client.pause(first.id());
+        publish(sim, "a");
+        sim.run(ofSeconds(120));
+
+        GrpcSubscription resumed =
+                client.resume(first.resumption().setPosition(first.info().getPosition()));
+
+        assertThat(resumed.awaitReplays(1).replayed()).hasSize(MESSAGES);
+        assertThat(resumed.hasGap()).isFalse();
+        publish(sim, "a");
+        assertThat(historyBytes(sim)).isLessThan(1_100_000);
+    }
+
+    private static Simulation withSidecar() {
+        Simulation sim = new Simulation(1, 2);
+        sim.node(1).set("node.role", "sidecar");
+        return sim.up();
+    }
+
+    private static void publish(Simulation sim, String topic) {
+        for (int i = 0; i < MESSAGES; i++) {
+            sim.node(0).client().publish(topic, "x".repeat(PAYLOAD_BYTES));
+        }
+        sim.run(ofSeconds(1));
+    }
+
+    private static int historyBytes(Simulation sim) {
+        return sim.node(1).view("/api/v1/node").getJsonObject("memory").getInteger("history_bytes");
+    }
+}

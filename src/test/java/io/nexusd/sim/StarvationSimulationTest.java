@@ -1,0 +1,73 @@
+package io.nexusd.sim;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.sim.load.Simulated;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Meshes in which all nodes are short of CPU time. */
+@Simulated
+class StarvationSimulationTest {
+    @Test
+    void shouldAddNoWorkDuringAMinuteOfStarvation() {
+        starve(18, 16);
+    }
+
+    @Test
+    @Tag("load")
+    void shouldRecoverWithTwoHundredNodes() {
+        starve(200, 32);
+    }
+
+    @Test
+    void shouldRemoveADeadNodeWhileTheOthersStayStarved() {
+        Simulation sim = Members.mesh(1, 6, 4);
+        sim.nodes().forEach(node -> node.daemon().host.throttle(ofMillis(80)));
+        sim.run(ofSeconds(10));
+
+        List<SimNode> others = Members.others(sim, sim.node(5).vanish());
+
+        Members.awaitWhole(sim, others, ofSeconds(600));
+        assertThat(Members.declaredDead(sim)).containsExactly("n5");
+    }
+
+    private static void starve(int nodes, int fullMeshLimit) {
+        Simulation sim = Members.machines(1, nodes, fullMeshLimit);
+        sim.nodes().subList(3, nodes).forEach(node -> node.set("node.role", "sidecar"));
+        for (SimNode node : sim.nodes()) {
+            node.start();
+            sim.run(ofMillis(20));
+        }
+        Members.awaitWhole(sim, sim.nodes(), ofSeconds(60));
+        sim.subscriber("events", nodes - 1);
+        sim.worker("workers", "events", nodes - 2);
+        sim.publisher(nodes - 3).every(ofSeconds(1), "events");
+        sim.run(ofSeconds(20));
+        long dials = dials(sim);
+        Random random = Seeds.random(1);
+
+        sim.nodes().forEach(node -> node.daemon().host.throttle(ofMillis(40L + random.nextInt(80))));
+        sim.run(ofSeconds(60));
+        sim.nodes().forEach(node -> node.daemon().host.throttle(Duration.ZERO));
+        sim.run(ofSeconds(2));
+
+        Members.awaitWhole(sim, sim.nodes(), ofSeconds(10));
+        assertThat(Members.declaredDead(sim)).isEmpty();
+        // Nodes that are on time themselves still probe, but less than once for each neighbour.
+        assertThat(dials(sim) - dials).as("new connections").isLessThan(fullMeshLimit / 4L * nodes);
+        assertThat(sim.violations()).allMatch(violation -> violation.contains("event loops blocked"));
+        assertThat(sim.ledger.missing()).isEmpty();
+    }
+
+    private static long dials(Simulation sim) {
+        return sim.nodes().stream()
+                .mapToLong(node -> node.daemon().host.dials())
+                .sum();
+    }
+}
