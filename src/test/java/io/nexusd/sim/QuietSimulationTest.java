@@ -1,6 +1,7 @@
 package io.nexusd.sim;
 
 import static io.nexusd.sim.GrpcClient.awaiting;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -66,7 +67,7 @@ class QuietSimulationTest {
         GrpcSubscription first = client.subscribe(awaiting("a").setAcceptPositions(true));
         client.pause(first.id());
         publish(sim, "a");
-        sim.run(ofSeconds(120));
+        sim.run(ofMinutes(2));
 
         GrpcSubscription resumed =
                 client.resume(first.resumption().setPosition(first.info().getPosition()));

@@ -33,7 +33,7 @@ class StarvationSimulationTest {
 
         List<SimNode> others = Members.others(sim, sim.node(5).vanish());
 
-        Members.awaitWhole(sim, others, ofSeconds(600));
+        Members.awaitWhole(sim, others, Duration.ofMinutes(10));
         assertThat(Members.declaredDead(sim)).containsExactly("n5");
     }
 
